@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import * as esbuild from 'esbuild';
 import { root } from './source-files.mjs';
 
-/** Lines of code in a page scroll, and those of a screen do not: a little wider than a terminal. */
+/** Code blocks in a page can scroll, so this is a little wider than a terminal. */
 const width = 100;
 
 /** The whole page. */
@@ -35,7 +35,7 @@ ${topicNames
 ${categories.map((category) => `## ${category}\n${inCategory(category).map(command).join('')}`).join('\n')}`;
 }
 
-/** What is written in TypeScript, as values. */
+/** Compiles and loads the TypeScript modules. */
 async function compiled() {
   const contents = `
     export { allCommands } from './src/shell/all-commands.ts';

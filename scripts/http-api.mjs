@@ -37,7 +37,18 @@ a node that does not match rejects it. A tracker that is not the leader responds
 The column *Callers* says who is authorized to use a route in a closed cluster (see [security](security.md)). Routes
 marked *always* are restricted in an open cluster too. Root has the rights of an operator, and an operator has the
 rights of a user. Users authenticate to trackers with their key over TLS (\`authorization: Bearer ID.SECRET\`), and to
-seeders with a ticket. Nodes authenticate with their certificates. An open cluster accepts plain HTTP:
+seeders with a ticket. Nodes authenticate with their certificates.
+
+A closed cluster requires its CA certificate and a bearer token. Every node's certificate has the host name \`offshore\`.
+The first request is not authenticated, so run it on a tracker's own machine:
+
+\`\`\`
+curl -s http://127.0.0.1:7001/v1/authority | jq -r .certificate > offshore-ca.pem
+(umask 077; echo "authorization: Bearer $(offshore key add curl --rights metrics)" > offshore.header)
+curl -fsS --cacert offshore-ca.pem --resolve offshore:7001:127.0.0.1 -H @offshore.header https://offshore:7001/metrics
+\`\`\`
+
+An open cluster accepts plain HTTP:
 
 \`\`\`
 curl -s 'http://127.0.0.1:7001/v1/list?path=/&limit=10'

@@ -1,10 +1,10 @@
-// The bodies and query parameters of routes as text for docs/http-api.md, from the schemas in src/protocol/. A route `list` takes `listQuery` and
-// `listRequest`, and is answered with `listAnswer`; where names differ, they stand here.
+// Formats the bodies and query parameters of routes for docs/http-api.md, from the schemas in src/protocol/. By default a
+// route `list` has the request schema `listQuery` or `listRequest`, and the response schema `listAnswer`.
 
 const widthMax = 150;
 
-/** By route: what it takes, what it answers. */
-const otherNames = {
+/** The request and response schemas of routes that do not use the default names. */
+const schemaOverrides = {
   closeSession: ['closeSessionRequest', 'empty'],
   sessions: ['empty', 'sessionAnswer'],
   snapshots: ['', 'snapshotsAnswer'],
@@ -38,31 +38,31 @@ const otherNames = {
   rotateSecret: ['rotateRequest', 'secretAnswer'],
   doubt: ['doubtRequest', 'empty'],
 };
-/** Parts that several messages have are written once, under these names. */
+/** Schemas that several messages share are printed once, under these names. */
 const shared = ['nodeInfo', 'changeName', 'manifestEntry', 'seederInfo', 'upkeepReport', 'wireOperation'];
-/** Those of `wireOperation` that `together` takes. */
+/** The operations that `together` accepts. */
 const single = 'singleOperation';
 
-/** `schemas`: everything that src/protocol/ exports, by name. Throws when a request or an answer belongs to no route. */
+/** `schemas`: everything that src/protocol/ exports, by name. Throws when a request or a response belongs to no route. */
 export function messageText(routes, schemas) {
   const names = new Map([...shared, single].map((name) => [schemas[name], name]));
   const used = new Set();
   const rows = Object.entries(routes).flatMap(([route, { method, pattern }]) => {
-    const usual = [`${route}${method === 'GET' ? 'Query' : 'Request'}`, `${route}Answer`];
-    const [takes, answers] = (otherNames[route] ?? usual).map((name) => {
+    const defaultNames = [`${route}${method === 'GET' ? 'Query' : 'Request'}`, `${route}Answer`];
+    const [request, response] = (schemaOverrides[route] ?? defaultNames).map((name) => {
       used.add(name);
       return schemas[name] === undefined ? undefined : write(schemas[name], names);
     });
     // Parameters of a query are all text.
-    const asked = method === 'GET' ? takes?.replaceAll(': text', '') : takes;
+    const requestText = method === 'GET' ? request?.replaceAll(': text', '') : request;
     const lines = [
-      ...(asked === undefined ? [] : [`  takes ${asked}`]),
-      ...(answers === undefined ? [] : [`  answers ${answers}`]),
+      ...(requestText === undefined ? [] : [`  request ${requestText}`]),
+      ...(response === undefined ? [] : [`  response ${response}`]),
     ];
     return lines.length === 0 ? [] : [`${method} ${pattern}`, ...lines];
   });
-  const left = Object.keys(schemas).filter((name) => /(?:Query|Request|Answer)$/.test(name) && !used.has(name));
-  if (left.length > 0) throw new Error(`scripts/message-text.mjs: of which route is ${left.join(', ')}?`);
+  const unused = Object.keys(schemas).filter((name) => /(?:Query|Request|Answer)$/.test(name) && !used.has(name));
+  if (unused.length > 0) throw new Error(`scripts/message-text.mjs: no route uses ${unused.join(', ')}`);
   const parts = shared.flatMap((name) => {
     const { type, options } = unwrapped(schemas[name]);
     if (type !== 'variant') return [`${name} = ${write({ ...schemas[name] }, names)}`];
@@ -100,15 +100,15 @@ function unwrapped(schema) {
   return schema.type === 'lazy' ? schema.getter(undefined) : schema;
 }
 
-/** Most are numbers: those have no type. */
+/** Most fields are numbers, so that type is omitted. */
 function writeField(key, field, names) {
   const isOptional = field.type === 'optional' || field.type === 'exact_optional';
   const schema = isOptional ? field.wrapped : field;
-  const hasNone = schema.type === 'number' || schema.type === 'unknown';
-  return `${key}${isOptional ? '?' : ''}${hasNone ? '' : `: ${write(schema, names)}`}`;
+  const omitsType = schema.type === 'number' || schema.type === 'unknown';
+  return `${key}${isOptional ? '?' : ''}${omitsType ? '' : `: ${write(schema, names)}`}`;
 }
 
-/** Goes on in further lines, indented, where one would be too long. */
+/** Wraps a long line with a hanging indent. */
 function wrap(line) {
   const lines = [''];
   for (const word of line.split(/(?<=[,|] )/)) {

@@ -20,7 +20,7 @@ if (isForNpm) maybeUnlinkCopy();
 function checkNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   if (major > oldestNode[0] || (major === oldestNode[0] && minor >= oldestNode[1])) return;
-  fail(`Node.js ${oldestNode.join('.')} or later is needed; this is ${process.versions.node}`);
+  fail(`Node.js ${oldestNode.join('.')} or later is required; found ${process.versions.node}`);
 }
 
 /** npm did it, unless it was told to leave out what builds, or is at `npm install --global git+URL`, which forgets the packages of its copy. */

@@ -9,10 +9,10 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const offshore = join(root, 'dist/offshore');
 const help = `usage: ./scripts/start [--disks DIR] [--base-port N] [--gateways N] [--address IP] [arguments of "offshore shell"]
 
-Starts 3 trackers, 3 seeders and a gateway with data in DIR (default: .disks of the project), opens the shell, and stops them on exit.
-The gateway serves the links of "share"; --gateways 0 leaves it out.
-A new cluster is closed, and the shell is root's. With --address it is founded at that address of this machine, so that other machines reach it.
-Commands on standard input, or by -c, are run instead of a prompt; the exit status is the last one's.
+Starts 3 trackers, 3 seeders and a gateway with data in DIR (default: .disks in the project), opens the shell, and stops them on exit.
+The gateway serves the console, WebDAV and shared links; --gateways 0 disables it.
+A new cluster is closed, and the shell is logged in as root. With --address it listens on that IP address, so that other machines can reach it.
+With -c or commands on standard input, the shell runs them without a prompt and exits with the status of the last command.
 `;
 
 const { disks, clusterArgs, shellArgs } = readArguments(process.argv.slice(2));

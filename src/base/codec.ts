@@ -54,7 +54,7 @@ export class ByteWriter {
 
   /** A safe integer as 64 bits, unsigned. */
   u64(value: number): this {
-    if (!isCount(value)) return this.#refuse('u64 takes a safe integer at or above 0');
+    if (!isCount(value)) return this.#refuse('u64 requires a non-negative safe integer');
     const at = this.#grow(8);
     putU32(this.#bytes, at, Math.floor(value / 0x1_0000_0000));
     putU32(this.#bytes, at + 4, value);
@@ -63,7 +63,7 @@ export class ByteWriter {
 
   /** LEB128 of a safe integer at or above 0: 1 to 8 bytes. */
   varint(value: number): this {
-    if (!isCount(value)) return this.#refuse('varint takes a safe integer at or above 0');
+    if (!isCount(value)) return this.#refuse('varint requires a non-negative safe integer');
     if (value < 0x80) return this.u8(value);
     let length = 2;
     for (let bound = 0x4000; value >= bound; bound *= 0x80) length += 1;
@@ -101,7 +101,7 @@ export class ByteWriter {
     if (text.length < 0x80 && this.u8(text.length).#ascii(text)) return this;
     this.#length = start;
     const bytes = toUtf8(text);
-    return bytes === undefined ? this.#refuse('text to write is well formed') : this.bytes(bytes);
+    return bytes === undefined ? this.#refuse('text must be well-formed Unicode') : this.bytes(bytes);
   }
 
   /** Overwrites four bytes written before, for a length or checksum known only at the end. */
@@ -204,7 +204,7 @@ export class ByteReader {
   u64(): number {
     const at = this.#take(8);
     const value = getU32(this.#bytes, at) * 0x1_0000_0000 + getU32(this.#bytes, at + 4);
-    if (!Number.isSafeInteger(value)) throw new DecodeError('64-bit number is beyond 2^53');
+    if (!Number.isSafeInteger(value)) throw new DecodeError('64-bit number exceeds 2^53');
     return value;
   }
 
@@ -213,13 +213,13 @@ export class ByteReader {
     let scale = 1;
     for (let i = 0; i < 8; i += 1) {
       const byte = this.#bytes[this.#at];
-      if (byte === undefined) throw new DecodeError('input ends too early');
+      if (byte === undefined) throw new DecodeError('unexpected end of input');
       this.#at += 1;
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) {
         // One number has one form, so that what is read and written again keeps its bytes, and its hash.
-        if (byte === 0 && i > 0) throw new DecodeError('variable-length number is longer than it needs to be');
-        if (!Number.isSafeInteger(value)) throw new DecodeError('variable-length number is beyond 2^53');
+        if (byte === 0 && i > 0) throw new DecodeError('variable-length number has an overlong encoding');
+        if (!Number.isSafeInteger(value)) throw new DecodeError('variable-length number exceeds 2^53');
         return value;
       }
       scale *= 0x80;
@@ -277,12 +277,12 @@ export class ByteReader {
 
   /** Every format ends where its bytes end. */
   end(): void {
-    if (this.remaining !== 0) throw new DecodeError(`${this.remaining} bytes after the end`);
+    if (this.remaining !== 0) throw new DecodeError(`unexpected trailing bytes: ${this.remaining}`);
   }
 
   #take(length: number): number {
     const at = this.#at;
-    if (at + length > this.#bytes.length) throw new DecodeError('input ends too early');
+    if (at + length > this.#bytes.length) throw new DecodeError('unexpected end of input');
     this.#at = at + length;
     return at;
   }

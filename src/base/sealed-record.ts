@@ -18,9 +18,9 @@ export function openRecord<T>(key: Uint8Array, version: number, bytes: Uint8Arra
   const at = bytes.length - 4;
   if (at < 1) throw new DecodeError('record is too short');
   const body = bytes.subarray(0, at);
-  if (new ByteReader(bytes.subarray(at)).u32() !== crc32c(body, crc32c(key))) throw new DecodeError('record fails its checksum');
+  if (new ByteReader(bytes.subarray(at)).u32() !== crc32c(body, crc32c(key))) throw new DecodeError('record checksum mismatch');
   const reader = new ByteReader(body);
-  if (reader.u8() !== version) throw new DecodeError('record is of an unknown version');
+  if (reader.u8() !== version) throw new DecodeError('unknown record version');
   const value = read(reader);
   reader.end();
   return value;

@@ -6,7 +6,7 @@ import { decodeUtf8, isWellFormed } from './utf8.ts';
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /** The reason to give when `decodeTextFile` returns undefined. */
-export const notTextReason = 'not a text file in UTF-8 or UTF-16';
+export const notTextReason = 'not a UTF-8 or UTF-16 text file';
 
 /**
  * The text without byte order marks and with LF line endings. Spaces are kept, since they can be part of a file name.

@@ -89,7 +89,7 @@ function exportDelays(prom: typeof import('prom-client'), registry: Registry, de
   for (const name of delayNames) {
     // The first one's collection sets all of them, so that they are of one moment.
     const collect = name === first ? { collect: setAll } : {};
-    gauges[name] = new prom.Gauge({ name: nameOfDelay(name), help: `How late timers fire: ${name}.`, registers: [registry], ...collect });
+    gauges[name] = new prom.Gauge({ name: nameOfDelay(name), help: `Event loop delay, measured on timers: ${name}.`, registers: [registry], ...collect });
   }
 
   function setAll(): void {

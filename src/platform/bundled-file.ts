@@ -19,7 +19,7 @@ export function loadBundledAddon(file: { readonly folder: string; readonly name:
   try {
     return loadAddon(path);
   } catch (error) {
-    throw new Error(`cannot load ${path}: ${messageOf(error)}. It belongs beside the program, on a file system that is not mounted "noexec".`, { cause: error });
+    throw new Error(`cannot load ${path}: ${messageOf(error)}. It must be in the same directory as the program, on a file system that is not mounted "noexec".`, { cause: error });
   }
 }
 
@@ -47,7 +47,7 @@ export function loadFfi(): Ffi | undefined {
 export function loadLevelAddon({ folder, names }: { readonly folder: string; readonly names: Readonly<Record<string, string>> }): unknown {
   const name = names[systemName()];
   if (name !== undefined) return loadBundledAddon({ folder, name });
-  throw new Error(`trackers and seeders do not run on ${systemName()}, only on ${Object.keys(names).join(', ')}: there is no LevelDB for it. The shell works here, with a cluster on other machines.`);
+  throw new Error(`trackers and seeders cannot run on ${systemName()}: LevelDB is bundled only for ${Object.keys(names).join(', ')}. You can still use the shell with a cluster on other machines.`);
 }
 
 /** `linux-x64`; `linux-x64-musl` on Alpine, whose C library takes other addons. */
@@ -74,7 +74,7 @@ export function loadAddonFromBytes(bytes: Uint8Array, folders: readonly string[]
       if (own !== undefined) rmSync(own, { recursive: true, force: true });
     }
   }
-  throw new Error(`cannot unpack a part of the program (${reasons.join('; ')}). Set TMPDIR to a folder that can be written, on a file system that is not mounted "noexec".`);
+  throw new Error(`cannot unpack a bundled file (${reasons.join('; ')}). Set TMPDIR to a writable directory on a file system that is not mounted "noexec".`);
 }
 
 /** Where machines allow it differs: `/tmp` is often mounted "noexec" on servers, `/dev/shm` in containers, and homes are read-only in units. */

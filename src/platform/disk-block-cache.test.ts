@@ -101,12 +101,12 @@ test('an unusable or world-writable cache directory is rejected with the reason'
         (error: unknown) => String(error),
       );
     await writeFile(join(folder, 'file'), '');
-    assert.match(await refusal(join(folder, 'file')), /file cannot keep blocks: not a directory/);
-    assert.match(await refusal('/proc'), /\/proc cannot keep blocks: /);
+    assert.match(await refusal(join(folder, 'file')), /file cannot be used as a cache: not a directory/);
+    assert.match(await refusal('/proc'), /\/proc cannot be used as a cache: /);
     assert.match(await refusal(join(folder, 'new/below')), /no such file or directory/);
     assert.is(await refusal(join(folder, 'new')), 'taken');
     await chmod(join(folder, 'new/offshore-blocks-1'), 0o777);
-    assert.match(await refusal(join(folder, 'new')), /other users can write/);
+    assert.match(await refusal(join(folder, 'new')), /is writable by other users/);
   });
 });
 

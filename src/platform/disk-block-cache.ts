@@ -48,11 +48,11 @@ export async function openDiskCache({ folder, bytesMax }: DiskCacheOptions): Pro
     await makeFolder(own);
     const { uid, mode } = await fs.lstat(own);
     // Programs receive these bytes as cluster data, so no other user may be able to write them.
-    if (uid !== process.getuid?.() || (mode & 0o022) !== 0) throw new Error(`other users can write ${own}`);
+    if (uid !== process.getuid?.() || (mode & 0o022) !== 0) throw new Error(`${own} is writable by other users`);
     await fs.writeFile(probe, '');
     await fs.rm(probe);
   } catch (error) {
-    throw new OffshoreError('bad-option', { folder }, { message: `${folder} cannot keep blocks: ${reasonOf(error)}` });
+    throw new OffshoreError('bad-option', { folder }, { message: `${folder} cannot be used as a cache: ${reasonOf(error)}` });
   }
   return new DiskBlockCache(own, bytesMax);
 }

@@ -149,15 +149,15 @@ function readProcessOf(thread: number): number {
 
 /** Throws what keeps the directory from being mounted; takes away what a killed process left there. */
 async function makeReady(directory: string): Promise<void> {
-  if (process.getuid?.() !== 0) throw new OffshoreError('permission-denied', { hint: 'Only root may mount. Try sudo; with -o allow_other everybody can use the directory.' });
+  if (process.getuid?.() !== 0) throw new OffshoreError('permission-denied', { hint: 'Mounting requires root. Use sudo, and add -o allow_other to give other users access.' });
   try {
     const names = readdirSync(directory);
-    if (mountedAt(directory) === mountType) throw new OffshoreError('busy', { hint: `End it with: offshore umount ${shellWord(directory)}` }, { message: 'The cluster is mounted here already' });
-    if (names.length > 0) throw new OffshoreError('not-empty', { hint: 'What is in it could not be seen while it is mounted. Make an empty one with mkdir.' });
+    if (mountedAt(directory) === mountType) throw new OffshoreError('busy', { hint: `To unmount it: offshore umount ${shellWord(directory)}` }, { message: 'A cluster is already mounted here' });
+    if (names.length > 0) throw new OffshoreError('not-empty', { hint: 'Mounting would hide its contents. Use an empty directory.' });
   } catch (error) {
     switch (errnoCodeOf(error)) {
-      case 'ENOENT': throw new OffshoreError('not-found', { hint: `Make it first: mkdir -p ${shellWord(directory)}` });
-      case 'EACCES': throw new OffshoreError('busy', { hint: `End it with: offshore umount ${shellWord(directory)}` }, { message: 'It is mounted for another user' });
+      case 'ENOENT': throw new OffshoreError('not-found', { hint: `Create it first: mkdir -p ${shellWord(directory)}` });
+      case 'EACCES': throw new OffshoreError('busy', { hint: `To unmount it: offshore umount ${shellWord(directory)}` }, { message: 'Already mounted for another user' });
       case 'ENOTDIR': throw new OffshoreError('not-a-directory');
       case 'ENOTCONN':
         await unmount(directory, 'detach');
@@ -171,7 +171,7 @@ function openDevice(): number {
   try {
     return openSync('/dev/fuse', 'r+');
   } catch (cause) {
-    const hint = 'It is there after `modprobe fuse`; a container needs `--device /dev/fuse --cap-add SYS_ADMIN`.';
-    throw new OffshoreError('local-io', { hint }, { cause, message: 'This system gives no access to /dev/fuse' });
+    const hint = 'Run `modprobe fuse`. A container needs `--device /dev/fuse --cap-add SYS_ADMIN`.';
+    throw new OffshoreError('local-io', { hint }, { cause, message: 'Cannot open /dev/fuse' });
   }
 }

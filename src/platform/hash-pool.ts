@@ -191,7 +191,7 @@ class HashThread {
       events.onIdle();
     });
     const end = (cause: unknown): void => {
-      this.#job?.reject(new OffshoreError('aborted', { reason: 'hashing thread ended' }, { cause }));
+      this.#job?.reject(new OffshoreError('aborted', { reason: 'hashing thread exited' }, { cause }));
       this.#job = undefined;
       events.onEnd();
     };

@@ -28,7 +28,7 @@ export interface WholeAnswer {
 export type Progress = { readonly kind: 'more' } | WholeAnswer | { readonly kind: 'wrong'; readonly reason: string };
 
 const more: Progress = { kind: 'more' };
-const tooLarge = wrong('it is too large');
+const tooLarge = wrong('response too large');
 const headEnd = new Uint8Array([13, 10, 13, 10]);
 
 export class AnswerReader {
@@ -65,7 +65,7 @@ export class AnswerReader {
     this.#filled += length;
     const end = this.#buffer.subarray(0, this.#filled).indexOf(headEnd, searched);
     if (end >= 0) return this.#takeHead(end);
-    return this.#filled === this.#buffer.length ? wrong('its headers are too large') : more;
+    return this.#filled === this.#buffer.length ? wrong('response headers too large') : more;
   }
 
   /** The peer said that nothing more comes. Undefined when that is too early. */
@@ -75,7 +75,7 @@ export class AnswerReader {
 
   #takeHead(end: number): Progress {
     const head = parseHead(this.#buffer.toString('latin1', 0, end));
-    if (head === undefined) return wrong('it is not HTTP/1.1');
+    if (head === undefined) return wrong('response is not HTTP/1.1');
     const rest = this.#buffer.subarray(end + headEnd.length, this.#filled);
     this.#filled = 0;
     // An interim answer (100 Continue, 103 Early Hints) comes before the real one.
@@ -88,7 +88,7 @@ export class AnswerReader {
     const length = head.headers[headerNames.contentLength];
     if (/(?:^|,)\s*chunked$/i.test(head.headers['transfer-encoding'] ?? '')) this.#body = { kind: 'chunked', parts: new ChunkedBody() };
     else if (length === undefined) this.#body = { kind: 'until-end', parts: [], length: 0 };
-    else return /^\d{1,15}$/.test(length) ? this.#takeSized(Number(length), rest) : wrong('its length is no number');
+    else return /^\d{1,15}$/.test(length) ? this.#takeSized(Number(length), rest) : wrong('invalid Content-Length');
     return rest.length === 0 ? more : this.#takePart(rest);
   }
 
@@ -107,7 +107,7 @@ export class AnswerReader {
     const body = this.#body;
     if (body?.kind === 'chunked') {
       const state = body.parts.take(part);
-      return state === 'over' ? this.#whole(body.parts.bytes, body.parts.surplus) : state === 'wrong' ? wrong('its pieces are not as they say') : more;
+      return state === 'over' ? this.#whole(body.parts.bytes, body.parts.surplus) : state === 'wrong' ? wrong('invalid chunked encoding') : more;
     }
     if (body?.kind === 'until-end') {
       body.length += part.length;

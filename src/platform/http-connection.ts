@@ -82,7 +82,7 @@ export class HttpConnection {
     this.#socket.on('end', () => this.#end());
     this.#socket.on('close', () => {
       cancel();
-      this.#fail('unreachable', 'connection closed in the middle of an answer');
+      this.#fail('unreachable', 'connection closed before the response was complete');
       onClose();
     });
     // How long an answer may take is for the message to say.
@@ -123,7 +123,7 @@ export class HttpConnection {
 
   #sendByHttp(message: Message): void {
     const head = headOf(message, this.#node);
-    if (head === undefined) return this.#fail('bad-request', 'HTTP cannot carry this path or header');
+    if (head === undefined) return this.#fail('bad-request', 'invalid character in the path or a header');
     this.#http.expect(message.method);
     this.#write([head, ...message.body.filter((part) => part.length > 0)]);
   }
@@ -146,7 +146,7 @@ export class HttpConnection {
       return true;
     }
     // Bytes that nobody asked for end it as well.
-    const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unasked' } as const : (this.#frames ?? this.#http).take(length);
+    const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unsolicited response' } as const : (this.#frames ?? this.#http).take(length);
     if (progress.kind === 'wrong') this.#fail('bad-answer', progress.reason);
     else if (progress.kind === 'answer') this.#answer(progress);
     return true;
@@ -159,7 +159,7 @@ export class HttpConnection {
       this.#next = undefined;
       if (answer.status === 101) this.#frames = new FrameAnswerReader(this.#http.buffer);
       else this.#offers = Number.NEGATIVE_INFINITY;
-      return connection === 'ends' ? this.#fail('unreachable', 'the connection ended at the switch to frames') : this.#send(next);
+      return connection === 'ends' ? this.#fail('unreachable', 'connection closed during the protocol upgrade') : this.#send(next);
     }
     if (answer.headers[headerNames.frames] === callsProtocol) this.#offers += 1;
     this.#pending = undefined;

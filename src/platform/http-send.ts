@@ -48,7 +48,7 @@ export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOption
     };
     const onAbort = (): void => end('aborted', 'aborted');
     signal.addEventListener('abort', onAbort);
-    const cancel = deps.clock.schedule(timeoutMs, () => end('timeout', `no answer within ${timeoutMs} ms`));
+    const cancel = deps.clock.schedule(timeoutMs, () => end('timeout', `no response within ${timeoutMs} ms`));
     connections.start(exchange);
   });
   return Object.assign(send, { close: () => { for (const each of nodes.values()) each.close(); } });
@@ -56,7 +56,7 @@ export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOption
 
 function mustParseUrl(url: string): HttpNode {
   const node = parseNodeUrl(url);
-  if (node === undefined) throw new OffshoreError('bad-request', { node: url, reason: 'base URL is not http://host:port' });
+  if (node === undefined) throw new OffshoreError('bad-request', { node: url, reason: 'base URL must have the form http://host:port' });
   return node;
 }
 

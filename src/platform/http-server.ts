@@ -215,7 +215,7 @@ function listen(server: Server, options: HttpServerOptions): Promise<void> {
 }
 
 const listenReasons: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'the port is taken',
+  EADDRINUSE: 'the port is already in use',
   EADDRNOTAVAIL: 'this machine has no such address',
   EACCES: 'not permitted (ports below 1024 need privileges)',
   ENOTFOUND: 'no such host',

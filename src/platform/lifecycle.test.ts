@@ -48,7 +48,7 @@ test('one that fails or hangs is reported and does not keep the others', async (
   const failures = await lifecycle.stop();
 
   assert.equal(stopped, ['last']);
-  assert.equal(failures, [{ resource: 'fails', reason: 'no' }, { resource: 'hangs', reason: `not stopped within ${limits.stopStepMsMax} ms` }]);
+  assert.equal(failures, [{ resource: 'fails', reason: 'no' }, { resource: 'hangs', reason: `did not stop within ${limits.stopStepMsMax} ms` }]);
 });
 
 test('one that hangs leaves the others only what is left of the time for all, and each is still told to stop', async () => {
@@ -60,7 +60,7 @@ test('one that hangs leaves the others only what is left of the time for all, an
   const stopping = lifecycle.stop();
   for (let ms = 0; ms < 40; ms += 1) await clock.advance(1);
 
-  assert.equal((await stopping).map(({ reason }) => reason), ['not stopped within 35 ms', 'not stopped within 5 ms', 'not stopped within 0 ms']);
+  assert.equal((await stopping).map(({ reason }) => reason), ['did not stop within 35 ms', 'did not stop within 5 ms', 'did not stop within 0 ms']);
   assert.equal(told, ['c', 'b', 'a']);
 });
 

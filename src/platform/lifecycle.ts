@@ -53,7 +53,7 @@ export class Lifecycle {
 
   #stopOne(owned: Owned, msMax: number): Promise<string | undefined> {
     return new Promise((resolve) => {
-      const cancel = this.#clock.schedule(msMax, () => resolve(`not stopped within ${Math.round(msMax)} ms`));
+      const cancel = this.#clock.schedule(msMax, () => resolve(`did not stop within ${Math.round(msMax)} ms`));
       owned.stop().then(
         () => (cancel(), resolve(undefined)),
         (error: unknown) => (cancel(), resolve(messageOf(error))),

@@ -43,7 +43,7 @@ async function runTool(tool: string, args: readonly string[], device?: number): 
   let said = '';
   child.stderr?.on('data', (part: Buffer) => { said += part.toString(); });
   const ended = await once(child, 'close').catch((cause: unknown) => {
-    throw new OffshoreError('local-io', { tool }, { cause, message: `${tool} cannot be run: install util-linux` });
+    throw new OffshoreError('local-io', { tool }, { cause, message: `cannot run ${tool}: install util-linux` });
   });
   if (ended[0] === 0) return;
   const reason = said.trim().split('\n')[0] ?? '';

@@ -12,7 +12,7 @@ export function mustBeMounted(folder: string): void {
     'local-io',
     {
       folder,
-      hint: `Mount the disk there. If the folder itself is meant, on the disk of the system, set OFFSHORE_MOUNT_POINT=none`,
+      hint: `Mount the disk there. To use this directory on the system disk instead, set OFFSHORE_MOUNT_POINT=none`,
     },
     { message: `No disk is mounted at ${folder}` },
   );

@@ -33,7 +33,7 @@ export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any')
     throw new OffshoreError(
       'permission-denied',
       { hint: `Run: chmod 600 ${shellWord(path)}` },
-      { message: `Other users may read ${path}, which holds a key` },
+      { message: `Key file ${path} is accessible by other users` },
     );
   });
 }

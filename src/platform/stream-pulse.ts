@@ -15,7 +15,7 @@ class StreamPulse {
     this.#clock = clock;
   }
 
-  /** Calls `call` on every pulse, starting with the next, until the returned function is called. */
+  /** Calls the listener on every tick, starting with the next, until the returned function is called. */
   join(call: () => void): () => void {
     // The same function may join for several streams.
     const own = (): void => call();
@@ -54,7 +54,7 @@ class StreamPulse {
 
 const pulses = new WeakMap<Clock, StreamPulse>();
 
-/** The pulse of the process that has this clock. */
+/** The ticker of the process that has this clock. */
 export function streamPulse(clock: Clock): StreamPulse {
   const pulse = pulses.get(clock) ?? new StreamPulse(clock);
   pulses.set(clock, pulse);

@@ -21,8 +21,8 @@ const userName = v.pipe(v.string(), v.regex(userNameForm, userNameRule));
 /** The leader stores it in lower case. */
 const typedName = v.pipe(v.string(), v.regex(/^[A-Za-z_][\w-]{0,31}$/, userNameRule));
 const groupNames = v.pipe(v.array(typedName), v.maxLength(limits.groupsPerUserMax));
-const keyId = v.pipe(v.string(), v.regex(keyIdForm, 'is 20 capital letters and digits'));
-const keyLabel = v.pipe(text, v.regex(/^[^\p{C}]{1,64}$/u, 'is 1 to 64 visible characters'));
+const keyId = v.pipe(v.string(), v.regex(keyIdForm, 'must be 20 upper-case letters and digits'));
+const keyLabel = v.pipe(text, v.regex(/^[^\p{C}]{1,64}$/u, 'must be 1 to 64 printable characters'));
 const hashedKey = v.object({ id: keyId, hash: hex(64) });
 const lasting = (msMax: number) => v.pipe(whole, v.minValue(1), v.maxValue(msMax));
 const accessState = v.picklist(['open', 'closed']);
@@ -136,7 +136,7 @@ export const addKeyRequest = v.object({
   scopes: v.pipe(v.array(v.object({ path, rights: rightsGiven })), v.maxLength(limits.scopesPerKeyMax)),
   lastsMs: v.exactOptional(lasting(limits.keyMsMax)),
   /** Sent only for an S3 key, because S3 signatures cannot be verified with a hash of the secret. */
-  s3Secret: v.exactOptional(v.pipe(v.string(), v.regex(/^[\w-]{40}$/, 'is 40 letters and digits'))),
+  s3Secret: v.exactOptional(v.pipe(v.string(), v.regex(/^[\w-]{40}$/, 'must be 40 base64url characters'))),
 });
 export type AddKeyRequest = TypeOf<typeof addKeyRequest>;
 

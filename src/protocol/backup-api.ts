@@ -17,7 +17,7 @@ export const backupPageQuery = v.object({
   after: v.optional(
     v.pipe(
       v.string(),
-      v.check((text) => isHex(text, text.length) && text.length % 2 === 0, 'is hex digits'),
+      v.check((text) => isHex(text, text.length) && text.length % 2 === 0, 'must be an even number of hex digits'),
     ),
   ),
 });

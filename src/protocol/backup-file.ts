@@ -74,17 +74,17 @@ export type BackupPart =
 /** Throws `backup-damaged` as soon as something is wrong; only after `end` is it known that nothing was. */
 export async function* readBackup(chunks: AsyncIterable<Uint8Array>, sha256: Sha256): AsyncGenerator<BackupPart, void, undefined> {
   const input = new ExactInput(chunks);
-  if (toHex(await input.take(magic.length)) !== toHex(magic)) throw damaged('it is no backup of this program');
+  if (toHex(await input.take(magic.length)) !== toHex(magic)) throw damaged('it is not an OFFSHORE backup');
   let digest = sha256([magic]);
   for (let at = 0; ; at += 1) {
     const length = new ByteReader(await input.take(4)).u32();
     if (length === 0) break;
-    if (length > limits.answerBytesMax) throw damaged(`part ${at} has an absurd length`);
+    if (length > limits.answerBytesMax) throw damaged(`part ${at} has an invalid length`);
     const bytes = await input.take(length);
     digest = sha256([digest, bytes]);
     yield at === 0 ? { kind: 'header', header: mustDecode(bytes) } : { kind: 'page', bytes };
   }
-  if (toHex(await input.take(digestBytes)) !== toHex(digest)) throw damaged('its checksum is not that of its content');
+  if (toHex(await input.take(digestBytes)) !== toHex(digest)) throw damaged('its checksum does not match its content');
   await input.mustEnd();
   yield { kind: 'end', digest: toHex(digest) };
 }
@@ -114,7 +114,7 @@ class ExactInput {
   async take(length: number): Promise<Uint8Array> {
     const taken = new Uint8Array(length);
     for (let at = 0; at < length;) {
-      if (this.#rest.length === 0 && !(await this.#next())) throw damaged('it ends too early');
+      if (this.#rest.length === 0 && !(await this.#next())) throw damaged('it is truncated');
       const part = this.#rest.subarray(0, length - at);
       taken.set(part, at);
       at += part.length;
@@ -124,7 +124,7 @@ class ExactInput {
   }
 
   async mustEnd(): Promise<void> {
-    if (this.#rest.length > 0 || (await this.#next())) throw damaged('something follows its end');
+    if (this.#rest.length > 0 || (await this.#next())) throw damaged('it has unexpected trailing data');
   }
 
   async #next(): Promise<boolean> {

@@ -8,7 +8,7 @@ import { whole } from './schema/values.ts';
 const count = (most: number, usual: number) =>
   v.pipe(
     v.optional(v.string(), String(usual)),
-    v.regex(/^\d{1,15}$/, 'is a whole number'),
+    v.regex(/^\d{1,15}$/, 'must be a non-negative integer'),
     v.transform(Number),
     v.maxValue(most),
   );

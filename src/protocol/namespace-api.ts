@@ -91,7 +91,7 @@ export type ManifestAnswer = TypeOf<typeof manifestAnswer>;
 export const manifestsQuery = v.object({
   inos: v.pipe(
     v.string(),
-    v.regex(/^\d{1,16}(,\d{1,16})*$/, 'is numbers with commas between them'),
+    v.regex(/^\d{1,16}(,\d{1,16})*$/, 'must be a comma-separated list of numbers'),
     v.transform((text) => text.split(',').map(Number)),
     v.maxLength(limits.listPageMax),
   ),

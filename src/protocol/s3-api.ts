@@ -25,8 +25,8 @@ import type { TypeOf } from './schema/typed.ts';
 import { flag, hex, logIndex, path, text, wallMs, whole } from './schema/values.ts';
 
 const user = v.object({ name: v.string(), uid: whole, gid: whole, groups: v.array(whole) });
-const bucketName = v.pipe(v.string(), v.regex(/^[a-z0-9.-]{3,63}$/, 'is the name of a bucket'));
-const versionId = v.pipe(v.string(), v.regex(/^(?:null|[0-9a-f]{20})$/, 'is a version id'));
+const bucketName = v.pipe(v.string(), v.regex(/^[a-z0-9.-]{3,63}$/, 'must be a valid bucket name'));
+const versionId = v.pipe(v.string(), v.regex(/^(?:null|[0-9a-f]{20})$/, 'must be a valid version id'));
 
 /** `text` is the string to sign, one character per byte. Without `day`, the signature is of version 2. */
 export const s3TicketRequest = v.object({
@@ -173,7 +173,7 @@ export const s3PagesRequest = v.object({
     v.array(v.object({ ...s3KeysQuery.entries, limit: v.pipe(whole, v.minValue(1)) })),
     v.check(
       (pages) => pages.reduce((rows, page) => rows + pageRows(page), 0) <= pageRowsMax,
-      'must ask for at most one full page of rows together',
+      'must not exceed one full page of rows in total',
     ),
   ),
 });

@@ -36,7 +36,7 @@ export class Configuration {
     const read = await readProfiles(path);
     const isMissing = read.problem === undefined && profile !== usualProfile && !read.profiles.has(profile);
     const names = [...read.profiles.keys()].join(', ');
-    return new Configuration(path, profile, isMissing ? { ...read, problem: `there is no profile '${escapeControls(profile)}'${names === '' ? '' : `, only ${names}`}` } : read);
+    return new Configuration(path, profile, isMissing ? { ...read, problem: `there is no profile '${escapeControls(profile)}'${names === '' ? '' : ` (available: ${names})`}` } : read);
   }
 
   get names(): readonly string[] {
@@ -59,8 +59,8 @@ export class Configuration {
 
   /** Writes one option of the profile, or removes it; a profile is made when it is missing. */
   async change(option: string, value: string | undefined): Promise<void> {
-    if (this.path === undefined) throw new OffshoreError('not-found', {}, { message: 'HOME is not set, so there is no folder for a configuration file' });
-    if (!profileName.test(this.profile)) throw new OffshoreError('invalid-name', {}, { message: `Invalid name of a profile: '${this.profile}'` });
+    if (this.path === undefined) throw new OffshoreError('not-found', {}, { message: 'Cannot locate the configuration file: HOME is not set' });
+    if (!profileName.test(this.profile)) throw new OffshoreError('invalid-name', {}, { message: `Invalid profile name: '${this.profile}'` });
     const { profiles, problem } = await readProfiles(this.path);
     if (problem !== undefined) throw new OffshoreError('bad-option', {}, { message: problem });
     const changed = new Map(profiles.get(this.profile));

@@ -146,7 +146,7 @@ export class Interpreter implements InterpreterPort {
     const expanded: Argument[] = [];
     for (const word of words) {
       const result = expandWord(word, this.#session.lookup);
-      if (result.kind === 'too-many' || expanded.length > limits.shellWordsMax) throw new UsageProblem('too many words: braces make more than 10,000');
+      if (result.kind === 'too-many' || expanded.length > limits.shellWordsMax) throw new UsageProblem('too many words: brace expansion is limited to 10,000');
       expanded.push(...result.arguments);
     }
     return this.#unalias(expanded);
@@ -168,7 +168,7 @@ export class Interpreter implements InterpreterPort {
   }
 
   #openRead(target: string, signal: AbortSignal): { readonly input: Input; close(): Promise<void> } {
-    if (target.startsWith(remotePrefix)) throw new UsageProblem(`to read a file of the cluster, use a pipe: cat PATH | …`);
+    if (target.startsWith(remotePrefix)) throw new UsageProblem(`to read a file in the cluster, use a pipe: cat PATH | …`);
     const { pull, close } = pullFrom(named(readLocal(redirectedPath(this.#session, target), signal), target));
     return { input: new ByteInput(pull), close };
   }
@@ -224,7 +224,7 @@ export class Interpreter implements InterpreterPort {
 
   async #executeWithin(command: ShellCommand, run: CommandStreams & Pick<CommandRun, 'name' | 'errors'>, deadline: Deadline): Promise<number> {
     try {
-      if (command.color !== undefined && !['auto', 'always', 'never'].includes(command.color)) throw new UsageProblem('--color is auto, always or never');
+      if (command.color !== undefined && !['auto', 'always', 'never'].includes(command.color)) throw new UsageProblem('--color must be auto, always or never');
       command.bind({
         ...run, signal: deadline.signal, session: this.#session, operationId: this.#session.drawOperationId(),
         interpreter: new Interpreter(this.#session, this.registry, this.depth + 1),
@@ -260,7 +260,7 @@ class Deadline {
       return;
     }
     const ms = parseDuration(text);
-    if (ms === undefined) throw new UsageProblem('--timeout is a time such as 30s or 5m');
+    if (ms === undefined) throw new UsageProblem('--timeout must be a duration such as 30s or 5m');
     const deadline = withTimeout(outer, ms, session.deps.clock);
     this.cancel = () => deadline[Symbol.dispose]();
     this.signal = deadline.signal;

@@ -9,21 +9,21 @@ export const generalHelp = `offshore: a distributed file system
 
 Usage:
   offshore shell                     open the shell
-  offshore COMMAND …                 run one command of the shell: offshore ls /
-  offshore help                      list these commands; help COMMAND explains one
+  offshore COMMAND …                 run one shell command: offshore ls /
+  offshore help                      list the commands; help COMMAND describes one
   offshore cluster up|down|status …  run a cluster on this machine
-  offshore join                      run a node with an invitation of a cluster
-  offshore service add               the same as a service of systemd
+  offshore join                      join a cluster as a node, using an invitation
+  offshore service add               join, and run the node as a systemd service
   offshore --role=tracker …          run a tracker
   offshore --role=seeder …           run a seeder
   offshore --role=gateway …          run a gateway: the console, WebDAV and links
-  offshore --role=s3 …               serve the folder /s3 to S3 programs
-  offshore --role=tracker,seeder …   run several of them in one process
+  offshore --role=s3 …               serve the directory /s3 to S3 clients
+  offshore --role=tracker,seeder …   run several roles in one process
   offshore health [--url URL]        exit 0 if a node is ready, else 5
   offshore version [--json]
-  offshore licences [--texts]        show the parts of the program and their licences
+  offshore licences [--texts]        list bundled components and their licences
 
-Each of these has a --help of its own: offshore --role=seeder --help
+Add --help for details, for example: offshore --role=seeder --help
 
 Examples:
   offshore cluster up --detach
@@ -31,18 +31,24 @@ Examples:
   OFFSHORE_TRACKER=http://10.0.0.1:7001,http://10.0.0.2:7001 offshore ls /photos
 `;
 
-export const joinHelp = `offshore join: make this machine a node of a closed cluster
+export const joinHelp = `offshore join: add this machine to a closed cluster as a node
 
 Usage:
   offshore join [OPTION…]          run the node in the foreground
-  offshore service add [OPTION…]   write its unit of systemd, and start that;
+  offshore service add [OPTION…]   install and start it as a systemd service;
                                    --dry-run only prints the unit
 
-Both ask for the string that "offshore invite seeder NAME" printed, or take it
-from OFFSHORE_INVITE or a pipe. It says role, name and trackers. Options are
-those of the role (offshore --role=seeder --help). Without them the node listens
-on the address by which this machine reaches the trackers, and keeps its data in
-/var/lib/offshore/NAME; for a user other than root in ~/.local/share/offshore.
+Both commands prompt for an invitation (see "offshore invite"), or read it from
+OFFSHORE_INVITE or a pipe. The invitation specifies the node's role, its name
+and the trackers. For the options of a role, see offshore --role=ROLE --help.
+
+By default the node listens on the address that this machine uses to reach the
+trackers. It stores its data in /var/lib/offshore/NAME, or for users other than
+root in ~/.local/share/offshore/NAME.
+
+The service runs as the user "offshore", which is created if necessary. That
+user must be able to read the files given to --certificate and
+--certificate-key, so keep them outside root's home directory.
 
 Examples:
   offshore join --data /mnt/disk2/offshore
@@ -51,7 +57,7 @@ Examples:
 
 export function roleHelp(role: RoleName): string {
   switch (role) {
-    case 'tracker': return `offshore --role=tracker: metadata of the file system, replicated by Raft
+    case 'tracker': return `offshore --role=tracker: store file system metadata, replicated with Raft
 
 ${describe({ ...trackerTable, ...processTable })}
 
@@ -61,7 +67,7 @@ Examples:
   offshore --role=tracker,seeder --id=pc1 --listen=10.0.0.1:7000 --data=/var/lib/offshore \\
     --peers=pc1=http://10.0.0.1:7000,pc2=http://10.0.0.2:7000,pc3=http://10.0.0.3:7000
 ${commonNotes}`;
-    case 'seeder': return `offshore --role=seeder: chunks of files on one disk
+    case 'seeder': return `offshore --role=seeder: store file chunks on one disk
 
 ${describe({ ...seederTable, ...processTable })}
 
@@ -70,55 +76,55 @@ Examples:
   OFFSHORE_ROLE=seeder OFFSHORE_ID=seeder-2 OFFSHORE_LISTEN=:7101 OFFSHORE_ADVERTISE=http://10.0.0.2:7101 \\
     OFFSHORE_TRACKERS=http://10.0.0.1:7001 OFFSHORE_DATA=/disks/2 OFFSHORE_ZONE=rack-2 offshore
 ${commonNotes}`;
-    case 'gateway': return `offshore --role=gateway: the web console, WebDAV, and files by links
+    case 'gateway': return `offshore --role=gateway: serve the web console, WebDAV and shared links
 
 ${describe({ ...gatewayTable, ...processTable })}
 
 Examples:
   offshore --role=gateway --id=gateway-1 --listen=127.0.0.1:7201 --trackers=http://127.0.0.1:7001,http://127.0.0.1:7002
-  offshore config set gateway https://files.example.org     where links lead, if a proxy with TLS stands before it
+  offshore config set gateway https://files.example.org     set the base URL of links behind a TLS proxy
   offshore share /report.pdf --expires 2d
 ${commonNotes}`;
-    case 's3': return `offshore --role=s3: the directories in /s3 as buckets, for programs that speak S3
+    case 's3': return `offshore --role=s3: serve the directories in /s3 as S3 buckets
 
 ${describe({ ...s3Table, ...processTable })}
 
 Examples:
-  offshore invite s3 s3-1     as root; then, with that string in OFFSHORE_INVITE:
+  offshore invite s3 s3-1     as root; put the invitation in OFFSHORE_INVITE
   offshore --role=s3 --listen=127.0.0.1:7100 --data=/var/lib/offshore/s3-1
-  offshore key add --s3       the key that a program signs with
+  offshore key add --s3       create an access key for an S3 client
 ${commonNotes}`;
     default: return unreachable(role);
   }
 }
 
 const commonNotes = `
-Every option is also an environment variable (--log-level is
-OFFSHORE_LOG_LEVEL); a flag wins. SIGTERM stops cleanly. Logs are JSON lines on
-standard error.
+Every option can also be set in the environment (OFFSHORE_LOG_LEVEL for
+--log-level); flags take precedence. SIGTERM shuts the node down cleanly. Logs
+are written to standard error as JSON lines.
 
-One process may have several roles: --role=tracker,seeder. They share the
-options. With --listen=10.0.0.1:7000 the tracker uses port 7000, the seeder 7001,
-the gateway 7002 and S3 7003, of those that run here. Each has its own folder in
---data. Without --trackers they use the trackers in --peers. --tracker-NAME,
---seeder-NAME, --gateway-NAME and --s3-NAME give an option to one role:
---seeder-data=/disk.
+One process can run several roles, which share its options:
+--role=tracker,seeder. They use consecutive ports starting at --listen, in the
+order tracker, seeder, gateway, S3. Each has its own subdirectory of --data.
+--trackers defaults to the trackers in --peers. To set an option for one role,
+prefix it with the role's name: --seeder-data=/disk. --log-level, --mount-point
+and --allowed-hosts apply to the whole process and cannot be prefixed.
 `;
 
 export const clusterHelp = `offshore cluster: run a cluster on this machine
 
 Usage:
   offshore cluster up [--detach]       start all nodes, and wait until they are ready
-  offshore cluster up --restore FILE   begin all trackers with a backup; seeders keep
-                                       their data
-  offshore cluster down                stop all nodes; their data stays
-  offshore cluster status              show state, process and address of every node
-  offshore cluster kill NODE…          end nodes as a crash would (SIGKILL)
+  offshore cluster up --restore FILE   restore all trackers from a backup; seeders
+                                       keep their data
+  offshore cluster down                stop all nodes and keep their data
+  offshore cluster status              show each node's state, PID and address
+  offshore cluster kill NODE…          kill nodes to simulate a crash (SIGKILL)
   offshore cluster stop NODE…          stop nodes cleanly (SIGTERM), and wait
-  offshore cluster start NODE…         start nodes again, with their data
-  offshore cluster start NODE… --join  start new nodes, or old ones with an empty disk.
+  offshore cluster start NODE…         restart stopped nodes with their data
+  offshore cluster start NODE… --join  start new or existing nodes with an empty disk.
                                        A tracker then waits for "offshore tracker add"
-                                       or "replace", a seeder that lost its disk for
+                                       or "replace"; an existing seeder waits for
                                        "offshore seeder replace"
 
 ${describe(clusterTable, 'cluster-')}

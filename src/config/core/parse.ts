@@ -95,7 +95,7 @@ function find(name: string, prefix: string, given: Arguments, env: Env): Found |
 export function unknownFlags(given: Arguments, known: ReadonlySet<string>): readonly OptionProblem[] {
   return [...given.flags.keys()].filter((flag) => !known.has(flag)).map((flag) => {
     const near = nearest(flag, known);
-    return { option: `--${flag}`, problem: `is no option here${near === undefined ? '' : `; did you mean --${near}?`}` };
+    return { option: `--${flag}`, problem: `is not a valid option${near === undefined ? '' : `; did you mean --${near}?`}` };
   });
 }
 

@@ -29,14 +29,14 @@ test('a tracker that joins asks the others, and need not be listed itself', () =
   assert.equal(read.value.roles[0]?.options, { id: 't4', listen: { host: '127.0.0.1', port: 7004 }, advertise: 'http://h:4', peers: [{ name: 't1', url: 'http://h:1' }], start: 'join', data: '/d' });
   const unlisted = readRoleOptions([...joining, '--peers=t1=http://h:1'], {});
   assert.is(unlisted.ok && unlisted.value.roles[0]?.options.advertise, 'http://127.0.0.1:7004');
-  assert.match(problemsOf([...joining, '--peers=t4=http://h:4']).join(), 'names nobody to ask');
-  assert.match(problemsOf([...joining, '--listen=:7004', '--peers=t1=http://h:1']).join(), '--advertise is needed');
+  assert.match(problemsOf([...joining, '--peers=t4=http://h:4']).join(), 'must list at least one other tracker');
+  assert.match(problemsOf([...joining, '--listen=:7004', '--peers=t1=http://h:1']).join(), '--advertise is required');
 });
 
 test('further host names are a list, of names only', () => {
   const read = readRoleOptions([...trackerFlags, '--allowed-hosts=a.example, b.example'], {});
   assert.equal(read.ok && read.value.allowedHosts, ['a.example', 'b.example']);
-  assert.match(problemsOf([...trackerFlags, '--allowed-hosts=http://a.example']).join(), '--allowed-hosts has "http://a.example", which is no host name');
+  assert.match(problemsOf([...trackerFlags, '--allowed-hosts=http://a.example']).join(), '--allowed-hosts has the invalid entry "http://a.example": expected host names');
 });
 
 test('a seeder has defaults for what is not given', () => {
@@ -55,14 +55,14 @@ test('a gateway needs no folder, and says by which address people reach it', () 
   const flags = ['--role=gateway', '--id=g1', '--trackers=http://h:1'];
   const read = readRoleOptions([...flags, '--listen=127.0.0.1:7201'], {});
   assert.equal(read.ok && read.value.roles, [{ role: 'gateway', options: { id: 'g1', listen: { host: '127.0.0.1', port: 7201 }, advertise: 'http://127.0.0.1:7201', trackers: ['http://h:1'] } }]);
-  assert.equal(problemsOf([...flags, '--listen=:7201']), ['--advertise is needed: others cannot reach a gateway by http://0.0.0.0:7201']);
-  assert.match(problemsOf([...flags, '--listen=:1', '--zone=z']).join(), '--zone is no option here');
+  assert.equal(problemsOf([...flags, '--listen=:7201']), ['--advertise is required: other machines cannot reach the gateway role at http://0.0.0.0:7201']);
+  assert.match(problemsOf([...flags, '--listen=:1', '--zone=z']).join(), '--zone is not a valid option');
 });
 
 test('of three roles in one process every two are compared', () => {
   const common = ['--role=tracker,seeder,gateway', '--peers=t=http://h:1', '--trackers=http://h:1', '--data=/d', '--tracker-id=t', '--seeder-id=s', '--gateway-id=s'];
   const listens = ['--tracker-listen=127.0.0.1:1', '--seeder-listen=127.0.0.1:2', '--gateway-listen=127.0.0.1:1'];
-  assert.equal(problemsOf([...common, ...listens]), ['--listen is port 1 for two roles; give --tracker-listen and --gateway-listen']);
+  assert.equal(problemsOf([...common, ...listens]), ['--listen cannot use port 1 for two roles; set --tracker-listen and --gateway-listen']);
 });
 
 test('every option may come from the environment; a flag wins', () => {
@@ -116,12 +116,12 @@ test('ports in a row are for the roles that share an address; one given for a ro
   assert.equal(placesOf(['--role=tracker,seeder'], { ...machine, OFFSHORE_TRACKER_LISTEN: '10.0.0.1:7009' }), ['tracker pc1 10.0.0.1:7009 http://10.0.0.1:7000', 'seeder pc1 10.0.0.1:7000 http://10.0.0.1:7000']);
   assert.equal(placesOf(['--role=tracker,seeder', '--listen=:7000', '--advertise=http://10.0.0.1:7000'], machine), ['tracker pc1 0.0.0.0:7000 http://10.0.0.1:7000', 'seeder pc1 0.0.0.0:7001 http://10.0.0.1:7001']);
   assert.equal(placesOf(['--role=tracker,seeder', '--listen=:7000', '--advertise=http://10.0.0.1:7000', '--seeder-listen=:7101'], machine), ['tracker pc1 0.0.0.0:7000 http://10.0.0.1:7000', 'seeder pc1 0.0.0.0:7101 http://10.0.0.1:7101']);
-  assert.equal(placesOf(['--role=tracker,seeder', '--listen=10.0.0.1:65535'], machine), ['--listen leaves no port for the seeder: it would be 65536']);
+  assert.equal(placesOf(['--role=tracker,seeder', '--listen=10.0.0.1:65535'], machine), ['--listen leaves no port for the seeder role: 65536 is out of range']);
 });
 
 test('a process that listens on every address is reached where its tracker is', () => {
   assert.equal(placesOf(['--role=tracker,seeder', '--listen=:7000'], machine), ['tracker pc1 0.0.0.0:7000 http://10.0.0.1:7000', 'seeder pc1 0.0.0.0:7001 http://10.0.0.1:7001']);
-  assert.equal(placesOf(['--role=tracker,seeder', '--listen=:8000'], machine), ['--advertise is needed: others cannot reach a seeder by http://0.0.0.0:8001']);
+  assert.equal(placesOf(['--role=tracker,seeder', '--listen=:8000'], machine), ['--advertise is required: other machines cannot reach the seeder role at http://0.0.0.0:8001']);
 });
 
 test('a disk is asked for by its folder, and "none" asks for none', () => {
@@ -134,22 +134,22 @@ test('a disk is asked for by its folder, and "none" asks for none', () => {
 });
 
 test('wrong peers are told once, not as missing trackers too', () => {
-  assert.equal(placesOf(['--role=tracker,seeder', '--peers=10.0.0.1'], machine), ['--peers has "10.0.0.1", which is not NAME=URL such as tracker-1=http://127.0.0.1:7001, not "10.0.0.1"']);
+  assert.equal(placesOf(['--role=tracker,seeder', '--peers=10.0.0.1'], machine), ['--peers has the invalid entry "10.0.0.1": expected NAME=URL pairs such as tracker-1=http://127.0.0.1:7001, not "10.0.0.1"']);
 });
 
 test('what is wrong is named', () => {
   const cases: readonly [readonly string[], string][] = [
-    [trackerFlags.map((flag) => flag.replace('t1=http', 't3=http')), '--peers has no entry for --id t1: it names all founding trackers, this one included'],
-    [[...trackerFlags, '--advertise=http://h:5'], '--advertise is http://h:5, but --peers says http://h:1 for t1'],
-    [[...trackerFlags, '--peers=http://h:1'], '--peers has "http://h:1", which is not NAME=URL such as tracker-1=http://127.0.0.1:7001'],
-    [[...trackerFlags, '--peers=t1=http://h:1,t1=http://h:2'], '--peers names t1 or http://h:2 twice'],
+    [trackerFlags.map((flag) => flag.replace('t1=http', 't3=http')), '--peers has no entry for --id t1: it must list all initial trackers, including this one'],
+    [[...trackerFlags, '--advertise=http://h:5'], '--advertise is http://h:5, but --peers lists http://h:1 for t1'],
+    [[...trackerFlags, '--peers=http://h:1'], '--peers has the invalid entry "http://h:1": expected NAME=URL pairs such as tracker-1=http://127.0.0.1:7001'],
+    [[...trackerFlags, '--peers=t1=http://h:1,t1=http://h:2'], '--peers must list t1 and http://h:2 only once'],
     [[...trackerFlags, '--data'], '--data needs a value: DIR'],
-    [[...trackerFlags, 'stray'], 'stray is not expected: options of roles begin with "--"'],
-    [[...trackerFlags, '--log-level=loud'], '--log-level is one of debug, info, warn, error, silent, not "loud"'],
-    [[...seederFlags, '--listen=:7101'], '--advertise is needed: others cannot reach a seeder by http://0.0.0.0:7101'],
+    [[...trackerFlags, 'stray'], 'stray is not expected: options must begin with "--"'],
+    [[...trackerFlags, '--log-level=loud'], '--log-level must be one of debug, info, warn, error, silent, not "loud"'],
+    [[...seederFlags, '--listen=:7101'], '--advertise is required: other machines cannot reach the seeder role at http://0.0.0.0:7101'],
     [[...seederFlags, '--trackers=http://h:1,127.0.0.1:7001'], '--trackers: "127.0.0.1:7001" must begin with http://'],
-    [[...seederFlags, '--trackers=http://h:1/path'], '--trackers: "http://h:1/path" is no address such as http://127.0.0.1:7001'],
-    [[...seederFlags, '--capacity=lots'], '--capacity is a size such as 500G, not "lots"'],
+    [[...seederFlags, '--trackers=http://h:1/path'], '--trackers: "http://h:1/path" must be a URL such as http://127.0.0.1:7001'],
+    [[...seederFlags, '--capacity=lots'], '--capacity must be a size such as 500G, not "lots"'],
   ];
   for (const [argv, problem] of cases) assert.ok(problemsOf(argv).some((each) => each.startsWith(problem)), `${argv.join(' ')}: ${problemsOf(argv).join(' | ')}`);
 });

@@ -100,14 +100,14 @@ export function readRoleOptions(argv: readonly string[], givenEnv: Env): ReadRol
   const read: ReadRole[] = [];
   for (const role of roles) read.push(readRole(role, { ...asked, tracker: urlOfTracker(read) }));
   const problems = [
-    ...given.words.map((word) => ({ option: word, problem: 'is not expected: options of roles begin with "--"' })),
+    ...given.words.map((word) => ({ option: word, problem: 'is not expected: options must begin with "--"' })),
     ...unknownFlags(given, knownFlags(roles)),
     ...common.problems,
     ...read.flatMap((each) => (each.ok ? [] : each.problems)),
   ];
   const options = read.flatMap((each) => (each.ok ? [invited(each.value, invitations)] : []));
   const stray = invitations.find((each) => !roles.some((role) => role === each?.role));
-  if (stray !== undefined) problems.push({ option: 'OFFSHORE_INVITE', problem: `is for ${stray.role} ${stray.name}${stray.role === 'user' ? ': give it to "offshore login"' : ', and this process has no such role'}` });
+  if (stray !== undefined) problems.push({ option: 'OFFSHORE_INVITE', problem: `is for ${stray.role} ${stray.name}${stray.role === 'user' ? ': use it with "offshore login"' : ', but this process does not run that role'}` });
   problems.push(...conflicts(options));
   const logLevel = common.values['log-level'];
   if (problems.length > 0 || logLevel === undefined) return { ok: false, problems };
@@ -134,7 +134,7 @@ function invited(each: RoleOptions, invitations: readonly (Invitation | undefine
 
 function parseRoles(text: string): { readonly roles: readonly RoleName[]; readonly problems: readonly OptionProblem[] } {
   const parts = text.split(',').map((each) => each.trim());
-  if (parts.some((part) => !(roleNames as readonly string[]).includes(part))) return { roles: [], problems: [{ option: '--role', problem: `is a comma list of ${roleNames.join(', ')}, not "${text}"` }] };
+  if (parts.some((part) => !(roleNames as readonly string[]).includes(part))) return { roles: [], problems: [{ option: '--role', problem: `must be a comma-separated list of ${roleNames.join(', ')}, not "${text}"` }] };
   return { roles: roleNames.filter((name) => parts.includes(name)), problems: [] };
 }
 
@@ -189,16 +189,16 @@ function readTracker(asked: Asked): ReadRole {
   if (problems.length > 0 || id === undefined || listen === undefined || peers === undefined || data === undefined) return { ok: false, problems };
   const start = values.join === true ? 'join' : 'found';
   const self = peers.find((peer) => peer.name === id);
-  if (self === undefined && start === 'found') return refuse('--peers', `has no entry for --id ${id}: it names all founding trackers, this one included. A tracker that comes later starts with --join`);
-  if (self !== undefined && values.advertise !== undefined && values.advertise !== self.url) return refuse('--advertise', `is ${values.advertise}, but --peers says ${self.url} for ${id}`);
+  if (self === undefined && start === 'found') return refuse('--peers', `has no entry for --id ${id}: it must list all initial trackers, including this one. To add a tracker to an existing cluster, use --join`);
+  if (self !== undefined && values.advertise !== undefined && values.advertise !== self.url) return refuse('--advertise', `is ${values.advertise}, but --peers lists ${self.url} for ${id}`);
   const advertise = self?.url ?? values.advertise ?? toBaseUrl(listen);
-  if (self === undefined && values.advertise === undefined && (isWildcard(listen.host) || listen.port === 0)) return refuse('--advertise', `is needed: others cannot reach a tracker by ${advertise}`);
-  if (start === 'join' && values.restore !== undefined) return refuse('--restore', 'is for trackers that found a cluster: one that joins gets everything from the others');
+  if (self === undefined && values.advertise === undefined && (isWildcard(listen.host) || listen.port === 0)) return refuse('--advertise', `is required: other machines cannot reach the tracker role at ${advertise}`);
+  if (start === 'join' && values.restore !== undefined) return refuse('--restore', 'cannot be used with --join: a joining tracker gets its state from the other trackers');
   const restore = values.restore === undefined ? {} : { restore: values.restore, ...(values.keys === 'root' ? { restoredKeys: values.keys } : {}) };
   const chunks = values.chunks === 'local' ? { chunks: values.chunks } : {};
   const guards = { ...(values['marker-file'] === undefined ? {} : { markerFile: values['marker-file'] }), ...(values['require-secret'] === true ? { requiresSecret: true as const } : {}) };
   const known = start === 'join' ? peers.filter((peer) => peer !== self) : peers;
-  if (known.length === 0) return refuse('--peers', 'names nobody to ask: with --join it names trackers of the cluster');
+  if (known.length === 0) return refuse('--peers', 'must list at least one other tracker of the cluster when --join is used');
   const sorted = [...known].sort((a, b) => (a.name < b.name ? -1 : 1)).map((peer) => ({ name: peer.name as NodeName, url: peer.url }));
   return { ok: true, value: { role: 'tracker', options: { id: id as NodeName, listen, advertise, peers: sorted, start, ...restore, ...chunks, ...guards, data: ownFolder('tracker', data, asked) } } };
 }
@@ -228,7 +228,7 @@ function readFront(role: 'gateway' | 's3', asked: Asked): ReadRole {
   const place = ownPlace(role, { ...values, listen: values.listen }, asked);
   if ('ok' in place) return place;
   const { data, certificate: chain, 'certificate-key': key, 'access-log': accessLog } = values;
-  if ((chain === undefined) !== (key === undefined)) return refuse('--certificate', 'and --certificate-key are given together');
+  if ((chain === undefined) !== (key === undefined)) return refuse('--certificate', 'and --certificate-key must be used together');
   const options: GatewayOptions = {
     id: id as NodeName, ...place, trackers,
     ...(data === undefined ? {} : { data: ownFolder(role, data, asked) }),
@@ -249,11 +249,11 @@ function ownPlace(role: RoleName, values: { readonly listen: HostPort; readonly 
   const offsetOf = (option: string): number => (isOwn(role, option, given, env) ? 0 : roles.filter((each) => !isOwn(each, option, given, env)).indexOf(role));
   const { host, port } = values.listen;
   const listen = port === 0 ? values.listen : { host, port: port + offsetOf('listen') };
-  if (listen.port > portMax) return refuse('--listen', `leaves no port for the ${role}: it would be ${listen.port}`);
+  if (listen.port > portMax) return refuse('--listen', `leaves no port for the ${role} role: ${listen.port} is out of range`);
   const isBesideTracker = values.advertise === undefined ? isWildcard(host) : values.advertise === tracker;
   if (isBesideTracker && tracker !== undefined && port !== 0) return { listen, advertise: tracker.replace(/\d+$/, String(listen.port)) };
   const advertise = values.advertise === undefined ? reachable(role, listen) : nextUrl(values.advertise, offsetOf('advertise'));
-  if (advertise === undefined) return refuse('--advertise', `leaves no port for the ${role}`);
+  if (advertise === undefined) return refuse('--advertise', `leaves no port for the ${role} role`);
   return typeof advertise === 'string' ? { listen, advertise } : advertise;
 }
 
@@ -265,8 +265,8 @@ function nextUrl(url: string, offset: number): string | undefined {
 
 /** The URL of the address listened on, where others can use it. */
 function reachable(role: RoleName, listen: HostPort): string | ReadRole {
-  if (isWildcard(listen.host)) return refuse('--advertise', `is needed: others cannot reach a ${role} by ${toBaseUrl(listen)}`);
-  return listen.port === 0 ? refuse('--advertise', 'is needed when --listen takes any free port') : toBaseUrl(listen);
+  if (isWildcard(listen.host)) return refuse('--advertise', `is required: other machines cannot reach the ${role} role at ${toBaseUrl(listen)}`);
+  return listen.port === 0 ? refuse('--advertise', 'is required when --listen uses port 0') : toBaseUrl(listen);
 }
 
 /**
@@ -295,12 +295,12 @@ function conflicts(roles: readonly RoleOptions[]): OptionProblem[] {
 
 function conflictsOf(first: RoleOptions, second: RoleOptions): OptionProblem[] {
   const problems: OptionProblem[] = [];
-  const cure = (name: string): string => `give --${first.role}-${name} and --${second.role}-${name}`;
+  const cure = (name: string): string => `set --${first.role}-${name} and --${second.role}-${name}`;
   const { host, port } = first.options.listen;
   const other = second.options.listen;
   if (port !== 0 && port === other.port && (host === other.host || isWildcard(host) || isWildcard(other.host))) {
-    problems.push({ option: '--listen', problem: `is port ${port} for two roles; ${cure('listen')}` });
+    problems.push({ option: '--listen', problem: `cannot use port ${port} for two roles; ${cure('listen')}` });
   }
-  if ('data' in first.options && 'data' in second.options && first.options.data === second.options.data) problems.push({ option: '--data', problem: `is one folder for two roles; ${cure('data')}` });
+  if ('data' in first.options && 'data' in second.options && first.options.data === second.options.data) problems.push({ option: '--data', problem: `cannot be the same directory for two roles; ${cure('data')}` });
   return problems;
 }

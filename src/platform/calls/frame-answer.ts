@@ -35,11 +35,11 @@ export class FrameAnswerReader {
     if (this.#filled < framePrefixBytes) return more;
     const [headEnd, bodyBytes] = [framePrefixBytes + buffer.readUInt32BE(0), buffer.readUInt32BE(4)];
     if (headEnd > buffer.length || bodyBytes > limits.answerBytesMax)
-      return { kind: 'wrong', reason: 'it is too large' };
+      return { kind: 'wrong', reason: 'response too large' };
     if (this.#filled < headEnd) return more;
     const head = parseResponseHead(buffer.toString('utf8', framePrefixBytes, headEnd));
     if (head === undefined || this.#filled > headEnd + bodyBytes)
-      return { kind: 'wrong', reason: 'it is not one frame' };
+      return { kind: 'wrong', reason: 'malformed response frame' };
     // A JSON body is not retained, so it may use pooled memory.
     const allocate = head.headers[headerNames.contentType] === jsonType ? Buffer.allocUnsafe : Buffer.allocUnsafeSlow;
     const bytes = chunkBuffers.take(bodyBytes) ?? allocate(bodyBytes);

@@ -62,7 +62,7 @@ export class FramedConnection {
     const destroy = (): void => void socket.destroy();
     socket.on('error', destroy).on('end', destroy);
     socket.on('close', () => {
-      const error = new OffshoreError('aborted', { reason: 'the peer hung up' });
+      const error = new OffshoreError('aborted', { reason: 'connection closed by peer' });
       this.#current?.fail?.(error);
       this.#current?.canceller.abort(error);
     });

@@ -67,7 +67,7 @@ function toWholeTest(steps: readonly Step[]): Test {
   );
   assert(
     steps.every(({ type }) => type === 'safe_integer' || type === 'min_value'),
-    'whole numbers of answers have no other bounds',
+    'integers in response schemas may only have a minimum',
   );
   return (value) => Number.isSafeInteger(value) && (value as number) >= least;
 }

@@ -10,7 +10,7 @@ import { className, hex, path } from './values.ts';
 
 export const queryNumber = v.pipe(
   v.string(),
-  v.regex(/^\d{1,16}$/, 'is a whole number'),
+  v.regex(/^\d{1,16}$/, 'must be a non-negative integer'),
   v.transform(Number),
   v.safeInteger(),
 );
@@ -32,7 +32,7 @@ export const queryClass = v.pipe(
   v.transform((name) => classCode(mustExist(parseStorageClass(name), 'the name was checked'))),
 );
 export const queryPath = path;
-export const queryHex = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,64}$/, 'is hex digits'));
+export const queryHex = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,64}$/, 'must be 1 to 64 lower-case hex digits'));
 /** 32 hex digits. */
 export const queryId = hex(32);
 
@@ -45,7 +45,7 @@ export const queryLimit = v.optional(
 /** `INDEX.POSITION`. */
 export const queryChange = v.pipe(
   v.string(),
-  v.regex(/^\d{1,15}\.\d{1,9}$/, 'is an index and a position with a dot between them'),
+  v.regex(/^\d{1,15}\.\d{1,9}$/, 'must have the form INDEX.POSITION'),
   v.transform((given): ChangeName => {
     const [index, position] = given.split('.').map(Number);
     return { index: (index ?? 0) as LogIndex, position: position ?? 0 };

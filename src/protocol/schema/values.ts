@@ -32,7 +32,7 @@ export const flag = v.boolean();
 export const hex = (digits: number) =>
   v.pipe(
     v.string(),
-    v.check((text) => isHex(text, digits), `is ${digits} lower-case hex digits`),
+    v.check((text) => isHex(text, digits), `must be ${digits} lower-case hex digits`),
   );
 /** User-supplied text. A lone surrogate has no UTF-8 encoding, so the log could not store it. */
 export const text = v.pipe(v.string(), v.check(isWellFormed, 'is not well-formed Unicode'));
@@ -57,7 +57,7 @@ export const pageId = meaning<PageId>(hex(64));
 /** A storage class in a request, such as `copies=3`. Responses may name classes of a later release. */
 export const className = v.pipe(
   v.string(),
-  v.check((name) => parseStorageClass(name) !== undefined, 'is like copies=3 or ec=4+2'),
+  v.check((name) => parseStorageClass(name) !== undefined, 'must be a storage class such as copies=3 or ec=4+2'),
 );
 
 /** The numeric code of a class, as stored in keys and records. */
@@ -65,9 +65,9 @@ export const classNumber = meaning<ClassCode>(v.pipe(whole, v.maxValue(0xffff)))
 export const incarnation = meaning<Incarnation>(hex(32));
 /** The name of a node that registers or is added. */
 export const newName = meaning<NodeName>(
-  v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, 'is 1 to 63 letters, digits, dots, dashes')),
+  v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, 'must be 1 to 63 letters, digits, ".", "_" or "-", and start with a letter or digit')),
 );
-export const baseUrl = v.pipe(text, v.regex(/^https?:\/\/[^/\s]{1,300}$/, 'is http://host:port'));
+export const baseUrl = v.pipe(text, v.regex(/^https?:\/\/[^/\s]{1,300}$/, 'must have the form http://host:port'));
 /** The name of a zone or of a host. */
 export const zoneName = v.pipe(text, v.maxLength(255));
 

@@ -29,6 +29,6 @@ export function writeMarker({ data, markerFile }: TrackerOptions): void {
   if (markerFile === undefined || existsSync(markerFile)) return;
   writePrivate(
     markerFile,
-    `A tracker has its data in ${data}. While this file exists, it does not create a new cluster.\n`,
+    `A tracker stores its data in ${data}. While this file exists, it will not create a new cluster.\n`,
   );
 }

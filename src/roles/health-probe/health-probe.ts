@@ -21,36 +21,36 @@ const exitUsage = 2;
 const exitNotReady = 5;
 const exitInterrupted = 130;
 
-const help = `offshore health: is a node ready to serve?
+const help = `offshore health: check whether a node is ready to serve clients
 
 Usage:
   offshore health [--live] [--url URL] [--timeout TIME]
 
 Options:
   --url URL       base URL of the node (default: http://127.0.0.1:7000)
-  --timeout TIME  how long to wait until it is ready (default: 0s, one look)
-  --live          only ask whether its process answers: for what restarts a
-                  node that fails, since no restart helps against a full disk
+  --timeout TIME  how long to wait until it is ready (default: 0s, check once)
+  --live          only check that the process responds. Use this for liveness
+                  probes, because a restart does not fix a full disk
 
-Prints "ok" and exits 0, or says why not and exits ${exitNotReady}.
+Prints "ok" and exits 0, or prints the reason and exits ${exitNotReady}.
 
 Examples:
   offshore health --url http://127.0.0.1:7001
   offshore health --url http://10.0.0.1:7101 --timeout 30s && echo serving
-  docker run --health-cmd 'offshore health --live' ...  # where unhealthy ones are restarted
+  docker run --health-cmd 'offshore health --live' ...  # as a liveness probe
 `;
 
 const table = {
   url: {
     value: 'URL', about: 'base URL of the node', need: { kind: 'default', text: 'http://127.0.0.1:7000' },
-    parse: (text: string) => orProblem(parseBaseUrl(text), 'is a base URL, such as http://127.0.0.1:7001'),
+    parse: (text: string) => orProblem(parseBaseUrl(text), 'must be a base URL, such as http://127.0.0.1:7001'),
   },
   timeout: {
     value: 'TIME', about: 'how long to wait until it is ready', need: { kind: 'default', text: '0s' },
-    parse: (text: string) => orProblem(parseMillis(text), 'is a duration such as 30s'),
+    parse: (text: string) => orProblem(parseMillis(text), 'must be a duration such as 30s'),
   },
   live: {
-    value: '', about: 'only ask whether its process answers', need: { kind: 'default', text: 'false' },
+    value: '', about: 'only check that the process responds', need: { kind: 'default', text: 'false' },
     parse: (text: string) => orProblem(({ '': true, true: true, false: false })[text], 'takes no value'),
   },
 } as const satisfies OptionTable;

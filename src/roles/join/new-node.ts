@@ -29,7 +29,7 @@ const portsTried = 64;
 /** `given`: options of the role, which override the derived ones. Throws `bad-option`. */
 export async function planNewNode(given: readonly string[]): Promise<NewNode> {
   if (given.some(holdsSecret))
-    throw refusal('The invitation is no operand, because ps shows those', 'Run the command without it, and paste it.');
+    throw refusal('The invitation cannot be passed as an argument, because ps would show it', 'Run the command without it, and paste it at the prompt.');
   const invitation = invitationString.parse(await readInvitation());
   if (invitation === undefined)
     throw refusal(
@@ -37,7 +37,7 @@ export async function planNewNode(given: readonly string[]): Promise<NewNode> {
       'It begins with OFSJ1. Check that you copied all of it.',
     );
   const { role, name, trackers } = invitation;
-  if (role === 'user') throw refusal(`This invitation is for the user ${name}`, 'Give it to: offshore login');
+  if (role === 'user') throw refusal(`This invitation is for the user ${name}`, 'Use it with: offshore login');
   const has = (option: string): boolean =>
     given.some((word) => word === `--${option}` || word.startsWith(`--${option}=`));
   const folder = process.getuid?.() === 0 ? `/var/lib/offshore/${name}` : `${homedir()}/.local/share/offshore/${name}`;
@@ -99,8 +99,8 @@ async function freeAddress(trackerUrl: string, firstPort: number): Promise<strin
     const fail = (): void =>
       failed(
         refusal(
-          `This machine has no way to ${trackerUrl}`,
-          'Check the network, or say where the node listens: --listen=ADDRESS:PORT',
+          `This machine cannot reach ${trackerUrl}`,
+          'Check the network, or set the address with --listen=ADDRESS:PORT',
         ),
       );
     socket

@@ -55,12 +55,12 @@ function join({ invitation, data, words, options }: NewNode): Promise<number> {
 
 function addService(node: NewNode): void {
   if (process.getuid?.() !== 0)
-    throw new OffshoreError('permission-denied', { hint: 'Try sudo.' }, { message: 'Only root adds a service' });
+    throw new OffshoreError('permission-denied', { hint: 'Try sudo.' }, { message: 'Adding a service requires root' });
   if (!existsSync('/run/systemd/system'))
     throw new OffshoreError(
       'local-io',
       { hint: 'To run the node without it: offshore join' },
-      { message: 'systemd does not run on this machine' },
+      { message: 'systemd is not running on this machine' },
     );
   const path = `/etc/systemd/system/${unitName(node)}`;
   if (spawnSync('id', [serviceUser]).status !== 0)
@@ -80,7 +80,7 @@ function addService(node: NewNode): void {
   run('systemctl', 'daemon-reload');
   run('systemctl', 'enable', unitName(node));
   run('systemctl', 'restart', unitName(node));
-  process.stderr.write(`${unitName(node)} is started. Its log: journalctl -u ${unitName(node)}\n${nextStep(node)}`);
+  process.stderr.write(`Started ${unitName(node)}. To view its log: journalctl -u ${unitName(node)}\n${nextStep(node)}`);
 }
 
 /** The service's user must be able to read the certificate and append to the access log. */
@@ -88,7 +88,7 @@ function prepareFiles({ options }: NewNode): void {
   const { certificate, accessLog } = frontOptionsOf(options);
   for (const path of certificate === undefined ? [] : [certificate.chain, certificate.key]) {
     if (spawnSync('runuser', ['-u', serviceUser, '--', 'test', '-r', path]).status === 0) continue;
-    const hint = `Give the user ${serviceUser} read access to it and to its folders.`;
+    const hint = `Give the user ${serviceUser} read access to the file and its parent directories.`;
     throw new OffshoreError('permission-denied', { hint }, { message: `The user ${serviceUser} cannot read ${path}` });
   }
   if (accessLog === undefined) return;
@@ -96,7 +96,7 @@ function prepareFiles({ options }: NewNode): void {
   if (!existsSync(dirname(accessLog))) run('install', '-d', '-m', '750', ...owner, '--', dirname(accessLog));
   if (!existsSync(accessLog)) run('install', '-m', '640', ...owner, '--', '/dev/null', accessLog);
   if (spawnSync('runuser', ['-u', serviceUser, '--', 'test', '-w', accessLog]).status === 0) return;
-  const hint = `Name a new file, or run: chown ${serviceUser} ${shellWord(accessLog)}`;
+  const hint = `Specify a new file, or run: chown ${serviceUser} ${shellWord(accessLog)}`;
   throw new OffshoreError(
     'permission-denied',
     { hint },
@@ -106,7 +106,7 @@ function prepareFiles({ options }: NewNode): void {
 
 function nextStep({ invitation: { role, name }, options }: Pick<NewNode, 'invitation' | 'options'>): string {
   return role === 'tracker'
-    ? `Then, as root of the cluster: offshore tracker add ${name} ${options.roles[0]?.options.advertise ?? ''}\n`
+    ? `Next, run as the cluster's root user: offshore tracker add ${name} ${options.roles[0]?.options.advertise ?? ''}\n`
     : '';
 }
 

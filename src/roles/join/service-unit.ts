@@ -58,7 +58,7 @@ LimitNOFILE=65536
 TimeoutStopSec=40s
 Restart=on-failure
 RestartSec=2s
-# Not when it was refused (6), and not after damaged data (9).
+# Do not restart if access was denied (6) or data is damaged (9).
 RestartPreventExitStatus=6 9
 User=${serviceUser}
 Group=${serviceUser}

@@ -38,7 +38,7 @@ export function readClusterFile(dir: string): ClusterFile | undefined {
     throw new OffshoreError('local-io', { path }, { cause: error, message: `cannot read ${path}: ${String(error)}` });
   }
   const value = parse(text);
-  if (!isClusterFile(value)) throw new OffshoreError('local-io', { path }, { message: `${path} is not what "offshore cluster" writes; move it away to start anew` });
+  if (!isClusterFile(value)) throw new OffshoreError('local-io', { path }, { message: `${path} is not a valid cluster file; move it aside to start again` });
   // The folder may have been moved or reached by another path since.
   return { ...value, dir, nodes: value.nodes.map((node) => ({ ...node, data: `${dir}/${node.name}`, log: `${dir}/logs/${node.name}.log` })) };
 }
@@ -78,7 +78,7 @@ export async function withClusterLock<T>(dir: string, clock: Clock, signal: Abor
   while (!tryLock(path)) {
     const holder = readHolder(path);
     if (holder !== undefined && !isAlive(holder)) takeAway(path, holder);
-    else if (clock.monotonicMs() > deadline) throw new OffshoreError('busy', { dir, pid: holder?.pid }, { message: `another "offshore cluster" works on ${dir} (process ${holder?.pid ?? 'unknown'})` });
+    else if (clock.monotonicMs() > deadline) throw new OffshoreError('busy', { dir, pid: holder?.pid }, { message: `another "offshore cluster" is using ${dir} (process ${holder?.pid ?? 'unknown'})` });
     else await sleep(limits.nodePollMs, clock, signal);
   }
   try {

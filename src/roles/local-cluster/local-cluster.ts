@@ -76,7 +76,7 @@ export class LocalCluster {
         let planned = this.#plan(wanted, asked);
         // Before a restore puts the trackers' folders aside.
         const known = (how.kind === 'restore' ? newestSecret : secretOf)(taking(existing?.nodes ?? planned));
-        if (access === 'open' && known !== undefined) throw new OffshoreError('bad-option', {}, { message: '--open is for a new cluster, and this one has a secret. To open it: offshore secure off' });
+        if (access === 'open' && known !== undefined) throw new OffshoreError('bad-option', {}, { message: '--open requires a new cluster, but this one already has a secret. To open it: offshore secure off' });
         const secret = known ?? (access === 'closed' && how.kind === 'again' ? drawIfNew([...planned, ...existing?.nodes ?? []]) : undefined);
         const shape = await this.#withRoomForS3(wanted, { asked, secret }, existing?.nodes ?? []);
         planned = this.#plan(shape, asked);
@@ -91,7 +91,7 @@ export class LocalCluster {
       return { file: this.#mustRead(), started };
     } catch (error) {
       if (started.length > 0) {
-        this.#deps.say('stopping what was started');
+        this.#deps.say('stopping the nodes that were started');
         await this.end(started, 'SIGTERM', new AbortController().signal);
       }
       throw error;
@@ -128,7 +128,7 @@ export class LocalCluster {
         const nowMs = this.#deps.clock.monotonicMs();
         if (seen.kind === 'not-ready') answeredMs ??= nowMs;
         if (answeredMs !== undefined && nowMs - answeredMs > (how.kind === 'join' ? limits.joinerSettleMs : limits.nodeSettleMs)) return;
-        if (nowMs > deadline) throw new OffshoreError('timeout', { node: node.name }, { message: `${node.name} does not answer after ${timeoutMs} ms: ${seen.reason}` });
+        if (nowMs > deadline) throw new OffshoreError('timeout', { node: node.name }, { message: `${node.name} did not respond within ${timeoutMs} ms: ${seen.reason}` });
         await sleep(limits.nodePollMs, this.#deps.clock, signal);
       }
     }));
@@ -170,7 +170,7 @@ export class LocalCluster {
     const gateway = present.find(({ name }) => name === planned?.name) ?? planned;
     if (asked.gateways !== undefined || shape.gateways !== 1 || gateway === undefined) return shape;
     if (present.some((node) => node.name === gateway.name && processOf(node) !== undefined) || (await isPortFree(gateway.port, shape.address))) return shape;
-    this.#deps.say(`no gateway is started, because another program has port ${gateway.port}; "share" needs one`);
+    this.#deps.say(`gateway not started: port ${gateway.port} is already in use; "share" requires a gateway`);
     const { gateways: _, ...rest } = shape;
     return rest;
   }
@@ -180,10 +180,10 @@ export class LocalCluster {
     const node = this.#plan(shape, asked).find(({ role }) => role === 's3');
     const { s3: _, ...rest } = shape;
     if (node === undefined) return shape;
-    if (secret === undefined && asked.s3 !== undefined) throw new OffshoreError('bad-option', {}, { message: '--s3 needs a cluster with users. To see how this one gets them: offshore secure' });
+    if (secret === undefined && asked.s3 !== undefined) throw new OffshoreError('bad-option', {}, { message: '--s3 requires a cluster with users. For setup instructions, run: offshore secure' });
     if (secret === undefined) return rest;
     if (asked.s3 !== undefined || present.some((each) => each.name === node.name && processOf(each) !== undefined) || (await isPortFree(node.port, shape.address))) return shape;
-    this.#deps.say(`no S3 role is started, because another program has port ${node.port}`);
+    this.#deps.say(`S3 role not started: port ${node.port} is already in use`);
     return rest;
   }
 
@@ -192,7 +192,7 @@ export class LocalCluster {
     const fronts = present.filter((node) => isFront(node.role) && !wanted.some(({ name }) => name === node.name));
     await Promise.all(fronts.map((node) => this.#endOne(node, 'SIGTERM', signal)));
     const surplus = fronts.filter(({ role }) => role === 'gateway');
-    if (surplus.length > 0) this.#deps.say(`left out: ${surplus.map(({ name }) => name).join(', ')}. Links that lead there do not work`);
+    if (surplus.length > 0) this.#deps.say(`removed gateways: ${surplus.map(({ name }) => name).join(', ')}. Links that point to them no longer work`);
     return surplus.map(({ url }) => url);
   }
 
@@ -215,7 +215,7 @@ export class LocalCluster {
       else if (isClosed(nodes)) keepRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'go' : 'stay');
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
-      if (secret !== undefined) say(`root's key is not kept (${error.message}); commands find it with OFFSHORE_DISKS=${this.#dir}`);
+      if (secret !== undefined) say(`cannot save root's key (${error.message}); to use it, set OFFSHORE_DISKS=${this.#dir}`);
     }
   }
 
@@ -244,7 +244,7 @@ export class LocalCluster {
 
   #putAside(node: ClusterNode): void {
     const aside = putAside(node.data);
-    if (aside !== undefined) this.#deps.say(`${node.name}: its data is in ${aside} now`);
+    if (aside !== undefined) this.#deps.say(`${node.name}: moved its old data to ${aside}`);
   }
 
   #locked<T>(signal: AbortSignal, change: () => Promise<T>): Promise<T> {
@@ -261,7 +261,7 @@ export class LocalCluster {
     const { nodes } = this.#mustRead();
     return names.map((name) => {
       const node = nodes.find((each) => each.name === name);
-      if (node === undefined) throw new OffshoreError('not-found', { node: name }, { message: `no node "${name}"; there are ${nodes.map((each) => each.name).join(', ')}${cure(name)}` });
+      if (node === undefined) throw new OffshoreError('not-found', { node: name }, { message: `no node "${name}"; the nodes are ${nodes.map((each) => each.name).join(', ')}${cure(name)}` });
       return node;
     });
   }
@@ -271,7 +271,7 @@ export class LocalCluster {
     const wanted = taking(file.nodes).filter((node) => names.includes(node.name) && processOf(node) === undefined);
     for (const node of wanted) {
       if (!(await isPortFree(node.port, file.address))) {
-        throw new OffshoreError('bad-option', { node: node.name, port: node.port }, { message: `port ${node.port}, which ${node.name} needs, is taken by another program; stop it, or use another --base-port and --dir` });
+        throw new OffshoreError('bad-option', { node: node.name, port: node.port }, { message: `port ${node.port}, which ${node.name} needs, is in use by another program; stop it, or use another --base-port and --dir` });
       }
     }
     let current = file;
@@ -314,7 +314,7 @@ export class LocalCluster {
         const nodes = file.nodes.map((each) => (each.name === node.name ? { ...withoutProcess(each), fate: 'gone' as const } : each));
         writeClusterFile({ ...file, nodes, trackerUrls: urlsOf(nodes) });
       });
-      this.#deps.say(`${node.name} was removed from the cluster: it is not started any more`);
+      this.#deps.say(`${node.name} was removed from the cluster and will no longer be started`);
       return { kind: 'gone' };
     }
   }
@@ -365,7 +365,7 @@ function joining(name: string, file: ClusterFile): ClusterNode {
 }
 
 function mustNotRun(node: ClusterNode): void {
-  if (processOf(node) !== undefined) throw new OffshoreError('busy', { node: node.name }, { message: `${node.name} runs: kill or stop it first` });
+  if (processOf(node) !== undefined) throw new OffshoreError('busy', { node: node.name }, { message: `${node.name} is running: kill or stop it first` });
 }
 
 function withoutProcess(node: ClusterNode): ClusterNode {

@@ -11,16 +11,16 @@ const linesRead = 20;
 export function whyEnded(node: ClusterNode): OffshoreError {
   const failure = logTail(node.log, linesRead).split('\n').map(parse).findLast((record) => record?.['event'] === 'role.failed' || record?.['event'] === 'process.started');
   const { code, error } = failure ?? {};
-  if (typeof code !== 'string' || !isErrorCode(code)) return new OffshoreError('unreachable', { node: node.name }, { message: `${node.name} ended; see ${node.log}\n${logTail(node.log, 5)}` });
+  if (typeof code !== 'string' || !isErrorCode(code)) return new OffshoreError('unreachable', { node: node.name }, { message: `${node.name} exited; see ${node.log}\n${logTail(node.log, 5)}` });
   const cure = cures[code]?.(node) ?? `See ${node.log}`;
-  return new OffshoreError(code, { node: node.name }, { message: `${node.name} ended: ${String(error).replace(/ \{.*\}/, '')}\n  ${cure}` });
+  return new OffshoreError(code, { node: node.name }, { message: `${node.name} exited: ${String(error).replace(/ \{.*\}/, '')}\n  ${cure}` });
 }
 
-const replaceIt = ({ name }: ClusterNode): string => `To cure it: offshore cluster start ${name} --join, then: offshore tracker replace ${name}`;
+const replaceIt = ({ name }: ClusterNode): string => `To replace it: offshore cluster start ${name} --join, then: offshore tracker replace ${name}`;
 
 const cures: Readonly<Record<string, (node: ClusterNode) => string>> = {
   'wiped-member': replaceIt, 'log-damaged': replaceIt, 'state-damaged': replaceIt,
-  'member-removed': ({ name, role }) => `To let it in anew: offshore cluster start ${name} --join${role === 'tracker' ? `, then: offshore tracker add ${name} URL` : ''}`,
+  'member-removed': ({ name, role }) => `To add it again: offshore cluster start ${name} --join${role === 'tracker' ? `, then: offshore tracker add ${name} URL` : ''}`,
 };
 
 function parse(line: string): Readonly<Record<string, unknown>> | undefined {

@@ -57,7 +57,7 @@ test('a tracker that joins asks the others, and those that founded the cluster n
   assert.equal(optionsOf(second, { kind: 'restore', file: '/b' }), ['tracker-1,tracker-2,tracker-3', 'found', '/b']);
   assert.equal(urlsOf([...nodes, { ...second, fate: 'gone' }]).length, 4);
   assert.equal(planLaterNode('seeder-2', defaultShape, '/d'), nodes.find((node) => node.name === 'seeder-2'), 'a seeder is as it was planned');
-  for (const name of ['seeder-0', 'tracker-0', 'tracker-100', 'x']) assert.match(messageOf(() => planLaterNode(name, defaultShape, '/d')), '--join takes tracker-1');
+  for (const name of ['seeder-0', 'tracker-0', 'tracker-100', 'x']) assert.match(messageOf(() => planLaterNode(name, defaultShape, '/d')), '--join requires a name of the form tracker-N');
 });
 
 test('a capacity is for seeders alone', () => {
@@ -77,7 +77,7 @@ test('a cluster keeps its trackers and ports; seeders may be added', () => {
   assert.match(messageOf(() => settleShape(shape, { seeders: 1 })), '--seeders is 2 for this cluster');
   assert.match(messageOf(() => settleShape(shape, { trackers: 3 })), '--trackers is 1 for this cluster');
   assert.match(messageOf(() => settleShape(shape, { basePort: 7000 })), '--base-port is 8000 for this cluster');
-  assert.match(messageOf(() => settleShape(undefined, { basePort: 65_500 })), '--base-port leaves no room');
+  assert.match(messageOf(() => settleShape(undefined, { basePort: 65_500 })), '--base-port is too high');
 });
 
 test('a cluster has a gateway unless somebody left it out, one from before there were gateways too', () => {

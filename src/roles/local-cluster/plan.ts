@@ -44,12 +44,12 @@ const loopback = '127.0.0.1';
 export function settleShape(existing: ClusterShape | undefined, asked: Partial<ClusterShape>): ClusterShape {
   const shape = { ...defaultShape, ...existing, ...asked };
   const { gateways = 0 } = asked;
-  if (shape.basePort + portOffsets.gateway + gateways > 65_535) throw refuse('--base-port', 'leaves no room below 65536 for all nodes');
+  if (shape.basePort + portOffsets.gateway + gateways > 65_535) throw refuse('--base-port', 'is too high: the ports of all nodes must be below 65536');
   if (existing === undefined) return shape;
-  if (shape.basePort !== existing.basePort) throw refuse('--base-port', `is ${existing.basePort} for this cluster and cannot change; use another --dir`);
-  if ((shape.address ?? loopback) !== (existing.address ?? loopback)) throw refuse('--address', `is ${existing.address ?? loopback} for this cluster and cannot change; use another --dir`);
-  if (shape.trackers !== existing.trackers) throw refuse('--trackers', `is ${existing.trackers} for this cluster and cannot change; use another --dir`);
-  if (shape.seeders < existing.seeders) throw refuse('--seeders', `is ${existing.seeders} for this cluster; seeders can be added, not dropped`);
+  if (shape.basePort !== existing.basePort) throw refuse('--base-port', `is ${existing.basePort} for this cluster and cannot be changed; use another --dir`);
+  if ((shape.address ?? loopback) !== (existing.address ?? loopback)) throw refuse('--address', `is ${existing.address ?? loopback} for this cluster and cannot be changed; use another --dir`);
+  if (shape.trackers !== existing.trackers) throw refuse('--trackers', `is ${existing.trackers} for this cluster and cannot be changed; use another --dir`);
+  if (shape.seeders < existing.seeders) throw refuse('--seeders', `is ${existing.seeders} for this cluster and cannot be reduced`);
   return shape;
 }
 
@@ -75,7 +75,7 @@ export function planNodes(shape: ClusterShape, dir: string, gateways: 'asked-for
 export function planLaterNode(name: string, shape: ClusterShape, dir: string): PlannedNode {
   const [, role, digits] = /^(tracker|seeder)-([1-9]\d?)$/.exec(name) ?? [];
   if (role === 'seeder') return planNode('seeder', Number(digits), shape, dir);
-  if (role !== 'tracker') throw refuse('--join', `takes tracker-1 to tracker-${portOffsets.seeder - 1} and seeders by such names, not "${name}"`);
+  if (role !== 'tracker') throw refuse('--join', `requires a name of the form tracker-N or seeder-N, with N from 1 to ${portOffsets.seeder - 1}, not "${name}"`);
   return { ...planNode('tracker', Number(digits), shape, dir), fate: 'later' };
 }
 

@@ -9,7 +9,7 @@ import { ownKeys } from '../shell/find-key.ts';
 import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
 
 const usage =
-  'usage: OFFSHORE_PEERS=NAME=URL,… offshore prepare-disks DIR\nDIR has a folder for each node: tracker-1, seeder-1, gateway-1, …\n';
+  'usage: OFFSHORE_PEERS=NAME=URL,… offshore prepare-disks DIR\nDIR must contain a directory for each node: tracker-1, seeder-1, gateway-1, …\n';
 
 export function prepareDisks([dir, ...more]: readonly string[]): number {
   const peers = trackerTable.peers.parse(process.env['OFFSHORE_PEERS'] ?? '');

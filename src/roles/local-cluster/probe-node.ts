@@ -27,7 +27,7 @@ export async function probeNode(url: string, deps: { readonly send: Send; readon
 /** The failed checks of a health report (observe/health), or the status when it is none. */
 function reasonOf(answer: Answer): string {
   const body = parseJson(answer);
-  if (typeof body !== 'object' || body === null || !('checks' in body) || typeof body.checks !== 'object' || body.checks === null) return `answers ${answer.status}`;
+  if (typeof body !== 'object' || body === null || !('checks' in body) || typeof body.checks !== 'object' || body.checks === null) return `HTTP status ${answer.status}`;
   const failed = Object.entries(body.checks).filter(([, result]) => result !== 'ok').map(([name, result]) => `${name}: ${String(result)}`);
-  return failed.length === 0 ? `answers ${answer.status}` : failed.join('; ');
+  return failed.length === 0 ? `HTTP status ${answer.status}` : failed.join('; ');
 }

@@ -65,8 +65,8 @@ function readArguments(argv: readonly string[]): ReadArguments {
   const verb = verbs.find((each) => each === word);
   const { values, problems } = readTable(clusterTable, given, clusterEnv(), 'cluster-');
   const all = [...problems, ...unknownFlags(given, new Set(Object.keys(clusterTable)))];
-  if (verb === undefined) all.push({ option: `"${word}"`, problem: `is none of ${verbs.join(', ')}` });
-  else if (takesNodes(verb) ? nodes.length === 0 : nodes.length > 0) all.push({ option: verb, problem: takesNodes(verb) ? 'needs the name of a node, such as tracker-1' : `takes no names, not "${nodes.join(' ')}"` });
+  if (verb === undefined) all.push({ option: `"${word}"`, problem: `is not a subcommand; use one of ${verbs.join(', ')}` });
+  else if (takesNodes(verb) ? nodes.length === 0 : nodes.length > 0) all.push({ option: verb, problem: takesNodes(verb) ? 'needs the name of a node, such as tracker-1' : `does not accept node names: "${nodes.join(' ')}"` });
   if (all.length > 0 || verb === undefined) return { ok: false, problems: all };
   return { ok: true, verb, nodes, values: values as Values, warnings: ignoredFlags(verb, [...given.flags.keys()]) };
 }
@@ -123,7 +123,7 @@ async function stayUntilInterrupted(brought: BroughtUp, cluster: LocalCluster, s
   const running = new Set<string>(brought.file.nodes.map((node) => node.name));
   while (!signal.aborted) {
     for (const { name, state, log } of await cluster.status(signal).catch(() => [])) {
-      if (state === 'stopped' && running.delete(name)) process.stderr.write(`${name} ended; see ${log}\n`);
+      if (state === 'stopped' && running.delete(name)) process.stderr.write(`${name} exited; see ${log}\n`);
       if (state !== 'stopped') running.add(name);
     }
     await sleep(limits.nodeWatchMs, nodeClock, signal).catch(() => {});

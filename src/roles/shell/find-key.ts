@@ -61,8 +61,8 @@ export function givenKey(env: Env): Credential | undefined {
   if (credential !== undefined) return credential;
   throw new OffshoreError(
     'bad-option',
-    { hint: 'A key begins with OFSK1. To make one: `key add`.' },
-    { message: text === undefined ? `OFFSHORE_KEY_FILE names no file` : `${name} holds no key` },
+    { hint: 'A key begins with OFSK1. To create one: `key add`.' },
+    { message: text === undefined ? 'OFFSHORE_KEY_FILE points to a file that does not exist' : `${name} does not contain a valid key` },
   );
 }
 

@@ -61,10 +61,10 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
     detach: startServing,
     unmount: async (directory, how) => {
       const path = realPath(directory);
-      if (mountedAt(path) !== mountType) throw new OffshoreError('bad-request', { hint: 'See what is mounted with: findmnt -t fuse.offshore' }, { message: 'No cluster is mounted there' });
+      if (mountedAt(path) !== mountType) throw new OffshoreError('bad-request', { hint: 'To list the mounts: findmnt -t fuse.offshore' }, { message: 'No cluster is mounted there' });
       await unmount(path, how).catch((error: unknown) => {
         if (!(error instanceof OffshoreError) || error.code !== 'busy') throw error;
-        throw new OffshoreError('busy', { hint: `Somebody uses it: see fuser -vm ${path}. With --lazy it goes now, and ends when nobody uses it any more.` });
+        throw new OffshoreError('busy', { hint: `To see which processes are using it: fuser -vm ${path}. Use --lazy to detach it now and unmount it once it is no longer busy.` });
       });
     },
   };
@@ -72,9 +72,9 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
 
 /** Undefined where the mount shows owners as the cluster has them: with root's key, and without a key. */
 function ownerOf({ as, powers = [] }: MountWish, me: MeAnswer['user']): MountUser | undefined {
-  if (as !== undefined && (me?.uid !== 0 || me.scopes.length > 0)) throw new OffshoreError('permission-denied', {}, { message: '-o as=caller needs the key of root' });
+  if (as !== undefined && (me?.uid !== 0 || me.scopes.length > 0)) throw new OffshoreError('permission-denied', {}, { message: "-o as=caller requires root's key" });
   if (me === undefined || me.uid === 0) return undefined;
-  if (powers.length > 0) throw new OffshoreError('permission-denied', {}, { message: `-o ${powers.join(',')} needs the key of root` });
+  if (powers.length > 0) throw new OffshoreError('permission-denied', {}, { message: `-o ${powers.join(',')} requires root's key` });
   const idOf = (name: string): number => (/^\d{1,10}$/.test(process.env[name] ?? '') ? Number(process.env[name]) : 0);
   return { user: me, mounter: { uid: idOf('SUDO_UID'), gid: idOf('SUDO_GID') } };
 }
@@ -84,7 +84,7 @@ async function openKept(kept: NonNullable<MountWish['kept']>, directory: string)
   // It may not be there yet.
   const paths = [realPath(kept.folder), join(realPath(dirname(kept.folder)), basename(kept.folder))];
   if (!paths.some((path) => `${path}/`.startsWith(`${directory}/`))) return openDiskCache(kept);
-  throw new OffshoreError('bad-option', {}, { message: `${kept.folder} cannot keep blocks: the cluster will be mounted over it` });
+  throw new OffshoreError('bad-option', {}, { message: `${kept.folder} cannot be used as a cache: the cluster will be mounted over it` });
 }
 
 /** Whoever still uses the directory loses it, and nothing that was written. */

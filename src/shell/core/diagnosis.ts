@@ -22,7 +22,7 @@ export function diagnoseNodes(nodes: readonly NodeSeen[], own: { readonly versio
   const away = nodes.filter(({ error }) => error !== undefined);
   const here = nodes.filter(({ error }) => error === undefined);
   const findings = away.map(({ name, url, error = '' }): Finding => ({ state: here.length === 0 ? 'wrong' : 'look', about: name, text: `${url}: ${error}. ${cureOf(error)}` }));
-  if (here.length > 0) findings.push({ state: 'well', about: 'nodes', text: `${here.length} of ${nodes.length} answer` });
+  if (here.length > 0) findings.push({ state: 'well', about: 'nodes', text: `${here.length} of ${nodes.length} responding` });
   const others = here.filter(({ version, revision }) => version !== own.version || revision !== own.revision);
   findings.push(others.length === 0
     ? { state: 'well', about: 'versions', text: `${own.version} (${own.revision}) everywhere` }
@@ -30,17 +30,17 @@ export function diagnoseNodes(nodes: readonly NodeSeen[], own: { readonly versio
   const skewed = here.filter(({ aheadMs = 0 }) => Math.abs(aheadMs) > skewMsMax);
   findings.push(skewed.length === 0
     ? { state: 'well', about: 'clocks', text: `within ${skewMsMax / 1000} s of this machine's` }
-    : { state: 'look', about: 'clocks', text: `${skewed.map(({ name, aheadMs = 0 }) => `${name} is ${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead' : 'behind'}`).join(', ')}: times of files will be wrong. Synchronise the clocks (NTP)` });
+    : { state: 'look', about: 'clocks', text: `${skewed.map(({ name, aheadMs = 0 }) => `${name} is ${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead' : 'behind'}`).join(', ')}: file timestamps will be wrong. Synchronise the clocks (NTP)` });
   return findings;
 }
 
 /** What a reason for silence means for the person who reads it. */
 export function cureOf(error: string): string {
-  if (/ENOTFOUND|EAI_AGAIN/.test(error)) return 'The name has no address: check its spelling and DNS.';
-  if (/ECONNREFUSED/.test(error)) return 'The machine answers, but no program listens on that port. Start the node, or correct the port.';
-  if (/EHOSTUNREACH|ENETUNREACH/.test(error)) return 'The network has no route to it: check the network.';
-  if (/Timed out|no connection within/i.test(error)) return 'There is no answer: check the firewall, and whether the machine is up.';
-  return 'Look at the log of the node.';
+  if (/ENOTFOUND|EAI_AGAIN/.test(error)) return 'The host name cannot be resolved: check its spelling and DNS.';
+  if (/ECONNREFUSED/.test(error)) return 'The machine is reachable, but nothing is listening on that port. Start the node, or correct the port.';
+  if (/EHOSTUNREACH|ENETUNREACH/.test(error)) return 'There is no route to the host: check the network.';
+  if (/Timed out|no connection within/i.test(error)) return 'There is no response: check the firewall, and whether the machine is up.';
+  return "Check the node's log.";
 }
 
 /** The worst first, otherwise as found. */

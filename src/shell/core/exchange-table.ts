@@ -43,5 +43,5 @@ export function exchangeTable(exchanges: readonly TimedExchange[], nameOf: (url:
     ];
     return { took, cells };
   });
-  return [['NODE', 'REQUEST', 'COUNT', 'TIME', 'ON THE WAY', 'AT THE NODE', 'IN THE LOG', 'SENT', 'GOT'], ...rows.sort((left, right) => right.took - left.took).map(({ cells }) => cells)];
+  return [['NODE', 'REQUEST', 'COUNT', 'TIME', 'NETWORK', 'NODE TIME', 'LOG TIME', 'SENT', 'RECEIVED'], ...rows.sort((left, right) => right.took - left.took).map(({ cells }) => cells)];
 }

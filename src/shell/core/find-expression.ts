@@ -76,7 +76,7 @@ class FindParser {
       if (word === '-a' || word === '-and') this.#at += 1;
       tests.push(this.#one());
     }
-    if (tests.length === 0) throw new Wrong('a test is missing');
+    if (tests.length === 0) throw new Wrong('expected an expression');
     return tests.length === 1 && tests[0] !== undefined ? tests[0] : { kind: 'and', tests };
   }
 
@@ -163,20 +163,20 @@ class FindParser {
       if (letter === 'f') return 'file';
       if (letter === 'd') return 'directory';
       if (letter === 'l') return 'symlink';
-      throw new Wrong('-type takes f, d or l');
+      throw new Wrong('-type must be f, d or l');
     });
   }
 
   #size(): FindTest {
     const match = /^([+-]?)(\d{1,15})([cwbkMGT]?)$/.exec(this.#value('-size'));
-    if (match === null) throw new Wrong('-size takes a number with c, k, M, G or T: +10M');
+    if (match === null) throw new Wrong('-size must be a number with the suffix c, k, M, G or T, such as +10M');
     const unitBytes = { c: 1, w: 2, b: 512, k: 1024, M: 1024 ** 2, G: 1024 ** 3, T: 1024 ** 4 }[match[3] === '' ? 'b' : match[3] ?? 'b'] ?? 512;
     return { kind: 'size', compare: toCompare(match[1]), units: Number(match[2]), unitBytes };
   }
 
   #age(word: string, unitMs: number): Extract<FindTest, { kind: 'age' }> {
     const match = /^([+-]?)(\d{1,9})$/.exec(this.#value(word));
-    if (match === null) throw new Wrong(`${word} takes a number, +number or -number`);
+    if (match === null) throw new Wrong(`${word} must be a number: N, +N or -N`);
     return { kind: 'age', compare: toCompare(match[1]), units: Number(match[2]), unitMs, nowMs: this.#world.nowMs };
   }
 }

@@ -100,7 +100,7 @@ class PatternReader {
 
   #escaped(): PatternNode {
     const char = this.#chars[this.#at];
-    if (char === undefined) throw new Wrong('a backslash at the end quotes nothing');
+    if (char === undefined) throw new Wrong('trailing backslash');
     this.#at += 1;
     if (char === 'b') return { kind: 'place', place: 'word-edge' };
     if (char === 't') return exactly('\t');

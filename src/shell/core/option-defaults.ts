@@ -74,7 +74,7 @@ export function findDefault(long: string, command: string, defaults: Defaults): 
   }
   for (const name of [`${command}.${long}`, ...(isShared ? [long] : [])]) {
     const text = defaults.profile(name);
-    if (text !== undefined) return { text, source: `${name} of the profile` };
+    if (text !== undefined) return { text, source: `${name} in the profile` };
   }
   return undefined;
 }

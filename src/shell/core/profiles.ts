@@ -14,7 +14,7 @@ export function parseProfiles(text: string): ProfilesParse {
   try {
     file = JSON.parse(text);
   } catch (error) {
-    return { kind: 'wrong', message: error instanceof Error ? error.message : 'no JSON' };
+    return { kind: 'wrong', message: error instanceof Error ? error.message : 'invalid JSON' };
   }
   if (!isTable(file) || Object.keys(file).some((key) => key !== 'profiles') || !isTable(file['profiles'])) return { kind: 'wrong', message: 'it must look like { "profiles": { "default": { … } } }' };
   const profiles = new Map<string, Profile>();
@@ -22,7 +22,7 @@ export function parseProfiles(text: string): ProfilesParse {
     if (!profileName.test(name) || !isTable(options)) return { kind: 'wrong', message: `profile ${JSON.stringify(name)} must be an object with options` };
     const profile = new Map<string, string>();
     for (const [option, value] of Object.entries(options)) {
-      if (!optionName.test(option) || !['string', 'number', 'boolean'].includes(typeof value)) return { kind: 'wrong', message: `${JSON.stringify(option)} in profile ${name} must have a text, a number, true or false as its value` };
+      if (!optionName.test(option) || !['string', 'number', 'boolean'].includes(typeof value)) return { kind: 'wrong', message: `${JSON.stringify(option)} in profile ${name} must be a string, a number, true or false` };
       profile.set(option, String(value));
     }
     profiles.set(name, profile);

@@ -127,14 +127,14 @@ export function renderProgress(state: ProgressState, columns: number): string[] 
 
 function fileLine(path: string, file: ActiveFile, width: number): string {
   const share = file.bytesTotal === undefined || file.bytesTotal === 0 ? '' : `${percent(file.bytesDone, file.bytesTotal)} `;
-  const tail = `${share}${formatSize(file.bytesDone, 'binary')} ${file.chunksDone} chunks`;
+  const tail = `${share}${formatSize(file.bytesDone, 'binary')} ${file.chunksDone} ${file.chunksDone === 1 ? 'chunk' : 'chunks'}`;
   const nameWidth = Math.max(4, width - tail.length - 4);
   return fit(`  ${padEnd(fitFront(escapeControls(path), nameWidth), nameWidth)}  ${tail}`, width);
 }
 
 function totalLine(state: ProgressState, width: number): string {
   // A large tree takes a while before the first file is known to be missing.
-  if ((state.expectedFiles ?? 0) === 0 && state.filesDone === 0 && state.files.size === 0) return fit(`${state.label}: looking at the files`, width);
+  if ((state.expectedFiles ?? 0) === 0 && state.filesDone === 0 && state.files.size === 0) return fit(`${state.label}: scanning files`, width);
   const summary = summarise(state);
   const files = state.expectedFiles === undefined || state.expectedFiles === 1 ? '' : ` ${summary.filesDone}/${state.expectedFiles} files`;
   const amount = summary.bytesTotal === undefined

@@ -25,21 +25,21 @@ export const shellUsage = `Usage: offshore shell [OPTION]… [-c COMMAND]… [-f
 The first form opens a prompt; with -c, -f or a pipe it runs a script. The second
 runs one command.
 
-  --tracker URL,URL    addresses of trackers (help config: which it uses without)
-  --profile NAME       use this profile of your configuration file (help config)
-  -c COMMAND           run this command; may be given several times
+  --tracker URL,URL    tracker addresses (for the default, see help config)
+  --profile NAME       use this profile in your configuration file (help config)
+  -c COMMAND           run this command; can be repeated
   -f FILE              run the commands in this file
   -e, --fail-fast      stop at the first command that fails
-  --allow-local-shell  let ! COMMAND run programs of this machine
-  --debug              print stacks of errors
+  --allow-local-shell  allow ! COMMAND to run local programs
+  --debug              print stack traces for errors
   --json, -q, -v, --color WHEN, --timeout TIME, --retries N
-                       as every command takes them (help options)
+                       options common to all commands (help options)
 
 Examples:
-  offshore shell                              a prompt
-  offshore ls -l /                            one command
-  offshore shell -c 'mkdir /a' -c 'put x /a'  two commands
-  offshore help                               all commands
+  offshore shell                              open a prompt
+  offshore ls -l /                            run one command
+  offshore shell -c 'mkdir /a' -c 'put x /a'  run two commands
+  offshore help                               list all commands
 `;
 
 /** Options of the shell itself, for TAB. */
@@ -86,14 +86,14 @@ class Reader {
       const isOurs = kind === 'one-shot' ? oursEverywhere.some((each) => each === name) : word.startsWith('-');
       if (isOurs) at += this.#option(name, { bound: word.includes('=') && name !== word ? word.slice(name.length + 1) : undefined, next: this.#argv[at + 1] });
       else if (kind === 'unknown' && word === 'shell') kind = 'shell';
-      else if (kind === 'shell') this.#problem = { kind: 'wrong', message: `unexpected word '${word}'` };
+      else if (kind === 'shell') this.#problem = { kind: 'wrong', message: `unexpected argument '${word}'` };
       else {
         kind = 'one-shot';
         words.push(word);
       }
     }
     if (this.#problem !== undefined) return this.#problem;
-    if (kind === 'one-shot' && (this.#commands.length > 0 || this.#file !== undefined)) return { kind: 'wrong', message: '-c and -f do not go with a command' };
+    if (kind === 'one-shot' && (this.#commands.length > 0 || this.#file !== undefined)) return { kind: 'wrong', message: '-c and -f cannot be combined with a command' };
     return {
       kind: 'ok',
       arguments: {
@@ -137,7 +137,7 @@ class Reader {
       this.#colour = text;
       this.#variables['OFFSHORE_COLOR'] = text;
     } else {
-      this.#problem = { kind: 'wrong', message: '--color is auto, always or never' };
+      this.#problem = { kind: 'wrong', message: '--color must be auto, always or never' };
     }
   }
 }

@@ -95,6 +95,6 @@ function compare(left: string, operator: string, right: string): TestExpression 
   if (operator === '-ot') return { kind: 'age', newer: right, older: left };
   const holds = Object.hasOwn(numbers, operator) ? numbers[operator] : undefined;
   if (holds === undefined) return undefined;
-  if (!/^-?\d{1,15}$/.test(left) || !/^-?\d{1,15}$/.test(right)) throw new Wrong(`${operator} compares whole numbers`);
+  if (!/^-?\d{1,15}$/.test(left) || !/^-?\d{1,15}$/.test(right)) throw new Wrong(`${operator} requires integer operands`);
   return { kind: 'known', value: holds(Number(left), Number(right)) };
 }

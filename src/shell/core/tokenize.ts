@@ -37,7 +37,7 @@ class Lexer {
 
   run(): void {
     const bad = forbidden.exec(this.#text);
-    if (bad !== null) return this.#wrong('the character NUL is not allowed', bad.index);
+    if (bad !== null) return this.#wrong('NUL characters are not allowed', bad.index);
     while (this.#at < this.#text.length && this.problem === undefined) this.#next();
     this.#endWord();
   }
@@ -139,7 +139,7 @@ class Lexer {
     const next = this.#text.charAt(this.#at + 1);
     if (next === '') {
       this.#at += 1;
-      this.#incomplete('a backslash at the end quotes nothing', this.#at - 1, '');
+      this.#incomplete('trailing backslash', this.#at - 1, '');
     } else if (next === '\n') {
       this.#at += 2;
       // A continuation alone is no word.

@@ -51,7 +51,7 @@ export class FreshNames {
       throw new OffshoreError(
         'exists',
         {},
-        { message: `Will not overwrite ${quoteName(to)}, which was just made, with ${quoteName(typed)}` },
+        { message: `Will not overwrite just-created ${quoteName(to)} with ${quoteName(typed)}` },
       );
     this.#names.add(to);
   }

@@ -62,12 +62,12 @@ export abstract class ShellCommand extends Command {
   static readonly shorts: string = '';
   static readonly digits: string | undefined = undefined;
 
-  json = Option.Boolean('--json', false, { description: 'Print JSON lines; errors too, on stderr' });
+  json = Option.Boolean('--json', false, { description: 'Print JSON lines; errors go to stderr as JSON' });
   quiet = Option.Boolean('-q,--quiet', false, { description: 'Print only errors' });
-  verbose = Option.Counter('-v,--verbose', 0, { description: 'Print each thing that is done' });
-  color = Option.String('--color', { description: 'auto, always or never' });
+  verbose = Option.Counter('-v,--verbose', 0, { description: 'Explain what is being done' });
+  color = Option.String('--color', { description: 'Color the output: auto, always or never' });
   timeout = Option.String('--timeout', { description: 'Give up after this time, such as 30s or 5m' });
-  retries = Option.String('--retries', { description: 'How often to try again when data cannot be read (5)' });
+  retries = Option.String('--retries', { description: 'Number of retries when data cannot be read (default: 5)' });
 
   #run: CommandRun | undefined;
   #failures = 0;
@@ -102,7 +102,7 @@ export abstract class ShellCommand extends Command {
   }
 
   protected remote(): Promise<RemoteFiles> {
-    if (this.retries !== undefined && !/^\d{1,3}$/.test(this.retries)) throw new UsageProblem('--retries is a number below 1000');
+    if (this.retries !== undefined && !/^\d{1,3}$/.test(this.retries)) throw new UsageProblem('--retries must be an integer from 0 to 999');
     return this.session.remote(this.retries === undefined ? undefined : Number(this.retries));
   }
 

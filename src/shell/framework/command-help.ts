@@ -117,11 +117,11 @@ export function helpText(commandClass: ShellCommandClass, columns: number): stri
   const lines = [
     `Usage: ${synopsis}`,
     description,
-    ...(aliases.length === 0 ? [] : [`Also called: ${aliases.join(', ')}`]),
+    ...(aliases.length === 0 ? [] : [`Aliases: ${aliases.join(', ')}`]),
     ...(details === undefined ? [] : ['', details]),
   ].flatMap((text) => wrapText(text, width));
   if (options.length > 0) lines.push('', 'Options:', ...wrapRows(options, width));
-  if (!isVerbatim) lines.push('', 'Every command also takes --json, -q, -v and others: help options');
+  if (!isVerbatim) lines.push('', 'For common options such as --json, -q and -v, see: help options');
   if (examples.length > 0) lines.push('', 'Examples:', ...exampleLines(examples, width));
   return `${lines.join('\n')}\n`;
 }

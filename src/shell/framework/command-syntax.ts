@@ -97,8 +97,8 @@ function reasonsOf(error: unknown): readonly string[] {
 /** The usual reason is a name with a space. */
 function tooMany(commandClass: ShellCommandClass): string {
   const { operands } = shapeOf(commandClass);
-  const taken = operands.length === 0 ? 'no argument' : operands.map(({ name }) => `one ${name}`).join(' and ');
-  return `takes ${taken}${operands.length === 0 ? '' : '. Put quotes around a name with spaces'}`;
+  const taken = operands.length === 0 ? 'none' : operands.map(({ name }) => `one ${name}`).join(' and ');
+  return `too many arguments: expected ${taken}${operands.length === 0 ? '' : '. Quote names that contain spaces'}`;
 }
 
 /** Without its dashes, which are no letters that two names could have in common. */

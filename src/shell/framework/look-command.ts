@@ -10,7 +10,7 @@ import { parseWhen } from '../core/parse-when.ts';
 import { quoteName, UsageProblem } from '../failure.ts';
 import type { ShellSession } from '../session.ts';
 
-export const atHelp = { description: 'Use the files as they were then: \'10 min ago\', 2026-01-31T12:00, an index of the log, or a snapshot' };
+export const atHelp = { description: 'Read the files as of this time: \'10 min ago\', 2026-01-31T12:00, a log index or a snapshot name' };
 
 export abstract class LookCommand extends ShellCommand {
   at = Option.String('--at', atHelp);
@@ -46,6 +46,6 @@ export async function resolveWhen(text: string, session: ShellSession, signal: A
 function mustWhen(text: string, session: ShellSession): When {
   const { clock, zone } = session.deps;
   const when = parseWhen(text, { nowMs: clock.wallMs(), zone });
-  if (when === undefined) throw new UsageProblem(`${quoteName(text)} is not a time: write '10 min ago', yesterday, 2026-01-31T12:00, an index of the log, or a snapshot`);
+  if (when === undefined) throw new UsageProblem(`${quoteName(text)} is not a valid time: use '10 min ago', yesterday, 2026-01-31T12:00, a log index or a snapshot name`);
   return when;
 }

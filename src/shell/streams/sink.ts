@@ -19,7 +19,7 @@ export interface Sink {
 }
 
 /** The table's own hint is about seeders. */
-export const localFullHint = 'Make room on this machine.';
+export const localFullHint = 'Free up disk space on this machine.';
 
 /** Buffered bytes that are sent in one write. */
 export const bufferBytes = 64 * KiB;

@@ -24,7 +24,7 @@ test('extended attributes round-trip, including empty values, binary values and 
     ];
     for (const each of set) {
       const reason = await labels.write(path, each);
-      if (reason === 'This disk has no extended attributes') skip('kernel feature', reason);
+      if (reason === 'The local file system does not support extended attributes') skip('kernel feature', reason);
       assert.is(reason, undefined);
     }
     const read = await labels.read([path, `${folder}/plain`, `${folder}/none`, `${folder}/link`]);
@@ -48,13 +48,13 @@ test('the attributes of a file are skipped with a warning if one of their names 
     warnings.push(`${path}: ${reason}`),
   );
   assert.equal(await labels.read(['/odd', '/gone']), [[], []]);
-  assert.equal(warnings, ['/odd: a name among them is not UTF-8']);
+  assert.equal(warnings, ['/odd: an attribute name is not valid UTF-8']);
 });
 
 test('without the native addon, no attributes are read, and writing them fails with the reason', async () => {
   const labels = new DiskLabels({ clock: new ManualClock(), diskAttributes: async () => undefined });
   assert.equal(await labels.read(['/', '/tmp']), [[], []]);
-  assert.match((await labels.write('/tmp', { name: 'user.x', value: '' })) ?? '', 'built without');
+  assert.match((await labels.write('/tmp', { name: 'user.x', value: '' })) ?? '', 'this build does not support');
 });
 
 test.run();

@@ -40,7 +40,7 @@ export class DiskLabels {
   /** Returns undefined on success, or the reason for the failure. */
   async write(path: string, { name, value }: ExtendedAttribute): Promise<string | undefined> {
     const calls = await this.#loaded();
-    if (calls === undefined) return 'this program was built without the addon for them';
+    if (calls === undefined) return 'this build does not support extended attributes';
     try {
       await calls.setAttribute(path, toDiskName(name), fromBase64(value) ?? new Uint8Array(0));
       return undefined;
@@ -69,7 +69,7 @@ export class DiskLabels {
     } catch (error) {
       // System errors carry an errno. Any other error comes from the addon, which rejects names that are not UTF-8, as
       // the cluster does.
-      if (!/ \(os error \d+\)$/.test(messageOf(error))) this.#unreadable(path, 'a name among them is not UTF-8');
+      if (!/ \(os error \d+\)$/.test(messageOf(error))) this.#unreadable(path, 'an attribute name is not valid UTF-8');
       return [];
     }
   }
@@ -83,5 +83,5 @@ export class DiskLabels {
 /** The addon appends the errno to the system's error message. */
 function reasonOf(error: unknown): string {
   const [, text = messageOf(error), number = ''] = /^(.*) \(os error (\d+)\)$/.exec(messageOf(error)) ?? [];
-  return number === '95' ? 'This disk has no extended attributes' : text;
+  return number === '95' ? 'The local file system does not support extended attributes' : text;
 }

@@ -74,7 +74,7 @@ export class LocalMaker implements Maker {
       await this.at(below, async (name) => {
         const path = itself(name, { below, node });
         for (const each of labels) {
-          let lost = disk === undefined ? 'this transfer does not carry them' : await disk.write(path, each);
+          let lost = disk === undefined ? 'this transfer does not preserve them' : await disk.write(path, each);
           if (lost === 'Permission denied' && disk !== undefined) {
             // It is its owner's to write, though its mode forbids it.
             await dressPath(path, { ...node, mode: node.mode | 0o200 }, 'other');

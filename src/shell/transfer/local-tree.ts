@@ -23,7 +23,7 @@ export class LocalTree {
   /** Open directories by relative path, in LRU order (most recently used last). */
   readonly #folders = new Map<string, Folder>();
 
-  /** `topLink` says whether the top itself may be a link to a directory. */
+  /** The options say whether the root itself may be a link to a directory. */
   constructor(options: { readonly top: string; readonly topLink: 'follow' | 'refuse' }) {
     this.#top = options.top;
     this.#topLink = options.topLink;

@@ -32,7 +32,7 @@ async function replaceByRename(file: string, path: string): Promise<string> {
 
 function mustBeFree(path: string): void {
   if (findLocalNow(path) === undefined) return;
-  const message = `${quoteName(path)} appeared during the download: another program made it, or this disk does not tell A from a`;
+  const message = `${quoteName(path)} appeared during the download: another program created it, or the local file system is case-insensitive`;
   throw new OffshoreError('exists', { path }, { message });
 }
 

@@ -41,6 +41,6 @@ export async function findSide(
   if (side !== 'either') return { side, path: paths[side].pathOf('') };
   const isHere = await paths.local.top(look.signal) !== undefined;
   const isThere = await paths.remote.top(look.signal) !== undefined;
-  if (isHere === isThere) throw new UsageProblem(`${quoteName(typed)} is ${isHere ? 'both here and in the cluster' : 'neither here nor in the cluster'}. Write local:${typed} or offshore:${typed}`);
+  if (isHere === isThere) throw new UsageProblem(`${quoteName(typed)} exists ${isHere ? 'both locally and in the cluster' : 'neither locally nor in the cluster'}. Use local:${typed} or offshore:${typed}`);
   return isHere ? { side: 'local', path: paths.local.pathOf('') } : { side: 'remote', path: paths.remote.pathOf('') };
 }

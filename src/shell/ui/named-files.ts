@@ -22,6 +22,6 @@ export class NamedFiles {
   get rest(): string | undefined {
     const { gone, lesser } = this.#counts;
     const hidden = Math.max(0, gone - this.#bound) + Math.max(0, lesser - this.#bound);
-    return hidden > 0 ? `… and ${hidden} more (--all names them)` : undefined;
+    return hidden > 0 ? `… and ${hidden} more (--all lists them)` : undefined;
   }
 }
