@@ -71,9 +71,9 @@ export function encodeRelayHead(head: RelayHead): Uint8Array {
 export function decodeRelayHead(bytes: Uint8Array): RelayHead {
   const reader = new ByteReader(bytes);
   if (reader.u32() !== magic || reader.u8() !== version || ![storeKind, withMidstatesKind].includes(reader.u8()))
-    throw new DecodeError('it is no relay frame of version 1');
+    throw new DecodeError('not a version 1 relay frame');
   if (new ByteReader(bytes.subarray(checkedBytes)).u32() !== crc32c(bytes.subarray(0, checkedBytes)))
-    throw new DecodeError('the checksum of its head is wrong');
+    throw new DecodeError('the header checksum does not match');
   const reach = reader.u8();
   const shard = reader.u8();
   const classCode = reader.u16();
@@ -83,10 +83,10 @@ export function decodeRelayHead(bytes: Uint8Array): RelayHead {
   const known = reader.u64() as LogIndex;
   const stamp = reader.u64() as LogIndex;
   const chunk = toHex(reader.raw(32)) as ChunkId;
-  if (reach > 1 || request === 0) throw new DecodeError('its head has an unknown value');
+  if (reach > 1 || request === 0) throw new DecodeError('the header has an invalid field');
   if (!isClassCode(classCode) || shard >= slotsOf(fromClassCode(classCode)))
-    throw new DecodeError(`there is no shard ${shard} of a storage class ${classCode}`);
-  if (bodyBytes === 0 || bodyBytes > limits.chunkBytesMax) throw new DecodeError(`a body has no ${bodyBytes} bytes`);
+    throw new DecodeError(`storage class ${classCode} has no shard ${shard}`);
+  if (bodyBytes === 0 || bodyBytes > limits.chunkBytesMax) throw new DecodeError(`invalid body length ${bodyBytes}`);
   // The signature field is reserved, and is not verified.
   reader.raw(signatureBytes);
   const blockCrcs = Uint32Array.from({ length: Math.ceil(bodyBytes / limits.blockBytes) }, () => reader.u32());
@@ -135,7 +135,7 @@ export function decodeRelayAnswer(
   const [request, status] = [reader.u32(), reader.u16()];
   reader.u16();
   const end = answerHeadBytes + reader.u32();
-  if (end > limits.relayAnswerBytesMax) throw new DecodeError('an answer to a relay is too long');
+  if (end > limits.relayAnswerBytesMax) throw new DecodeError('the relay response is too long');
   return bytes.length < end
     ? undefined
     : { answer: { request, status, body: bytes.subarray(answerHeadBytes, end) }, end };

@@ -64,9 +64,10 @@ export function sendRequest(
   };
   return new Promise((resolve, reject) => {
     const request = credentials.protocol === 'http' ? httpRequest(options) : httpsRequest({ ...options, ...tls });
-    request.on('error', (error) => {
+    request.on('error', (error: NodeJS.ErrnoException) => {
       // The node may have closed an idle connection just before it was reused.
-      if (request.reusedSocket) resolve(sendRequest(url, credentials, raw));
+      if (request.reusedSocket && (error.code === 'ECONNRESET' || error.code === 'EPIPE'))
+        resolve(sendRequest(url, credentials, raw));
       else reject(error);
     });
     request.on('upgrade', (response, socket) => resolve({ status: 101, headers: response.headers, text: '', socket }));

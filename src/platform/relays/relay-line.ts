@@ -87,6 +87,10 @@ export class RelayLine {
     }
   }
 
+  get isEncrypted(): boolean {
+    return 'encrypted' in this.#socket;
+  }
+
   close(): void {
     this.#socket.destroy();
   }

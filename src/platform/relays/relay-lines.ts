@@ -21,31 +21,28 @@ const tokenBytes = 16;
 
 export class RelayLines {
   readonly #clock: Clock;
-  readonly #isWanted: (url: string) => boolean;
+  readonly #allowsPlain: (url: string) => boolean;
   /** Keyed by the address in the layout: trackers restored from a backup may give a seeder's id to another seeder. */
   readonly #lines = new Map<string, RelayLine>();
   readonly #invitations = new Map<string, Invitation>();
 
-  /** `isWanted`: whether chunks may be sent to this seeder unencrypted. */
-  constructor(deps: { readonly clock: Clock; readonly isWanted?: (url: string) => boolean }) {
-    this.#isWanted = deps.isWanted ?? (() => true);
+  /** `allowsPlain`: whether chunks may be sent to this seeder unencrypted. */
+  constructor(deps: { readonly clock: Clock; readonly allowsPlain?: (url: string) => boolean }) {
+    this.#allowsPlain = deps.allowsPlain ?? (() => true);
     this.#clock = deps.clock;
   }
 
   /** Undefined for a seeder that has not opened a connection. It may not support the protocol. */
   to(url: string): RelayLine | undefined {
-    return this.#isWanted(url) ? this.#lines.get(url) : undefined;
+    const line = this.#lines.get(url);
+    return line?.isEncrypted === true || this.#allowsPlain(url) ? line : undefined;
   }
 
   /** Generates a token for a seeder without a connection; undefined while an earlier token is recent. */
   invite(url: string): string | undefined {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#invitations.get(url);
-    if (
-      !this.#isWanted(url) ||
-      this.#lines.has(url) ||
-      (last !== undefined && nowMs - last.madeMs < limits.relayInvitationMs)
-    )
+    if (this.to(url) !== undefined || (last !== undefined && nowMs - last.madeMs < limits.relayInvitationMs))
       return undefined;
     const token = randomBytes(tokenBytes).toString('hex');
     this.#invitations.set(url, { token, madeMs: nowMs });

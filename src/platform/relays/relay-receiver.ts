@@ -1,5 +1,5 @@
 // The receiving side of a relay connection. This seeder dials it, because only an outgoing socket can read into
-// supplied buffers. The kernel writes each chunk into a buffer, from which it is hashed and written to disk. A protocol
+// supplied buffers. Each chunk is received into a pooled buffer, from which it is hashed and written to disk. A protocol
 // error closes the connection, and the coordinator falls back to HTTP. A chunk is acknowledged only once it is stored.
 
 import { connect, type Socket } from 'node:net';
@@ -24,8 +24,10 @@ export interface RelayReceiverOptions {
   readonly node: HttpNode;
   /** The token from the coordinator's invitation. */
   readonly token: string;
-  /** This seeder's ticket, in a closed cluster. */
+  /** This seeder's ticket, for a connection without TLS in a closed cluster. */
   readonly ticket?: string | undefined;
+  /** An authenticated connection to the coordinator. Without it, the receiver connects without TLS. */
+  readonly tlsSocket?: Socket;
 }
 
 export interface RelayReceiverDeps {
@@ -59,17 +61,17 @@ export class RelayReceiver {
   #stopWatching: () => void = () => undefined;
   #reason: string | undefined;
 
-  constructor({ node, token, ticket }: RelayReceiverOptions, deps: RelayReceiverDeps) {
+  constructor({ node, token, ticket, tlsSocket }: RelayReceiverOptions, deps: RelayReceiverDeps) {
     this.#deps = deps;
     this.#borrower = node.url;
-    this.#socket = connect({
-      host: node.host,
-      port: node.port,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: limits.keepAliveProbeMs,
-      onread: { buffer: () => this.#room(), callback: (length, into) => this.#take(length, into) },
-    });
+    this.#socket =
+      tlsSocket?.on('data', (bytes) => this.#copy(bytes)) ??
+      connect({
+        host: node.host,
+        port: node.port,
+        onread: { buffer: () => this.#room(), callback: (length, into) => this.#take(length, into) },
+      });
+    this.#socket.setNoDelay(true).setKeepAlive(true, limits.keepAliveProbeMs);
     const host = node.host.includes(':') ? `[${node.host}]` : node.host;
     const lines = [
       `GET ${routes.relays.pattern} HTTP/1.1`,
@@ -116,6 +118,18 @@ export class RelayReceiver {
     }
   }
 
+  /** A TLS socket cannot use `onread`: after a pause, it still delivers the records that it has already received. */
+  #copy(bytes: Buffer): void {
+    for (let at = 0; at < bytes.length && !this.#socket.destroyed; ) {
+      const into = this.#room();
+      const length = bytes.copy(into, 0, at);
+      at += length;
+      if (this.#take(length, into)) continue;
+      this.#socket.pause().unshift(bytes.subarray(at));
+      return;
+    }
+  }
+
   /** Returning false pauses reading. */
   #take(length: number, into: Uint8Array): boolean {
     const state = this.#state;
@@ -135,7 +149,7 @@ export class RelayReceiver {
     state.at += length;
     const text = this.#small.toString('latin1', 0, state.at);
     const end = text.indexOf(greetingEnd);
-    if (end < 0) return state.at < this.#small.length || this.#refuse('its greeting does not end');
+    if (end < 0) return state.at < this.#small.length || this.#refuse('the upgrade response is too long');
     // No frame may arrive before this seeder has reported that it is ready.
     if (!text.startsWith('HTTP/1.1 101 ') || end + greetingEnd.length !== text.length) return this.#refuse(undefined);
     this.#state = { kind: 'head', at: 0 };
@@ -155,14 +169,14 @@ export class RelayReceiver {
       throw error;
     }
     this.#state = { kind: 'waiting', head };
-    let reading: 'goes on' | 'pauses' = 'goes on';
+    let reading: 'continues' | 'pauses' = 'continues';
     this.#stopWaiting = this.#deps.buffers.ask(this.#borrower, (lease) => {
       this.#state = { kind: 'body', head, lease, beganMs: this.#deps.clock.monotonicMs(), at: 0 };
       this.#watch(0);
       if (reading === 'pauses') this.#socket.resume();
     });
-    reading = this.#isWaiting() ? 'pauses' : 'goes on';
-    return reading === 'goes on';
+    reading = this.#isWaiting() ? 'pauses' : 'continues';
+    return reading === 'continues';
   }
 
   #isWaiting(): boolean {
@@ -195,7 +209,7 @@ export class RelayReceiver {
   #watch(seenAt: number): void {
     this.#stopWatching = this.#deps.clock.schedule(limits.relayStillMsMax, () => {
       if (this.#state.kind !== 'body') return;
-      if (this.#state.at === seenAt) this.#refuse('it stopped in the middle of a frame');
+      if (this.#state.at === seenAt) this.#refuse('the sender stalled in the middle of a frame');
       else this.#watch(this.#state.at);
     });
   }

@@ -10,6 +10,7 @@ import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { isLoopbackUrl } from '../../model/access.ts';
+import type { HttpNode } from '../../platform/http-connection.ts';
 import { type HttpSend, httpSend, parseNodeUrl } from '../../platform/http-send.ts';
 import { type Dial, tlsDial } from '../../platform/tls/dial.ts';
 import { headerNames } from '../../protocol/headers.ts';
@@ -37,6 +38,11 @@ export interface DialerDeps {
   readonly passes: () => Passes | undefined;
   readonly plain: Send;
   readonly clock: Clock;
+}
+
+interface Authenticated {
+  readonly socket: Socket;
+  readonly certificate: PeerCertificate | undefined;
 }
 
 /** In the details of `unreachable`: the message was never sent. */
@@ -82,19 +88,18 @@ export class Dialer {
   readonly stream = (url: string, signal: AbortSignal): Promise<Socket> | undefined => {
     const node = parseNodeUrl(url);
     if (node === undefined || this.#isUnlistedInOpen(url)) return undefined;
-    return within(signal, limits.handshakeMsMax, this.#deps.clock, (inner) => {
-      const { socket, peer } = this.#dial({ host: node.host, port: node.port });
-      const cancel = this.#deps.clock.schedule(limits.connectTimeoutMs, () => socket.connecting && socket.destroy());
-      const off = onAbort(inner, () => socket.destroy(toAbortError(inner)));
-      return new Promise<Socket>((resolve, reject) => {
-        socket.on('error', reject).once('close', () => reject(distrust(url)));
-        void peer.then((certificate) => (isTracker(this.#judge(certificate)) ? resolve(socket) : socket.destroy()));
-      }).finally(() => {
-        cancel();
-        off();
-      });
-    });
+    return this.#connect(node, isTracker, signal).then(({ socket }) => socket);
   };
+
+  /** Opens a TLS connection for relay frames. It is closed as soon as the peer's key is no longer listed for `node`. */
+  async connectToSeeder(node: HttpNode, signal: AbortSignal): Promise<Socket> {
+    const isExpected = (peer: Peer | undefined): boolean => this.#headersFor(peer, node.url) !== undefined;
+    const { socket, certificate } = await this.#connect(node, isExpected, signal);
+    const unsubscribe = this.#deps.list.onChange(() => {
+      if (!isExpected(this.#judge(certificate))) socket.destroy();
+    });
+    return socket.once('close', unsubscribe);
+  }
 
   /** Whether chunks go to this seeder without TLS. */
   isPlainTo(url: string): boolean {
@@ -118,6 +123,27 @@ export class Dialer {
 
   close(): void {
     this.#tls.close();
+  }
+
+  #connect(
+    { host, port, url }: HttpNode,
+    isExpected: (peer: Peer | undefined) => boolean,
+    signal: AbortSignal,
+  ): Promise<Authenticated> {
+    return within(signal, limits.handshakeMsMax, this.#deps.clock, (inner) => {
+      const { socket, peer } = this.#dial({ host, port });
+      const cancel = this.#deps.clock.schedule(limits.connectTimeoutMs, () => socket.connecting && socket.destroy());
+      const off = onAbort(inner, () => socket.destroy(toAbortError(inner)));
+      return new Promise<Authenticated>((resolve, reject) => {
+        socket.on('error', reject).once('close', () => reject(distrust(url)));
+        void peer.then((certificate) =>
+          isExpected(this.#judge(certificate)) ? resolve({ socket, certificate }) : socket.destroy(),
+        );
+      }).finally(() => {
+        cancel();
+        off();
+      });
+    });
   }
 
   #toTracker(message: Message, signal: AbortSignal): Promise<Answer> {

@@ -10,7 +10,7 @@ export function firstTrust(authority: Authority, access: Access): Trust {
 }
 
 export class PeerList {
-  readonly #listeners: (() => void)[] = [];
+  readonly #listeners = new Set<() => void>();
   #peers: Peers;
 
   constructor(trust: Trust) {
@@ -25,8 +25,10 @@ export class PeerList {
     return this.#peers.trust;
   }
 
-  onChange(listener: () => void): void {
-    this.#listeners.push(listener);
+  /** Returns a function that removes the listener. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   learn(trust: Trust): void {

@@ -28,8 +28,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   const identity = NodeIdentity.open({ folder: options.data, role: 'seeder', name: options.id, invitation: options.invitation }, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const dialer = access?.dialer;
-  // Frames save copies that TLS would make anyway, so they travel only where chunks travel without it.
-  const relays = new RelayLines({ clock, isWanted: (url) => dialer?.isPlainTo(url) ?? true });
+  const relays = new RelayLines({ clock, allowsPlain: (url) => dialer?.isPlainTo(url) ?? true });
   const intake = new RelayIntake({}, { ...deps, hasher, dialer, station: () => seeder.station() });
   const seeder = await Seeder.open({ ...options, host: options.host ?? hostname() }, {
     ...deps, files, openKv: checkedOpen(openLevelKv, files), hasher, sha256: sha256Of, drawIncarnation, relays, invited: (text) => intake.invited(text),

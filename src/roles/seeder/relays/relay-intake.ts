@@ -12,6 +12,7 @@ import { seederById } from '../../../model/layout.ts';
 import { errorFields, type Logger } from '../../../observe/log.ts';
 import type { Metrics } from '../../../observe/metrics.ts';
 import { BufferPool, type BufferPoolOptions } from '../../../platform/relays/buffer-pool.ts';
+import type { HttpNode } from '../../../platform/http-connection.ts';
 import { parseNodeUrl } from '../../../platform/http-send.ts';
 import { RelayReceiver, type RelayReceiverOptions } from '../../../platform/relays/relay-receiver.ts';
 import { toProblemAnswer } from '../../../protocol/problem.ts';
@@ -25,7 +26,7 @@ export interface RelayIntakeDeps {
   readonly station: () => Pick<Station, 'isOpen' | 'pace' | 'store' | 'coordinator' | 'layout'>;
   readonly hasher: ChunkHasher;
   /** Present if the seeder has a key. */
-  readonly dialer?: Pick<Dialer, 'isPlainTo' | 'ticketTo'> | undefined;
+  readonly dialer?: Pick<Dialer, 'isPlainTo' | 'ticketTo' | 'connectToSeeder'> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: Metrics;
@@ -38,6 +39,7 @@ export class RelayIntake {
   readonly #buffers: BufferPool;
   readonly #receivers = new Set<RelayReceiver>();
   readonly #stopping = new AbortController();
+  #connecting = 0;
   #fail: (error: Error) => void = () => undefined;
 
   constructor(options: BufferPoolOptions, deps: RelayIntakeDeps) {
@@ -60,18 +62,33 @@ export class RelayIntake {
     const from = seederById(layout, Number(id) as SeederId);
     const node = from === undefined ? undefined : parseNodeUrl(from.url);
     if (from === undefined || node === undefined) return;
-    const { dialer } = this.#deps;
-    if (dialer === undefined) this.#dial(from.name, { node, token });
-    if (dialer?.isPlainTo(from.url) !== true) return;
-    // Without a ticket, the coordinator keeps relaying over HTTP.
-    dialer.ticketTo(from.url, this.#stopping.signal).then(
-      (ticket) => this.#dial(from.name, { node, token, ticket }),
-      () => undefined,
-    );
+    if (this.#receivers.size + this.#connecting >= limits.relayConnectionsMax) return;
+    this.#connecting += 1;
+    void this.#authenticate(node)
+      .then(
+        (access) => this.#receive(from.name, { node, token, ...access }),
+        // Without a connection, the coordinator keeps relaying by ordinary requests.
+        () => undefined,
+      )
+      .finally(() => {
+        this.#connecting -= 1;
+      });
   }
 
-  #dial(seeder: string, to: RelayReceiverOptions): void {
-    if (this.#receivers.size >= limits.relayConnectionsMax || this.#stopping.signal.aborted) return;
+  async #authenticate(node: HttpNode): Promise<Pick<RelayReceiverOptions, 'ticket' | 'tlsSocket'>> {
+    const { dialer } = this.#deps;
+    const { signal } = this.#stopping;
+    if (dialer === undefined) return {};
+    return dialer.isPlainTo(node.url)
+      ? { ticket: await dialer.ticketTo(node.url, signal) }
+      : { tlsSocket: await dialer.connectToSeeder(node, signal) };
+  }
+
+  #receive(seeder: string, to: RelayReceiverOptions): void {
+    if (this.#stopping.signal.aborted) {
+      to.tlsSocket?.destroy();
+      return;
+    }
     const receiver: RelayReceiver = new RelayReceiver(to, {
       clock: this.#deps.clock,
       buffers: this.#buffers,

@@ -29,7 +29,7 @@ import { nodeClock } from '../../../platform/node-clock.ts';
 import { RelayLines } from '../../../platform/relays/relay-lines.ts';
 import { relayHeadBytes } from '../../../protocol/relay-frame.ts';
 import type { ChunkStore } from '../../../storage/chunks/chunk-store.ts';
-import { RelayIntake } from './relay-intake.ts';
+import { RelayIntake, type RelayIntakeDeps } from './relay-intake.ts';
 
 const greetingBytes = 'HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: offshore-relay/1\r\n\r\n'
   .length;
@@ -116,6 +116,7 @@ async function withFixture(
   use: (fixture: Fixture) => Promise<void>,
   code = keyOf(nameBytes(Uint8Array.of(1))).classCode,
   now = [1, 2],
+  dialer?: RelayIntakeDeps['dialer'],
 ): Promise<void> {
   const world = new SeederWorld(layoutOf({ version: 10, now, classCode: code }));
   const { clock } = world;
@@ -141,6 +142,7 @@ async function withFixture(
     },
     {
       clock,
+      dialer,
       hasher: plainHasher,
       log: silentLog,
       metrics: noMetrics,
@@ -314,24 +316,34 @@ test('a hung seeder does not delay the others, and its connection times out', ()
     [1, 2, 3],
   ));
 
+async function exceedBufferShare({ two, store, byHttp }: Fixture): Promise<void> {
+  const put = two.store.put.bind(two.store);
+  const waiting: (() => void)[] = [];
+  two.store.put = async (chunks) => {
+    await new Promise<void>((resolve) => waiting.push(resolve));
+    return put(chunks);
+  };
+  const bodies = Array.from({ length: limits.relayBuffersPerSeederMax + 4 }, (_, i) => bodyOf(i + 2));
+  const storing = bodies.map((body) => watch(store(body)));
+  await until('the buffers are taken', () => waiting.length === limits.relayBuffersPerSeederMax);
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  assert.is(waiting.length, limits.relayBuffersPerSeederMax);
+  await until('all are stored', () => {
+    for (const go of waiting.splice(0)) go();
+    return storing.every((each) => each.state() === 'done');
+  });
+  for (const body of bodies) assert.equal(new Uint8Array(await two.store.read(keyOf(body))), body.bytes);
+  assert.is(byHttp(), 1);
+}
+
 test('a coordinator is limited to its share of buffers, and waiting frames arrive intact', () =>
-  withFixture(async ({ two, store }) => {
-    const put = two.store.put.bind(two.store);
-    const waiting: (() => void)[] = [];
-    two.store.put = async (chunks) => {
-      await new Promise<void>((resolve) => waiting.push(resolve));
-      return put(chunks);
-    };
-    const bodies = Array.from({ length: limits.relayBuffersPerSeederMax + 4 }, (_, i) => bodyOf(i + 2));
-    const storing = bodies.map((body) => watch(store(body)));
-    await until('the buffers are taken', () => waiting.length === limits.relayBuffersPerSeederMax);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    assert.is(waiting.length, limits.relayBuffersPerSeederMax);
-    await until('all are stored', () => {
-      for (const go of waiting.splice(0)) go();
-      return storing.every((each) => each.state() === 'done');
-    });
-    for (const body of bodies) assert.equal(new Uint8Array(await two.store.read(keyOf(body))), body.bytes);
+  withFixture(exceedBufferShare));
+
+test('waiting frames also arrive intact over a socket that delivers its own buffers, as with TLS', () =>
+  withFixture(exceedBufferShare, undefined, undefined, {
+    isPlainTo: () => false,
+    ticketTo: async () => undefined,
+    connectToSeeder: async ({ host, port }) => connect(port, host),
   }));
 
 test('shards are also sent in frames', () => {
