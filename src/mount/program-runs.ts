@@ -3,6 +3,7 @@
 
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
+import { LruCache } from '../base/lru-cache.ts';
 import type { Rng } from '../base/rng.ts';
 import type { OperationId } from '../model/operation.ts';
 import { drawOperation, drawSession } from '../model/operation-origin.ts';
@@ -24,8 +25,8 @@ interface Run {
 export class ProgramRuns {
   readonly #deps: ProgramRunsDeps;
   readonly #session: string;
-  /** Keyed by process, in LRU order. */
-  readonly #runs = new Map<number, Run>();
+  /** Keyed by process. */
+  readonly #runs = new LruCache<number, Run>(limits.mountRunsMax);
 
   constructor(deps: ProgramRunsDeps) {
     this.#deps = deps;
@@ -41,12 +42,7 @@ export class ProgramRuns {
     const isOver = known === undefined || nowMs - known.lastMs > limits.mountRunPauseMs;
     const run = isOver ? { operation: this.#draw(uid), lastMs: nowMs } : known;
     run.lastMs = nowMs;
-    this.#runs.delete(process);
     this.#runs.set(process, run);
-    for (const oldest of this.#runs.keys()) {
-      if (this.#runs.size <= limits.mountRunsMax) break;
-      this.#runs.delete(oldest);
-    }
     return run.operation;
   }
 

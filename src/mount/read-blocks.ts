@@ -5,6 +5,7 @@ import { orAborted } from '../async/abort.ts';
 import { concatBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
+import { LruCache } from '../base/lru-cache.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
 import type { RemoteFile } from '../client/remote-files.ts';
 import { afterRead, type BlockRange, fetchTo, missingRanges, type Run } from './blocks/core/read-ahead.ts';
@@ -27,13 +28,11 @@ interface HeldVersion {
 
 export class ReadBlocks {
   readonly #versions = new Map<string, HeldVersion>();
-  /** In the order of their last use. */
-  readonly #pieces = new Set<Piece>();
+  readonly #pieces = new LruCache<Piece, Piece>(limits.mountBlocksBytesMax, { weightOf: ({ bytes }) => bytes, onEvict: (piece) => this.#drop(piece) });
   /** Blocks of which only some pages were fetched. */
   readonly #touched = new Set<string>();
   readonly #signal: AbortSignal;
   readonly #cache: BlockCache | undefined;
-  #bytes = 0;
 
   /** `signal` ends what is being fetched. `cache`: where it is looked for first, and kept. */
   constructor(signal: AbortSignal, cache?: BlockCache) {
@@ -86,14 +85,9 @@ export class ReadBlocks {
       const piece = version.pieces.get(block);
       if (piece !== undefined) pieces.add(piece);
     }
-    for (const piece of [...coming, ...pieces]) {
-      this.#pieces.delete(piece);
-      this.#pieces.add(piece);
-    }
-    for (const oldest of this.#pieces) {
-      if (this.#bytes <= limits.mountBlocksBytesMax) break;
-      this.#drop(oldest);
-    }
+    // Touch the cached pieces first, so that the new ones do not evict them.
+    for (const piece of pieces) this.#pieces.get(piece);
+    for (const piece of coming) this.#pieces.set(piece, piece);
     return pieces;
   }
 
@@ -108,10 +102,8 @@ export class ReadBlocks {
     const range = { start: first * blockBytes, end: Math.min(next * blockBytes, file.node.bytes) };
     const piece = { version, first, next, bytes: range.end - range.start, content: this.#bytesOf(file, range) };
     for (let block = first; block < next; block += 1) version.pieces.set(block, piece);
-    this.#pieces.add(piece);
-    this.#bytes += piece.bytes;
     // The next reader tries again; whoever waits hears of it.
-    piece.content.catch(() => this.#drop(piece));
+    piece.content.catch(() => this.#pieces.delete(piece) && this.#drop(piece));
     return piece;
   }
 
@@ -124,12 +116,9 @@ export class ReadBlocks {
     return concatBytes(parts);
   }
 
-  #drop(piece: Piece): void {
-    if (!this.#pieces.delete(piece)) return;
-    const { version, first, next, bytes } = piece;
+  #drop({ version, first, next }: Piece): void {
     for (let block = first; block < next; block += 1) version.pieces.delete(block);
     if (version.pieces.size === 0) this.#versions.delete(version.key);
-    this.#bytes -= bytes;
   }
 }
 

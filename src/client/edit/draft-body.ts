@@ -4,12 +4,12 @@
 import { emptyBytes, isZero } from '../../base/bytes.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import type { Expect } from '../../model/operation.ts';
 import { slicesOfRange, type ByteSpan } from '../core/chunk-plan.ts';
 import { allShortcuts, editShortcuts } from '../write/shortcuts.ts';
 import { EditedChunks, type NumberedChunk } from './edited-chunks.ts';
 import type { EditContext, FileBase } from './file-base.ts';
-import { RecentChunks } from './recent-chunks.ts';
 
 /** The memory used by all drafts of a client. */
 export interface DraftMemory {
@@ -43,7 +43,8 @@ export class DraftBody {
   readonly #storing = new Map<number, Promise<void>>();
   /** Numbers of the full chunks that are waiting to be sent in a batch. */
   readonly #full = new Set<number>();
-  readonly #recent: RecentChunks;
+  /** Chunks that were stored or read, so that repeated changes to one range need not fetch them. Never dirty. */
+  readonly #recent: LruCache<number, Uint8Array>;
   #base: FileBase;
   #chunks: EditedChunks | undefined;
   #bytes: number;
@@ -55,9 +56,12 @@ export class DraftBody {
     this.#base = base;
     this.#deps = deps;
     this.#bytes = base.bytes;
-    this.#recent = new RecentChunks(Math.max(deps.context.chunkBytes, base.chunkBytes));
+    const bytesMax = Math.max(deps.context.chunkBytes, base.chunkBytes);
+    // Even a larger chunk is cached, but alone.
+    this.#recent = new LruCache(bytesMax, { weightOf: ({ length }) => Math.min(length, bytesMax) });
     if (before !== undefined && before.base.chunkBytes === base.chunkBytes)
-      this.#recent.takeOver(before.#recent, before.#open);
+      for (const [number, bytes] of before.#recent.entries())
+        if (!before.#open.has(number)) this.#recent.set(number, bytes);
   }
 
   get bytes(): number {
@@ -130,7 +134,7 @@ export class DraftBody {
       for (const number of [...this.#open.keys()]) if (number >= last) this.#close(number);
       this.#chunks?.cutTo(bytes);
       this.#base = this.#base.cutTo(bytes);
-      this.#recent.cutTo(last);
+      for (const [number] of this.#recent.entries()) if (number >= last) this.#recent.delete(number);
       if (kept !== undefined) this.#enter(last, kept);
     }
     this.#bytes = bytes;
@@ -203,7 +207,7 @@ export class DraftBody {
       .then(
         () => {
           for (const { number, bytes } of whole) {
-            this.#recent.keep(number, bytes);
+            this.#recent.set(number, bytes);
             this.#close(number);
           }
         },
@@ -273,7 +277,7 @@ export class DraftBody {
     const open = this.#open.get(number);
     const bytes = await (this.#chunks ?? this.#base).chunk(number, length, this.#deps.signal);
     // Newer bytes may have been stored meanwhile. Cache a copy, because the caller may modify the result.
-    if (length === this.#lengthOf(number) && this.#open.get(number) === open) this.#recent.keep(number, bytes.slice());
+    if (length === this.#lengthOf(number) && this.#open.get(number) === open) this.#recent.set(number, bytes.slice());
     return bytes;
   }
 

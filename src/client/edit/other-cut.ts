@@ -3,6 +3,7 @@
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import { type ByteSpan, slicesOfRange } from '../core/chunk-plan.ts';
 
 /** A version with its original chunk size. */
@@ -15,8 +16,7 @@ export interface CutVersion {
 
 export class OtherCut {
   readonly #version: CutVersion;
-  /** In LRU order. */
-  readonly #recent = new Map<number, Promise<Uint8Array>>();
+  readonly #recent = new LruCache<number, Promise<Uint8Array>>(limits.chunksInFlightDefault);
 
   constructor(version: CutVersion) {
     this.#version = version;
@@ -47,14 +47,9 @@ export class OtherCut {
 
   #shared(number: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
     const chunk = this.#recent.get(number) ?? this.#version.chunk(number, length, signal);
-    this.#recent.delete(number);
     this.#recent.set(number, chunk);
     // Do not cache a failure: the next reader retries.
     chunk.catch(() => this.#recent.delete(number));
-    for (const oldest of this.#recent.keys()) {
-      if (this.#recent.size <= limits.chunksInFlightDefault) break;
-      this.#recent.delete(oldest);
-    }
     return chunk;
   }
 }

@@ -7,6 +7,7 @@ import { mustExist } from '../../base/assert.ts';
 import type { ErrorCodeName } from '../../base/error-codes.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { classCode, type ClassCode, parseStorageClass } from '../../model/storage-class.ts';
@@ -40,8 +41,7 @@ export class ManifestPages {
   readonly #node: NodeInfo;
   readonly #content: Omit<ChunkedContent, 'pages' | 'firstPage'>;
   readonly #trackers: TrackerClient;
-  /** In LRU order. */
-  readonly #kept = new Map<number, Page>();
+  readonly #kept = new LruCache<number, Page>(limits.manifestPagesKept);
   readonly #fetches = new Coalesce<number, void>();
 
   constructor(
@@ -74,7 +74,7 @@ export class ManifestPages {
   /** Like `entry`, but only if the page is cached. */
   peek(number: number): ManifestEntry | undefined {
     const { page, entry } = pageOfChunk(number);
-    return this.#kept.get(page)?.[entry];
+    return this.#kept.peek(page)?.[entry];
   }
 
   /** The entry of the chunk with this number. */
@@ -104,8 +104,6 @@ export class ManifestPages {
     if (!this.#kept.has(number)) await this.#fetches.run(number, signal, (inner) => this.#fetch(number, inner));
     const page = this.#kept.get(number);
     if (page === undefined) throw new OffshoreError('bad-answer', { path: this.#path, page: number });
-    this.#kept.delete(number);
-    this.#kept.set(number, page);
     return page;
   }
 
@@ -145,9 +143,5 @@ export class ManifestPages {
         throw new OffshoreError('bad-answer', { path: this.#path, page: number, reason: 'malformed manifest page' });
       this.#kept.set(number, page);
     });
-    for (const number of this.#kept.keys()) {
-      if (this.#kept.size <= limits.manifestPagesKept) return;
-      this.#kept.delete(number);
-    }
   }
 }

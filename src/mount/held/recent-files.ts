@@ -5,6 +5,7 @@ import { emptyBytes } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ContentId, Ino } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { KnownManifest, StoredVersion } from '../../model/stored-version.ts';
@@ -27,8 +28,9 @@ export class RecentFiles {
    * Bytes are keyed by content id. Manifests are also keyed by inode, because each file has its own storage class. Open
    * files are keyed by path, which they use to request further pages.
    */
-  readonly #entries = new Map<string, Entry>();
-  #memoryBytes = 0;
+  readonly #entries = new LruCache<string, Entry>(limits.mountRecentBytesMax, {
+    weightOf: (entry) => entry.memoryBytes,
+  });
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -41,20 +43,18 @@ export class RecentFiles {
     if (body instanceof Uint8Array) return body;
     if (contentId === undefined) return undefined;
     const held = this.#entries.get(contentId);
-    if (held?.kind !== 'bytes') return undefined;
-    this.#keep(contentId, held);
-    return held.bytes;
+    return held?.kind === 'bytes' ? held.bytes : undefined;
   }
 
   /** Includes the manifest of an uncommitted version, which the node holds. */
   maybeManifestOf({ ino, info, body }: KnownNode): KnownManifest | undefined {
     if (body !== undefined && !(body instanceof Uint8Array)) return body.manifest;
-    const kept = this.#entries.get(`${ino}/${info.contentId}`);
+    const kept = this.#entries.peek(`${ino}/${info.contentId}`);
     return kept?.kind === 'manifest' && this.#clock.monotonicMs() < kept.untilMs ? kept.manifest : undefined;
   }
 
   maybeOpened(path: string, info: NodeInfo): RemoteFile | undefined {
-    const opened = this.#entries.get(path);
+    const opened = this.#entries.peek(path);
     if (opened?.kind !== 'opened' || this.#clock.monotonicMs() >= opened.untilMs) return undefined;
     const { ino, version } = opened.file.node;
     return ino === info.ino && version === info.version ? withInfo(opened.file, info) : undefined;
@@ -66,36 +66,19 @@ export class RecentFiles {
 
   /** The bytes must never change again. */
   keepBytes(contentId: ContentId, bytes: Uint8Array): void {
-    this.#keep(contentId, { kind: 'bytes', bytes, memoryBytes: entryBytes + bytes.buffer.byteLength });
+    this.#entries.set(contentId, { kind: 'bytes', bytes, memoryBytes: entryBytes + bytes.buffer.byteLength });
   }
 
   keepManifest(ino: Ino, { content, manifest }: StoredVersion): void {
     const memoryBytes = entryBytes + manifest.entries.length * manifestEntryBytes;
     const untilMs = this.#clock.monotonicMs() + limits.mountManifestMs;
-    this.#keep(`${ino}/${content.contentId}`, { kind: 'manifest', manifest, untilMs, memoryBytes });
+    this.#entries.set(`${ino}/${content.contentId}`, { kind: 'manifest', manifest, untilMs, memoryBytes });
   }
 
   keepOpened(path: string, file: RemoteFile): void {
     // An open file keeps the last chunk that it read.
     const memoryBytes = entryBytes + Math.min(file.node.bytes, limits.chunkBytesMax);
     const untilMs = this.#clock.monotonicMs() + limits.mountManifestMs;
-    this.#keep(path, { kind: 'opened', file, untilMs, memoryBytes });
-  }
-
-  #keep(key: string, entry: Entry): void {
-    this.#drop(key);
-    this.#entries.set(key, entry);
-    this.#memoryBytes += entry.memoryBytes;
-    if (this.#memoryBytes <= limits.mountRecentBytesMax) return;
-    // Evict several at once: a Map iterates over all of its deleted keys to find the first live one.
-    for (const oldest of this.#entries.keys()) {
-      if (this.#memoryBytes <= 0.9 * limits.mountRecentBytesMax) break;
-      this.#drop(oldest);
-    }
-  }
-
-  #drop(key: string): void {
-    this.#memoryBytes -= this.#entries.get(key)?.memoryBytes ?? 0;
-    this.#entries.delete(key);
+    this.#entries.set(path, { kind: 'opened', file, untilMs, memoryBytes });
   }
 }

@@ -5,7 +5,6 @@ import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { hashInline, hashPool } from '../hash-pool.ts';
 import { fingerprintHasher } from './fingerprint-hasher.ts';
-import { RecentChunks } from './recent-chunks.ts';
 
 /** `read` returns the chunk id of the bytes, and whether they had to be hashed. */
 function open() {
@@ -46,17 +45,6 @@ test('different bytes never get the expected chunk id, however often they are re
   for (const each of [...wrong, ...wrong]) assert.equal(await read(each, chunk), [hashInline(each).chunk, 'hashed']);
   assert.equal(await read(bytes, chunk), [chunk, 'recognized']);
   await hasher.close();
-});
-
-test('the oldest chunks are evicted first', () => {
-  const recent = new RecentChunks<number>(4);
-  const ids = [...'abcdef'] as ChunkId[];
-  for (const [at, id] of ids.entries()) recent.set(id, at);
-
-  assert.equal(
-    ids.map((id) => recent.get(id)),
-    [undefined, undefined, 2, 3, 4, 5],
-  );
 });
 
 test.run();

@@ -4,12 +4,12 @@
 import { createCipheriv, randomBytes } from 'node:crypto';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import type { HashPool } from '../hash-pool.ts';
-import { RecentChunks } from './recent-chunks.ts';
 
 export function fingerprintHasher(pool: HashPool): HashPool {
   const [key, nonce] = [randomBytes(32), randomBytes(12)];
-  const known = new RecentChunks<string>(limits.fingerprintsKeptMax);
+  const known = new LruCache<ChunkId, string>(limits.fingerprintsKeptMax);
 
   /** Poly1305. The nonce can be reused, because no tag is ever revealed. */
   function fingerprintOf(bytes: Uint8Array): string {

@@ -4,11 +4,11 @@
 import { Semaphore } from '../../async/semaphore.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import type { ChunkHasher, HashedChunk } from '../../erasure/chunk-hasher.ts';
 import { expectBodies } from '../expect-bodies.ts';
 import { type HashPool, hashInline } from '../hash-pool.ts';
 import { LaneBatches } from './lane-batches.ts';
-import { RecentChunks } from './recent-chunks.ts';
 import type { HashPlace, Sha256Lanes } from './sha256-lanes.ts';
 
 export interface LaneOptions {
@@ -25,7 +25,7 @@ export function laneHasher(
 ): HashPool & Required<Pick<ChunkHasher, 'midstatesOf'>> {
   const turns = new Semaphore({ permits: threads, waitersMax: limits.hashQueueMax });
   const closing = new AbortController();
-  const known = new RecentChunks<Uint8Array>(limits.midstatesKeptMax);
+  const known = new LruCache<ChunkId, Uint8Array>(limits.midstatesKeptMax);
   const batches = new LaneBatches(lanes);
 
   async function compute(bytes: Uint8Array, place: HashPlace, midstates?: Uint8Array): Promise<ChunkId> {

@@ -4,13 +4,14 @@
 import { isOffshoreError } from '../../base/errors.ts';
 import { baseName, joinPath } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { findLocal, listLocal, removeLocal } from '../files/local-files.ts';
 import { leftFor, stemOf } from './partial-file.ts';
 
 export class LeftPartials {
   /** By folder, then by the name of the target: the name of what was left. */
-  readonly #folders = new Map<string, Promise<Map<string, string>>>();
+  readonly #folders = new LruCache<string, Promise<Map<string, string>>>(limits.partialFoldersKept);
 
   /** This process broke off a download of the target, and may try it again. */
   async add(target: string, path: string, folder = parentOf(target)): Promise<void> {
@@ -23,8 +24,6 @@ export class LeftPartials {
     if (looking === undefined) {
       looking = look(parentOf(target));
       this.#folders.set(folder, looking);
-      const [oldest] = this.#folders.keys();
-      if (this.#folders.size > limits.partialFoldersKept && oldest !== undefined) this.#folders.delete(oldest);
     }
     const left = await looking;
     const stem = stemOf(baseName(target));

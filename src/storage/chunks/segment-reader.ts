@@ -5,6 +5,7 @@ import { crc32 } from 'node:zlib';
 import type { ByteRange } from '../../base/byte-range.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import type { Caching, FileHandle, FileIo } from '../file-io.ts';
 import type { Location } from './core/record-format.ts';
 import { segmentPath } from './segment-pool.ts';
@@ -32,8 +33,8 @@ export class SegmentReader {
   readonly #io: FileIo;
   /** In order of last use, oldest first. */
   readonly #open = new Map<number, OpenFile>();
-  /** Where long reads began, oldest first. */
-  readonly #readOnce = new Set<string>();
+  /** Where long reads began. */
+  readonly #readOnce = new LruCache<string, true>(limits.directReadsRemembered);
   #closed = false;
 
   constructor(options: { readonly folder: string }, deps: { readonly io: FileIo }) {
@@ -88,10 +89,8 @@ export class SegmentReader {
   #cachingOf(slot: number, offset: number, length: number, use: Use | undefined): Caching {
     if (use === undefined && length < limits.directBytesMin) return 'cache';
     const place = `${slot} ${offset}`;
-    const isRepeated = this.#readOnce.delete(place);
-    this.#readOnce.add(place);
-    const [oldest] = this.#readOnce;
-    if (oldest !== undefined && this.#readOnce.size > limits.directReadsRemembered) this.#readOnce.delete(oldest);
+    const isRepeated = this.#readOnce.has(place);
+    this.#readOnce.set(place, true);
     return isRepeated ? 'cache' : 'bypass';
   }
 

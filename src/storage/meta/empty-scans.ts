@@ -4,13 +4,14 @@
 
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import { type Key, tableAt, tablesMax } from './core/records/key.ts';
 
 export class EmptyScans {
   /** By table number: the newest entry that changed one of its rows since the state was opened. */
   readonly #changedAt = new Float64Array(tablesMax);
   /** By range: the index at which it was found empty. */
-  readonly #foundAt = new Map<string, LogIndex>();
+  readonly #foundAt = new LruCache<string, LogIndex>(limits.emptyScansMax);
   #notedThrough: LogIndex;
 
   constructor(index: LogIndex) {
@@ -28,18 +29,13 @@ export class EmptyScans {
    * flight.
    */
   has(table: number, range: string, at: LogIndex): boolean {
-    const foundAt = this.#foundAt.get(`${table} ${range}`);
+    const foundAt = this.#foundAt.peek(`${table} ${range}`);
     return (
       foundAt !== undefined && foundAt <= at && at <= this.#notedThrough && (this.#changedAt[table] ?? 0) <= foundAt
     );
   }
 
   add(table: number, range: string, at: LogIndex): void {
-    const name = `${table} ${range}`;
-    // Delete first, so that an existing entry moves to the end of the eviction order.
-    this.#foundAt.delete(name);
-    this.#foundAt.set(name, at);
-    const [oldest] = this.#foundAt.keys();
-    if (this.#foundAt.size > limits.emptyScansMax && oldest !== undefined) this.#foundAt.delete(oldest);
+    this.#foundAt.set(`${table} ${range}`, at);
   }
 }

@@ -4,14 +4,14 @@
 
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
 import type { Command } from './core/command.ts';
 
 /** Used in place of the holder for an entry that no watch needs to read. */
 const noChange = '';
 
 export class HolderEntries {
-  /** Oldest first. */
-  readonly #holders = new Map<LogIndex, string>();
+  readonly #holders = new LruCache<LogIndex, string>(limits.holderEntriesMax);
 
   note(index: LogIndex, commands: readonly Command[]): void {
     const [command] = commands;
@@ -19,8 +19,6 @@ export class HolderEntries {
     const changes = command.operations.filter(({ kind }) => kind !== 'journal' && kind !== 'renew-lease');
     if (!changes.every((each) => each.kind === 'together' && each.done !== undefined)) return;
     this.#holders.set(index, changes.length === 0 ? noChange : command.holder);
-    const [oldest] = this.#holders.keys();
-    if (this.#holders.size > limits.holderEntriesMax && oldest !== undefined) this.#holders.delete(oldest);
   }
 
   /**
@@ -30,7 +28,7 @@ export class HolderEntries {
   lastInRow(holder: string | undefined, after: LogIndex): LogIndex {
     const isSkipped = (by: string | undefined): boolean => by !== undefined && (by === noChange || by === holder);
     let last = after;
-    while (isSkipped(this.#holders.get((last + 1) as LogIndex))) last = (last + 1) as LogIndex;
+    while (isSkipped(this.#holders.peek((last + 1) as LogIndex))) last = (last + 1) as LogIndex;
     return last;
   }
 }

@@ -2,6 +2,7 @@
 // therefore behave as if there were no leases, while a mount whose tree was only read once soon gets its lease back.
 
 import { limits } from '../../../base/limits.ts';
+import { LruCache } from '../../../base/lru-cache.ts';
 import { commonTop, isWithin } from './paths.ts';
 
 interface Rest {
@@ -18,19 +19,14 @@ const firstMs: Readonly<Record<RestCause, number>> = {
 };
 
 export class LeaseRests {
-  readonly #rests = new Map<string, Rest>();
+  readonly #rests = new LruCache<string, Rest>(limits.mountLeaseRestsMax);
 
   note(top: string, cause: RestCause, nowMs: number): void {
     const before = this.#rests.get(top);
-    this.#rests.delete(top);
     // The backoff resets after a further period without conflict, at least as long as the last delay.
     const isAgain = before !== undefined && nowMs < before.untilMs + Math.max(before.lengthMs, limits.mountLeaseIdleMs);
     const lengthMs = Math.min(limits.mountLeaseRestMsMax, isAgain ? 2 * before.lengthMs : firstMs[cause]);
     this.#rests.set(top, { untilMs: nowMs + lengthMs, lengthMs });
-    for (const oldest of this.#rests.keys()) {
-      if (this.#rests.size <= limits.mountLeaseRestsMax) break;
-      this.#rests.delete(oldest);
-    }
   }
 
   /**
@@ -41,7 +37,7 @@ export class LeaseRests {
     const tops = held.map((top) => commonTop(top, directory)).sort((left, right) => right.length - left.length);
     const wishes = [...new Set([...tops.slice(0, 1), directory])];
     return wishes.filter((wish) =>
-      [...this.#rests].every(([top, { untilMs }]) => untilMs <= nowMs || !isWithin(top, wish)),
+      this.#rests.entries().every(([top, { untilMs }]) => untilMs <= nowMs || !isWithin(top, wish)),
     );
   }
 }

@@ -3,25 +3,21 @@
 
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
+import { LruCache } from '../../../base/lru-cache.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 
 export class WholeStores {
-  /** The bytes stored for each file, least recently stored first. */
-  readonly #stored = new Map<Ino, number>();
+  /** The bytes stored for each file. */
+  readonly #stored = new LruCache<Ino, number>(limits.mountWholeStoresKept);
 
   /** A version of this length was stored whole. */
   note(ino: Ino, bytes: number): void {
     if (bytes <= limits.mountHeldEditBytesMax) return;
-    const total = (this.#stored.get(ino) ?? 0) + bytes;
-    this.#stored.delete(ino);
+    const total = (this.#stored.peek(ino) ?? 0) + bytes;
     this.#stored.set(ino, total);
-    for (const oldest of this.#stored.keys()) {
-      if (this.#stored.size <= limits.mountWholeStoresKept) break;
-      this.#stored.delete(oldest);
-    }
   }
 
   allowsAnother({ ino, bytes }: Pick<NodeInfo, 'ino' | 'bytes'>): boolean {
-    return bytes <= limits.mountHeldEditBytesMax || (this.#stored.get(ino) ?? 0) < limits.mountWholeStoresBytesMax;
+    return bytes <= limits.mountHeldEditBytesMax || (this.#stored.peek(ino) ?? 0) < limits.mountWholeStoresBytesMax;
   }
 }

@@ -6,6 +6,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { WallMillis, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
+import { LruCache } from '../../../base/lru-cache.ts';
 import type { Asker, Moment } from '../../../model/access.ts';
 import { isAlmighty, isOperator } from '../../../model/permission.ts';
 import { headerNames } from '../../../protocol/headers.ts';
@@ -41,8 +42,8 @@ export interface TrackerGateDeps {
 
 export class TrackerGate implements Gate {
   readonly #deps: TrackerGateDeps;
-  /** The time of each address's last keyless request, least recent first. */
-  readonly #keyless = new Map<string, number>();
+  /** The time of each address's last keyless request. */
+  readonly #keyless = new LruCache<string, number>(limits.keylessClientsMax);
   /** The keys and the links of each user whose use was queued since `sinceMs`. */
   #uses = { sinceMs: 0, ids: new Map<string, Set<string>>() };
   readonly #signers: KnownCallers;
@@ -70,14 +71,11 @@ export class TrackerGate implements Gate {
   /** The number of addresses that made keyless file requests within the last hour. */
   keylessClients(): number {
     const sinceMs = this.#deps.clock.monotonicMs() - limits.keylessClientMs;
-    return [...this.#keyless.values()].filter((atMs) => atMs > sinceMs).length;
+    return this.#keyless.entries().filter(([, atMs]) => atMs > sinceMs).length;
   }
 
   noteKeyless(address: string): void {
-    this.#keyless.delete(address);
     this.#keyless.set(address, this.#deps.clock.monotonicMs());
-    const [oldest = ''] = this.#keyless.keys();
-    if (this.#keyless.size > limits.keylessClientsMax) this.#keyless.delete(oldest);
   }
 
   identify(knock: Knock): Caller | Promise<Caller> {
