@@ -84,7 +84,7 @@ export function whyNot(from, to) {
   if (target.layer === 'test') return 'nothing imports tests';
   if (row.imports.some((each) => each.startsWith('src/') && (each.endsWith('/') ? to.startsWith(each) : to === each))) return undefined;
   if (target.layer === 'core') {
-    // The core of an interface builds on the core of the HTTP frame, as its edge builds on the frame.
+    // The core of an interface builds on the core of the HTTP pipeline, as its edge builds on the pipeline.
     if (target.subsystem === 'http' && layers[source.subsystem]?.imports.includes('http')) return undefined;
     const own = target.subsystem === source.subsystem && row.imports.includes('core');
     return own || row.imports.includes('any-core') ? undefined : `${source.layer} may import core folders of its own subsystem only`;

@@ -12,7 +12,6 @@ const namesForTests = [
   'src/raft/core/describe.ts describeProgress',
   'src/raft/core/describe.ts describeReady',
   'src/raft/core/types.ts noLimit',
-  'src/storage/kv/core/level-log.ts writeLog',
 ];
 /** The bundler puts the second in place of a package's (scripts/build/level-addon.mjs). Browsers run the third. */
 const roots = ['src/main.ts', 'src/platform/bundled-file.ts', 'src/console/page/main.tsx'];

@@ -32,7 +32,7 @@ export async function buildConsole() {
     .map(({ path }) => `<link rel="modulepreload" href="/${path}">`);
   const page = `<!doctype html><html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1"><meta name="color-scheme" content="light dark">
 <title>OFFSHORE</title><link rel="icon" href="/${outputOf('icon-')}"><link rel="stylesheet" href="/${outputOf('style-')}">${early.join('')}<script type="module" src="/${outputOf('main-')}"></script></head>
-<body><noscript>The console needs JavaScript.</noscript></body></html>`;
+<body><noscript>The console requires JavaScript.</noscript></body></html>`;
   const packed = (bytes) =>
     brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }).toString('base64');
   const files = Object.fromEntries([

@@ -26,13 +26,16 @@ interface Transfer {
 export async function mkcol(call: DavCall): Promise<HttpReply> {
   const { request, deps } = call;
   const body = await readXml(request, 'mkcol').catch((error: unknown) => {
-    throw error instanceof DavError ? new DavError(415, 'The body of a MKCOL request must be a DAV:mkcol XML document') : error;
+    throw error instanceof DavError
+      ? new DavError(415, 'The body of a MKCOL request must be a DAV:mkcol XML document')
+      : error;
   });
   const { path, node } = await call.find();
   if (node !== undefined) throw new DavError(405, 'A file or directory with this name already exists');
   const guards = await call.guards({ path, node });
   const properties = body && planProperties(call, body, path, undefined);
-  if (properties !== undefined && properties.told.length > 1) throw new DavError(403, 'One or more properties cannot be set');
+  if (properties !== undefined && properties.told.length > 1)
+    throw new DavError(403, 'One or more properties cannot be set');
   const mtimeMs = sentTime(request);
   const time: readonly GroupedOperation[] =
     mtimeMs === undefined ? [] : [{ kind: 'set-attributes', path, change: { mtimeMs }, follow: 'never' }];
@@ -134,7 +137,8 @@ async function planTransfer(call: DavCall): Promise<Transfer> {
   if (from.path === to.path || isBelow(from.path, to.path) || isBelow(to.path, from.path))
     throw new DavError(403, 'The source and destination must differ, and neither can contain the other');
   const guards = await call.guards(from);
-  if (to.node !== undefined && overwrite === 'F') throw new DavError(412, 'A file or directory with this name already exists');
+  if (to.node !== undefined && overwrite === 'F')
+    throw new DavError(412, 'A file or directory with this name already exists');
   const isFileOverFile = from.node.kind === 'file' && to.node?.kind === 'file';
   // A program that saves by MOVE keeps its lock on the name.
   const clearing: readonly GroupedOperation[] =

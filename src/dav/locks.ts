@@ -73,8 +73,11 @@ export async function unlock(call: DavCall): Promise<HttpReply> {
   const meant = locks.find((each) => each.token === token);
   // An expired lock counts as already released.
   if (meant === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0)))
-    throw new DavError(409, 'The token does not match any lock on this file', { condition: 'lock-token-matches-request-uri' });
-  if (meant !== undefined && meant.user !== call.deps.me.name) throw new DavError(403, `This lock is held by ${meant.user}`);
+    throw new DavError(409, 'The token does not match any lock on this file', {
+      condition: 'lock-token-matches-request-uri',
+    });
+  if (meant !== undefined && meant.user !== call.deps.me.name)
+    throw new DavError(403, `This lock is held by ${meant.user}`);
   if (meant !== undefined)
     mustSucceed(await call.run([{ kind: 'edit-lock', path: meant.path, step: { kind: 'drop', token: meant.token } }]));
   return { status: 204 };

@@ -248,7 +248,8 @@ function mustBeFew(properties: readonly DavElement[]): void {
 export function sentTime({ header, atMs }: HttpRequest): WallMillis | undefined {
   const text = header('x-oc-mtime');
   const mtimeMs = text === undefined ? undefined : timeIn(text, atMs);
-  if (text !== undefined && mtimeMs === undefined) throw new DavError(400, 'X-OC-Mtime must be a Unix timestamp in seconds');
+  if (text !== undefined && mtimeMs === undefined)
+    throw new DavError(400, 'X-OC-Mtime must be a Unix timestamp in seconds');
   return mtimeMs;
 }
 

@@ -27,7 +27,8 @@ export async function readXml(request: HttpRequest, outermost: string): Promise<
   parser.on('cdata', addText);
   parser.on('opentag', ({ uri: space, local: name, attributes: all }) => {
     elements += 1;
-    if (open.length > limits.davXmlDepthMax || elements > limits.davXmlElementsMax) refuse('too many elements, or nested too deeply');
+    if (open.length > limits.davXmlDepthMax || elements > limits.davXmlElementsMax)
+      refuse('too many elements, or nested too deeply');
     const attributes = Object.values(all)
       .filter((each) => each.prefix !== 'xmlns' && each.name !== 'xmlns')
       .map(({ uri, local, value }) => [uri, local, value] as const);

@@ -91,7 +91,9 @@ async function store(
       throw new BodyRefusal(
         'body-too-large',
         {},
-        { message: `Cannot upload more than ${limits.gatewayFormFilesMax} files at once. Upload the remaining files separately` },
+        {
+          message: `Cannot upload more than ${limits.gatewayFormFilesMax} files at once. Upload the remaining files separately`,
+        },
       );
     const target = targetOf(share, fileName, before);
     await mustBeOpen(share, target, files, signal);

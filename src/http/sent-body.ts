@@ -17,8 +17,7 @@ export function mustSendFile(header: Header): void {
       'bad-request',
       {},
       {
-        message:
-          'Partial and resumed uploads are not supported. Send the whole file (run curl without -C)',
+        message: 'Partial and resumed uploads are not supported. Send the whole file (run curl without -C)',
       },
     );
   }

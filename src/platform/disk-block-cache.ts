@@ -52,7 +52,11 @@ export async function openDiskCache({ folder, bytesMax }: DiskCacheOptions): Pro
     await fs.writeFile(probe, '');
     await fs.rm(probe);
   } catch (error) {
-    throw new OffshoreError('bad-option', { folder }, { message: `${folder} cannot be used as a cache: ${reasonOf(error)}` });
+    throw new OffshoreError(
+      'bad-option',
+      { folder },
+      { message: `${folder} cannot be used as a cache: ${reasonOf(error)}` },
+    );
   }
   return new DiskBlockCache(own, bytesMax);
 }

@@ -30,7 +30,8 @@ export function readXml(bytes: Uint8Array, ...names: readonly string[]): Xml {
   parser.on('cdata', addText);
   parser.on('opentag', ({ name }) => {
     elements += 1;
-    if (open.length > limits.s3XmlDepthMax || elements > limits.s3XmlElementsMax) refuse('too many elements, or nested too deeply');
+    if (open.length > limits.s3XmlDepthMax || elements > limits.s3XmlElementsMax)
+      refuse('too many elements, or nested too deeply');
     const local = name.slice(name.indexOf(':') + 1);
     open.push({ name: /^\w{1,64}$/.test(local) ? local : refuse('unknown element'), children: [], text: '' });
   });

@@ -125,7 +125,10 @@ export class S3Service implements HttpService {
 
 function preflight({ headers }: S3Request, cors: ReturnType<typeof corsHeaders>): HttpReply {
   if (!headers.has('origin') || !headers.has('access-control-request-method'))
-    throw new S3Error('BadRequest', 'A preflight request requires the Origin and Access-Control-Request-Method headers');
+    throw new S3Error(
+      'BadRequest',
+      'A preflight request requires the Origin and Access-Control-Request-Method headers',
+    );
   if (cors === undefined) throw new S3Error('AccessForbidden');
   return { status: 200 };
 }

@@ -60,7 +60,7 @@ test('mkdir and touch inherit the group permissions of a team directory', async 
 test('key remove lists the keys that were created with the revoked key', async () => {
   const { id, key } = JSON.parse(await bob.script('key add laptop --json')) as { id: string; key: string };
   await new Person(cluster, 'laptop', { OFFSHORE_KEY: key }).must(['key', 'add', 'planted']);
-  assert.match((await bob.must(['key', 'remove', id])).stderr, 'the key "planted" of bob, which still works');
+  assert.match((await bob.must(['key', 'remove', id])).stderr, 'the key "planted" for bob, which is still valid');
 });
 
 test('new users and groups skip ids that own restored files, and a user adopts a restored home directory', async () => {
@@ -69,7 +69,7 @@ test('new users and groups skip ids that own restored files, and a user adopts a
   );
   assert.match(
     (await root.must(['user', 'add', 'dee', '--group', 'family'])).stderr,
-    'has the uid of its owner, 20003',
+    "was given its owner's uid, 20003",
   );
   await root.must(['user', 'add', 'eve']);
   await root.must(['user', 'add', 'cy']);

@@ -68,7 +68,7 @@ test('a node joins with only an invitation, and cannot rejoin after it was remov
     await cluster.comesToSay(['seeder', 'ls'], 0, /attic +up/);
     const copy = await join('copy', port + 1).done;
     assert.is(copy.code, 6, copy.stderr);
-    assert.match(copy.stderr, 'unknown, used or over');
+    assert.match(copy.stderr, 'invalid, already used or expired');
   } finally {
     attic.child.kill('SIGKILL');
     first = await attic.done;
@@ -109,7 +109,7 @@ test('a tracker without its secrets refuses to start', async () => {
   renameSync(secrets, cluster.path('secrets'));
   const { code, stderr } = await cluster.cluster('start', 'tracker-2');
   assert.is.not(code, 0);
-  assert.match(stderr, 'is closed, and its secret is missing');
+  assert.match(stderr, 'belongs to a closed cluster, but its secret is missing');
   rmSync(secrets, { recursive: true, force: true });
   renameSync(cluster.path('secrets'), secrets);
   await controlNodes('start', 'tracker-2');

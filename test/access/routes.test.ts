@@ -189,7 +189,9 @@ function requestFor(name: RouteName): RawRequest {
 function isDenied(name: RouteName, { status, headers, text }: RawResponse): boolean {
   if (name === 'relays') return headers['x-offshore-code'] !== undefined;
   return (
-    status === 401 || text.includes('link-over') || (status === 403 && !/may not write|travels by TLS only/.test(text))
+    status === 401 ||
+    text.includes('link-over') ||
+    (status === 403 && !/does not have write access|TLS is required to use an invitation/.test(text))
   );
 }
 

@@ -169,7 +169,7 @@ test('what-if: a zone means its seeders; trackers are judged by their majority; 
   const trackers = await whatIf(world, 'tracker-1', 'tracker-2');
   assert.equal(trackers.result.voters, { left: 1, of: 3, lossesSurvived: -1 });
   assert.is(trackers.result.files, undefined, 'no file is touched by that');
-  assert.is(await whatIf(world, 'seeder-9').then(() => 'ok', (error: Error) => error.message), 'There is no node seeder-9');
+  assert.is(await whatIf(world, 'seeder-9').then(() => 'ok', (error: Error) => error.message), 'Node seeder-9 does not exist');
 });
 
 test('verify has every copy read, and tells of each whether it is right', async () => {

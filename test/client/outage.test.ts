@@ -27,7 +27,7 @@ test('when all trackers are down, the error does not blame the last tracker trie
   const error = await drive(files.stat('/', 'never', signal).catch((thrown: unknown) => thrown));
 
   assert.ok(isOffshoreError(error));
-  assert.is(error.message, 'The cluster did not answer in time');
+  assert.is(error.message, 'The cluster did not respond in time');
   assert.is(error.details['node'], undefined);
 });
 

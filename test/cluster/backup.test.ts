@@ -20,8 +20,8 @@ test('files are readable after all trackers lost their disks and began with a ba
     await cluster.must(['mkdir', '/before']);
 
     const saved = await cluster.must(['tracker', 'backup', file]);
-    assert.match(saved.stderr, /everything up to index \d+, from tracker-\d/);
-    assert.match((await cluster.must(['tracker', 'restore', file])).stdout, 'is whole');
+    assert.match(saved.stderr, /metadata up to index \d+, from tracker-\d/);
+    assert.match((await cluster.must(['tracker', 'restore', file])).stdout, 'is intact');
     // Lost, like all that came after the backup; its chunks stay with seeders that nobody asks any more.
     await cluster.must(['put', cluster.path('big'), '/late', '--json']);
     await writeRandomFile(cluster.path('other'), 3 * 1024 * 1024);

@@ -37,9 +37,9 @@ test('a dead seeder, rotten copies and lost trackers are told as they are', asyn
     says(await cluster.run(['fsck', '--verify']), 0, /^OK: 1 chunk /);
 
     await cluster.cluster('kill', 'seeder-2');
-    await cluster.comesToSay(['status'], 1, /^DEGRADED: everything can be read; .* survive only 1 further loss instead of 2\. Not up: seeder-2\n/);
-    says(await cluster.run(['fsck']), 1, /^\/file: survives 1 further loss\nDEGRADED: 1 chunk .*\n.*\ndid not answer: seeder-2\n/);
-    says(await cluster.run(['explain', '/file']), 1, /: on seeder-1, seeder-3, .*\n +seeder-2 does not answer/);
+    await cluster.comesToSay(['status'], 1, /^DEGRADED: everything can be read; .* can survive only 1 further loss \(should survive 2 losses\)\. Not up: seeder-2\n/);
+    says(await cluster.run(['fsck']), 1, /^\/file: survives 1 further loss\nDEGRADED: 1 chunk .*\n.*\nno response from: seeder-2\n/);
+    says(await cluster.run(['explain', '/file']), 1, /: on seeder-1, seeder-3, .*\n +seeder-2 is not responding/);
     says(await cluster.run(['what-if', '--lose', 'seeder-1']), 0, /^\/file: survives no further loss\n/);
     says(await cluster.run(['what-if', '--lose', 'seeder-1', 'seeder-3']), 1, /^\/file: lost\n/);
     says(await cluster.run(['what-if', 'tracker-1', 'tracker-2']), 1, /trackers +1 of 3 left: NO QUORUM/);

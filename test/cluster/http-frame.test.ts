@@ -109,7 +109,7 @@ test('pages served by S3 are sandboxed, and a request with a second login cookie
     { origin: guest.url, cookie: `${planted}; ${cookie}` },
     '{}',
   );
-  assert.match(text, 'two logins');
+  assert.match(text, 'two login cookies');
 });
 
 test('a gateway with an https address rejects passwords and cookies sent over plain HTTP', async () => {

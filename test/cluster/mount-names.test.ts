@@ -170,7 +170,7 @@ skipGroupIf(missingForMount(), () => {
       assert.is((await bash('ls', mnt)).stdout, 'empty\nold\n');
       await cluster.cluster('start', 'seeder-1', 'seeder-2');
     });
-    assert.match(printed, /a program got an I\/O error \(flush, \/new\): \S/);
+    assert.match(printed, /returned an I\/O error to a program \(flush, \/new\): \S/);
   });
 
   test('a write blocks while too few seeders are up, until they restart', async () => {

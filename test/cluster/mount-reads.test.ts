@@ -110,8 +110,8 @@ skipGroupIf(missingForMount(), () => {
       assert.is((await bash(`grep -c ${mnt} /proc/mounts`, '/')).stdout, '0\n');
       return stderr;
     };
-    assert.match(await mountError(cluster.path('image')), /image cannot keep blocks: not a directory/);
-    assert.match(await mountError('/proc/sys', '--detach'), /\/proc\/sys cannot keep blocks: /);
+    assert.match(await mountError(cluster.path('image')), /image cannot be used as a cache: not a directory/);
+    assert.match(await mountError('/proc/sys', '--detach'), /\/proc\/sys cannot be used as a cache: /);
     assert.match(await mountError(`${mnt}/below`), /the cluster will be mounted over it/);
     assert.equal(await readdir(mnt), []);
   });

@@ -28,7 +28,7 @@ test('when one role fails, the process logs the reason and exits', async () => {
       assert.equal(await second.ended, { code: 2, signal: null });
       const failure = second.log().find((line) => line.event === 'role.failed');
       assert.is(failure?.['role'], 'gateway');
-      assert.match(String(failure?.['error']), 'the port is taken');
+      assert.match(String(failure?.['error']), 'the port is already in use');
     } finally {
       await second.end();
     }

@@ -8,7 +8,10 @@ test('commands report the cause when there is no seeder or no majority of tracke
   await withCluster({ seeders: 0 }, async (cluster) => {
     const stored = await cluster.run(['put', '-', '/file'], { stdin: 'x'.repeat(5000) });
     assert.is(stored.code, 5);
-    assert.match(stored.stderr, /There is no seeder yet.*\n.*\n.*NO SEEDER: .* Add one: offshore --role=seeder /);
+    assert.match(
+      stored.stderr,
+      /the cluster has no seeders yet.*\n.*\n.*NO SEEDER: .* Add one: offshore --role=seeder /,
+    );
 
     await cluster.cluster('kill', 'tracker-1', 'tracker-2');
     const [text, json] = await Promise.all([
@@ -17,7 +20,7 @@ test('commands report the cause when there is no seeder or no majority of tracke
     ]);
     assert.is(
       text.stderr.match(
-        /the cluster is not available: 2 of 3 trackers must be up, and only tracker-3 answers: start tracker-1, tracker-2/g,
+        /the cluster is not available: 2 of 3 trackers must be up, but only tracker-3 is responding: start tracker-1, tracker-2/g,
       )?.length,
       1,
       text.stderr,

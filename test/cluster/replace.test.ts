@@ -36,7 +36,7 @@ test('a wiped tracker refuses and names its cure, and the cure works', async () 
 
     assert.is((await cluster.cluster('start', 'tracker-2', '--join')).code, 0);
     const replaced = await cluster.must(['tracker', 'replace', 'tracker-2', '--yes']);
-    assert.match(replaced.stderr, /tracker-2 was replaced; .*1 more may be lost/);
+    assert.match(replaced.stderr, /tracker-2 was replaced; .*can survive 1 tracker failure/);
     assert.match((await cluster.must(['tracker', 'replace', 'tracker-2', '--yes'])).stderr, 'nothing to do');
 
     await cluster.must(['mkdir', '/after']);
@@ -74,9 +74,9 @@ test('a tracker that lost its state, or whose log is damaged, refuses, exits wit
     await writeFile(`${folder}/raft-log/${log}`, bytes);
 
     await rm(`${folder}/states`, { recursive: true });
-    await startRefused('The log does not go back to where the state stands');
+    await startRefused('Entries are missing between the applied state and the start of the log');
     const lines = (await readFile(`${cluster.dir}/logs/tracker-2.log`, 'utf8')).trim().split('\n').map((line) => JSON.parse(line) as { event: string; hint?: string });
-    assert.match(lines.findLast((line) => line.event === 'role.failed')?.hint ?? '', `1. Move ${folder} away.`);
+    assert.match(lines.findLast((line) => line.event === 'role.failed')?.hint ?? '', `1. Move ${folder} aside.`);
   });
 });
 

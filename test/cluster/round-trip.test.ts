@@ -48,8 +48,8 @@ test("put -r --durability waits for the copies of a user's bundled files on seed
   const located = await anna.must(['locate', '/home/anna/small/a']);
 
   assert.is(put.code, 1, put.stderr);
-  assert.is(put.stderr.match(/is stored, with 1 durable copy and not 2/g)?.length, 3, put.stderr);
-  assert.equal([located.stdout, located.stderr], ['', '/home/anna/small/a: no chunks to show; `explain` says where it is stored\n']);
+  assert.is(put.stderr.match(/was stored with only 1 durable copy instead of 2/g)?.length, 3, put.stderr);
+  assert.equal([located.stdout, located.stderr], ['', '/home/anna/small/a: no chunks to show; use `explain` to see where it is stored\n']);
   assert.match(await anna.script('explain /home/anna/small/a'), 'on the seeders, in a chunk shared with other small files');
 });
 

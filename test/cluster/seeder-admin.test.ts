@@ -27,9 +27,9 @@ test('a seeder leaves, another loses its disk, and neither old disk brings anyth
     };
 
     const early = await cluster.run(['seeder', 'remove', 'seeder-4', '--yes']);
-    assert.match(early.stderr, /seeder-4 still has data of \d+ partitions/);
+    assert.match(early.stderr, /seeder-4 still holds data for \d+ partitions/);
     const drained = await cluster.must(['seeder', 'drain', 'seeder-4']);
-    assert.match(drained.stderr, /the data stays as safe as it is\n[^]*done, \d+ of \d+ partitions\n/);
+    assert.match(drained.stderr, /redundancy is not reduced\n[^]*done, \d+ of \d+ partitions\n/);
     await untilWhole(cluster);
     await cluster.must(['seeder', 'remove', 'seeder-4', '--yes']);
     await forget('f0');
@@ -43,7 +43,7 @@ test('a seeder leaves, another loses its disk, and neither old disk brings anyth
     // It runs, and waits for the cure that it names.
     assert.match((await cluster.cluster('start', 'seeder-2')).stdout, /seeder replace seeder-2/);
     const replaced = await cluster.must(['seeder', 'replace', 'seeder-2', '--yes']);
-    assert.match(replaced.stderr, /seeder-2 is up and has all data of its 1024 partitions/);
+    assert.match(replaced.stderr, /seeder-2 is up and has all data for its 1024 partitions/);
     await untilWhole(cluster);
 
     await cluster.cluster('kill', 'seeder-2');

@@ -86,8 +86,8 @@ async function repairWaits(cluster: LiveCluster, away: string, back: () => Promi
   assert.is((await cluster.cluster('start', away)).code, 0);
   const { code, stdout, stderr } = await waiting.done;
   assert.not(endedEarly, `repair --wait ended while ${away} was away: ${stdout}`);
-  assert.equal([code, stdout], [0, 'nothing is missing, and nothing moves\n']);
-  assert.match(stderr, new RegExp(`${away} (was stopped and is not back yet|does not answer)|sign of life from [^;]*${away}`));
+  assert.equal([code, stdout], [0, 'nothing to repair or rebalance\n']);
+  assert.match(stderr, new RegExp(`${away} (was stopped and has not restarted yet|is not responding)|heartbeat from [^;]*${away}`));
   const { seeders } = await statusOf(cluster);
   assert.ok(seeders.every(({ state }) => state === 'up'), 'the next seeder may be restarted');
 }

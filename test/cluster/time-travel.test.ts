@@ -20,7 +20,7 @@ test('rm -r and an overwrite are taken back; --at and a snapshot show what was',
     const before = await say(`put -r ${local} /tree`, 'snapshot create whole', ...look(''));
     assert.is(await say(`put ${join(local, 'd1', 'f1')} /tree/d0/f56`, 'rm -r /tree', ...look('--at whole')), before);
     assert.match(await say('undo --yes', 'snapshot diff whole'), /\nM \/tree\/d0\/f56\n$/, 'the tree is back, with what replaced the file');
-    assert.is((await say('undo --yes', ...look(''))).replace(/^ +take back: .*\n/gm, ''), before);
+    assert.is((await say('undo --yes', ...look(''))).replace(/^ +undo: .*\n/gm, ''), before);
   });
 });
 

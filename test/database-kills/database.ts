@@ -87,7 +87,7 @@ export class Database {
       try {
         return await mounts.start({ trackers, directory, options: ['allow_other'] });
       } catch (error) {
-        if (!hadOutageSince(startMs) || !messageOf(error).includes('No tracker answers')) throw error;
+        if (!hadOutageSince(startMs) || !messageOf(error).includes('No tracker is responding')) throw error;
         console.log(`db-${this.#number}: the new mount could not reach a tracker; retrying`);
       }
     }

@@ -85,10 +85,10 @@ test('share works at once; a cluster from before there were gateways gets one, a
   // What nobody asked for is no reason to refuse a start that worked without it.
   const without = await cluster('up', '--detach', '--base-port', String(basePort), '--trackers', '1', '--seeders', '1', '--s3', '0');
   assert.is(without.code, 0, without.stderr);
-  assert.match(without.stderr, `no gateway is started, because another program has port ${basePort + 200}`);
+  assert.match(without.stderr, `gateway not started: port ${basePort + 200} is already in use`);
   assert.is(names(), 'tracker-1,seeder-1');
   assert.not(readFileSync(join(dir, 'cluster.json'), 'utf8').includes('gateway'), 'the folder is as older programs left theirs');
-  assert.match((await share()).stderr, 'No gateway is known');
+  assert.match((await share()).stderr, 'No gateway is configured');
   await unblock();
 
   const up = await cluster('up', '--detach', '--json');
@@ -109,11 +109,11 @@ test('share works at once; a cluster from before there were gateways gets one, a
   assert.is(names(), 'tracker-1,seeder-1,gateway-1');
 
   const left = await cluster('up', '--detach', '--gateways', '0');
-  assert.match(left.stderr, 'left out: gateway-1');
+  assert.match(left.stderr, 'removed gateways: gateway-1');
   assert.is(names(), 'tracker-1,seeder-1');
   await cluster('up', '--detach');
   assert.is(names(), 'tracker-1,seeder-1', 'it stays left out');
-  assert.match((await share()).stderr, 'No gateway is known', 'no new link leads to it');
+  assert.match((await share()).stderr, 'No gateway is configured', 'no new link leads to it');
   assert.is((await cluster('down')).code, 0);
 });
 
@@ -126,7 +126,7 @@ test('a port in use is named with the node that needs it', async () => {
   await new Promise((resolve) => blocker.close(resolve));
 
   assert.is(code, 2);
-  assert.match(stderr, `port ${basePort + 101}, which seeder-1 needs, is taken`);
+  assert.match(stderr, `port ${basePort + 101}, which seeder-1 needs, is in use`);
 });
 
 test('what is no node, and what is no cluster, is said', async () => {

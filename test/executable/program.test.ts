@@ -45,13 +45,13 @@ test('help goes to standard output, has examples and every option', async () => 
 test('a wrong or missing option names itself and exits 2', async () => {
   const cases: readonly [readonly string[], string][] = [
     [['--role=tracker'], '--id is missing'],
-    [['--role=nobody'], '--role is a comma list of tracker, seeder, gateway, s3, not "nobody"'],
+    [['--role=nobody'], '--role must be a comma-separated list of tracker, seeder, gateway, s3, not "nobody"'],
     [['--role'], '--role'],
-    [['--role=seeder', '--id=s', '--listen=nowhere', '--trackers=http://a:1', '--data=d'], '--listen is HOST:PORT'],
-    [['--role=seeder', '--id=s', '--listen=127.0.0.1:1', '--trackers=http://a:1', '--data=d', '--zoen=z'], '--zoen is no option here; did you mean --zone?'],
-    [['cluster', 'sideways'], '"sideways" is none of'],
+    [['--role=seeder', '--id=s', '--listen=nowhere', '--trackers=http://a:1', '--data=d'], '--listen must be HOST:PORT'],
+    [['--role=seeder', '--id=s', '--listen=127.0.0.1:1', '--trackers=http://a:1', '--data=d', '--zoen=z'], '--zoen is not a valid option; did you mean --zone?'],
+    [['cluster', 'sideways'], '"sideways" is not a subcommand'],
     [['cluster', 'kill'], 'kill needs the name of a node'],
-    [['cluster', 'up', '--seeders', 'many'], '--seeders is a whole number'],
+    [['cluster', 'up', '--seeders', 'many'], '--seeders must be an integer'],
   ];
   for (const [args, message] of cases) {
     const { code, stdout, stderr } = await program.run(args);
@@ -66,7 +66,7 @@ test('options of roles come from the environment too, and a wrong one is named a
   const { code, stderr } = await program.run([], { env: { OFFSHORE_ROLE: 'seeder', OFFSHORE_ID: 's1', OFFSHORE_LISTEN: '127.0.0.1:99999', OFFSHORE_DATA: 'd', OFFSHORE_TRACKERS: 'http://a:1' } });
 
   assert.is(code, 2);
-  assert.match(stderr, 'OFFSHORE_LISTEN is HOST:PORT');
+  assert.match(stderr, 'OFFSHORE_LISTEN must be HOST:PORT');
 });
 
 test('without arguments it says how it is used, exit 2', async () => {

@@ -68,8 +68,8 @@ async function withHistory() {
 const shortenings = [
   ['config set history-age 30s', 'config get history-age', 'deletes 3 earlier versions and 3 removed files'],
   ['config set history-versions 2', 'config get history-versions', 'deletes 1 earlier version and 0 removed files'],
-  ['config set collect-grace 1h', 'config get collect-grace', 'shortens the time'],
-  ['config set quarantine 0', 'config get quarantine', 'shortens the time'],
+  ['config set collect-grace 1h', 'config get collect-grace', 'reduces how much'],
+  ['config set quarantine 0', 'config get quarantine', 'reduces how much'],
   ['retention set /d --age 90s', 'retention /d', 'deletes 2 earlier versions and 3 removed files'],
 ] as const;
 
@@ -156,7 +156,7 @@ test('a failed restore from history or the trash leaves no new directories behin
   await state.must({ kind: 'set-quota', path: '/small', quota: { bytes: 1 } });
   await must('rm /f');
   for (const line of [`restore /f /small/a/f --at ${then}`, 'trash restore /f /small/a/f']) {
-    assert.match((await runLine(line)).stderr, 'may hold 1 bytes');
+    assert.match((await runLine(line)).stderr, 'is limited to 1 bytes');
     assert.is(await must('ls /small'), '');
   }
 });
@@ -169,7 +169,7 @@ test('a failed restore that spans several transactions reports how many changes 
   await hold();
   assert.match(
     (await runLine('snapshot restore empty')).stderr,
-    '256 of 257 changes were made before this one. To take them back: undo',
+    'Applied 256 of 257 changes before this error. To revert, run: undo',
   );
 });
 
@@ -191,7 +191,7 @@ test('a dry run of a restore to another path reports that it would replace the t
   await must('touch /a /b');
   assert.is(
     await must(`restore /a /b --at ${state.index} -n`),
-    "Would restore '/a' as '/b', and remove what is there\n",
+    "Would restore '/a' as '/b', replacing its current contents\n",
   );
 });
 
@@ -207,14 +207,14 @@ test('a failed undo reports the quota or object lock that caused it, and does no
   const move = JSON.parse((await must('log --json')).split('\n')[0] ?? '').index;
   await hold();
   for (const [index, cause] of [
-    [removal, '/small may hold 1 bytes'],
+    [removal, '/small is limited to 1 bytes'],
     [move, 'object lock'],
   ]) {
     for (const flags of ['--yes', '--yes --force']) {
       const { status, stderr } = await runLine(`undo ${index} ${flags}`);
       assert.is.not(status, 0);
-      assert.match(stderr, new RegExp(`cannot take back .*${cause}`), stderr);
-      assert.not.match(stderr, /--force|changed again later|overruled/);
+      assert.match(stderr, new RegExp(`cannot undo the change to .*${cause}`), stderr);
+      assert.not.match(stderr, /--force|changed again later|overridden/);
     }
   }
 });

@@ -100,7 +100,7 @@ for (const end of ['the seeders are back', 'root discards the journal'] as const
     const refusal = await script
       .play(script.client().stat('/d', 'never', signal))
       .catch((error: Error) => error.message);
-    assert.match(String(refusal), 'cannot be stored yet');
+    assert.match(String(refusal), 'cannot be committed yet');
     if (end === 'the seeders are back') content.write('synced');
     else assert.is(await script.play(script.client().trees.discardJournals(signal)), 1);
     cut.release();

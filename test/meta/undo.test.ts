@@ -82,15 +82,15 @@ const removeTree = (path: string): Operation => ({ kind: 'remove', path, what: '
 
 /** What one did, what another did then, and why the first cannot be taken back. */
 const conflicts: readonly (readonly [first: Operation, then: Operation, reason: string])[] = [
-  [make, inlineFile('/d/f', 'x'), 'something was put into it since'],
+  [make, inlineFile('/d/f', 'x'), 'the directory is no longer empty'],
   [make, move('/d', '/e'), 'nothing'],
   [inlineFile('/a', 'mine'), inlineFile('/a', 'theirs'), 'it was changed since'],
   [inlineFile('/new', 'mine'), inlineFile('/new', 'theirs'), 'it was changed since'],
   [inlineFile('/b/f', 'mine'), removeTree('/b'), 'it was removed since'],
   [move('/a', '/c'), move('/c', '/x'), 'it was moved since'],
   [move('/a', '/c'), removeTree('/c'), 'it was removed again since'],
-  [removeTree('/a'), inlineFile('/a', 'theirs'), 'something else has its name now'],
-  [removeTree('/b/f'), removeTree('/b'), 'its directory is gone'],
+  [removeTree('/a'), inlineFile('/a', 'theirs'), 'its name is now in use'],
+  [removeTree('/b/f'), removeTree('/b'), 'its directory no longer exists'],
 ];
 
 test('what somebody did since is in the way, and said to be', async () => {

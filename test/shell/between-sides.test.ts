@@ -28,7 +28,7 @@ test('cp takes local: and file:// on either side, with receipts and the rules of
   assert.is(await readFile(`${options.cwd}/x`, 'utf8'), 'one');
   assert.is((await run(['cp', '/x', `file://${options.cwd}/other`], options)).status, 0);
   assert.is((await script('mkdir /d\ncp local:*.txt offshore:/d\nls /d\n', options)).stdout, 'a.txt\n');
-  assert.match((await run(['cp', 'local:tree', '/t'], options)).stderr, /^offshore: cp: .*Is a directory\. .* add -r/);
+  assert.match((await run(['cp', 'local:tree', '/t'], options)).stderr, /^offshore: cp: .*Is a directory\. Use -r/);
   assert.is((await run(['cp', '-r', 'local:tree', '/t'], options)).status, 0);
   assert.is((await run(['find', '/t'], options)).stdout, '/t\n/t/deep\n/t/deep/b\n/t/link\n');
 }));
@@ -63,7 +63,7 @@ test('mv leaves a file that changed after it was read, here as in the cluster', 
   } });
   const there = await run(['mv', 'local:tree', '/'], options);
   assert.is(there.status, 1);
-  assert.match(there.stderr, /deep\/b' was kept: it changed while it was copied/);
+  assert.match(there.stderr, /deep\/b' was not removed: it changed while being copied/);
   assert.is(await readFile(`${cwd}/tree/deep/b`, 'utf8'), 'newer');
 
   Object.assign(remote, { upload });

@@ -64,7 +64,7 @@ test('a waiting command reports once, within seconds, which trackers are up, whi
   assert.equal(messages, []);
   await clock.advance(1500);
   const text =
-    'the cluster is not available: 2 of 3 trackers must be up, and only tracker-3 answers: start tracker-1, tracker-2. No data is lost. Waiting for the cluster until --timeout; press Ctrl-C to stop';
+    'the cluster is not available: 2 of 3 trackers must be up, but only tracker-3 is responding: start tracker-1, tracker-2. No data is lost. Waiting for the cluster until --timeout; press Ctrl-C to stop';
   assert.equal(messages, [text]);
   await clock.advance(30_000);
   assert.is(await running, 5);
@@ -83,7 +83,7 @@ test('a command that fails early reports the problem on exit, once per pipeline'
   assert.is(messages.length, 1);
   assert.match(
     messages[0] ?? '',
-    /^no tracker answers\. http:\/\/t1, http:\/\/t2, http:\/\/t3: ECONNREFUSED\. .* Start the node/,
+    /^no tracker is responding\. http:\/\/t1, http:\/\/t2, http:\/\/t3: ECONNREFUSED\. .* Start the node/,
   );
   await run();
   assert.is(messages.length, 2);
@@ -109,7 +109,7 @@ test('the too-few-copies message names the seeders that are up and the number th
   );
   assert.is(failure.text, 'Not stored: only seeder-3 is up, and each file needs two seeders');
   assert.is(failure.exit, 5);
-  assert.is(toFailure(new OffshoreError('too-few-copies', {})).text, 'Too few seeders to store safely');
+  assert.is(toFailure(new OffshoreError('too-few-copies', {})).text, 'Too few seeders to store the data safely');
 });
 
 test.run();

@@ -153,12 +153,12 @@ test('patterns are matched in the cluster for remote operands and here for local
 
 test('an existing local name becomes name(1).ext without a target and is replaced with one', () => world(async (options) => {
   await writeFile(`${options.cwd}/a.txt`, 'one');
-  assert.match((await script('put a.txt /\nget /a.txt', options)).stderr, /a\.txt: is here already/);
+  assert.match((await script('put a.txt /\nget /a.txt', options)).stderr, /a\.txt: already exists with the same content/);
   assert.equal(await readdir(options.cwd), ['a.txt'], 'the same bytes need no second name');
   await writeFile(`${options.cwd}/a.txt`, 'two');
   const result = await script('get /a.txt\nget /a.txt', options);
   assert.is(result.status, 0, result.stderr);
-  assert.match(result.stderr, /^a\(1\)\.txt: 3 bytes, from \/a\.txt \(a\.txt is another file here\)\na\(1\)\.txt: is here already/);
+  assert.match(result.stderr, /^a\(1\)\.txt: 3 bytes, from \/a\.txt \(a\.txt already exists and is different\)\na\(1\)\.txt: already exists with the same content/);
   assert.equal((await readdir(options.cwd)).sort(), ['a(1).txt', 'a.txt']);
   await run(['get', '/a.txt', 'a.txt'], options);
   assert.is(await readFile(`${options.cwd}/a.txt`, 'utf8'), 'one');
@@ -222,7 +222,7 @@ test('a directory without -r is omitted, with GNU\'s words', () => world(async (
   await mkdir(`${options.cwd}/d`);
   const result = await run(['put', 'd', '/'], options);
   assert.is(result.status, 3);
-  assert.is(result.stderr, 'offshore: put: cannot upload \'d\': Is a directory. To include everything below it, add -r\n');
+  assert.is(result.stderr, 'offshore: put: cannot upload \'d\': Is a directory. Use -r to copy it recursively\n');
 }));
 
 test('a download never leaves a partial file behind', () => world(async (options) => {

@@ -46,7 +46,7 @@ test('a switch is true or false, and a wrong value is told with its variable', (
 test('consent to harm needs the name of the command, in variables and profiles', () => world(async (options) => {
   await run(['mkdir', '-p', '/d/e'], options);
   assert.is((await run(['rm', '/d'], { ...options, env: { OFFSHORE_RECURSIVE: '1', OFFSHORE_FORCE: '1' } })).status, 3);
-  assert.match((await run(['config', 'local', 'set', 'recursive', '1'], options)).stderr, 'needs the name of its command');
+  assert.match((await run(['config', 'local', 'set', 'recursive', '1'], options)).stderr, 'must be prefixed with a command name');
   assert.is((await run(['rm', '/d'], { ...options, env: { OFFSHORE_RM_RECURSIVE: '1' } })).status, 0);
 }));
 
@@ -72,7 +72,7 @@ test('nothing runs with a configuration that is not understood, or a profile tha
   await writeFile(file, profiles({ work: {} }));
   const missing = await run(['--profile', 'wrok', 'touch', '/a'], options);
   assert.is(missing.status, 2);
-  assert.match(missing.stderr, 'there is no profile \'wrok\', only work');
+  assert.match(missing.stderr, 'there is no profile \'wrok\' (available: work)');
 
   await writeFile(file, '{ "profiles": { "default": { "tracker": ["x"] } } }');
   assert.is((await script('touch /a', options)).status, 2);

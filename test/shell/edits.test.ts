@@ -48,7 +48,7 @@ test('quota sets one bound without touching the other, shows use, and df has it 
   assert.match(shown.stdout, /^Space +Used +Use% +Inodes +Used +Use% +Path\n +2048 +1024 +50% +5 +1 +20% +\/d\n$/);
   const refused = await run(['truncate', '-s', '3K', '/d/b'], options);
   assert.is(refused.status, 8);
-  assert.match(refused.stderr, /^offshore: truncate: cannot truncate '\/d\/b': Disk quota exceeded\n  \/d may hold/);
+  assert.match(refused.stderr, /^offshore: truncate: cannot truncate '\/d\/b': Disk quota exceeded\n  \/d is limited to/);
   assert.match((await run(['df'], options)).stdout, /\/d +2 +1 +1 +50%\n/);
   assert.match((await run(['df', '-i'], options)).stdout, /\/d +1 +5 +20%\n/);
   assert.is((await script('quota set /d --space none\nquota rm /d\nquota /d\n', options)).stderr, 'There are no quotas\n');
@@ -93,7 +93,7 @@ test('ln gives a file another name, replaces one with -f, and find knows who has
   const result = await script('echo one > offshore:/a\nmkdir /d\nln /a /d\necho two >> offshore:/d/a\ncat /a\nfind / -links 2\nstat -c %h /a\nrm /a\ncat /d/a\n', options);
   assert.is(result.stdout, 'one\ntwo\n/a\n/d/a\n2\none\ntwo\n', result.stderr);
   const refused = await run(['ln', '/d', '/e'], options);
-  assert.equal([refused.status, refused.stderr], [3, 'offshore: ln: failed to create hard link \'/e\': A directory cannot have a second name: use ln -s\n']);
+  assert.equal([refused.status, refused.stderr], [3, 'offshore: ln: failed to create hard link \'/e\': Cannot create a hard link to a directory: use ln -s\n']);
   await script('touch /b', options);
   assert.is((await run(['ln', '/d/a', '/b'], options)).status, 7);
   assert.is((await run(['ln', '-f', '/d/a', '/b'], options)).status, 0);

@@ -29,7 +29,7 @@ test('fsck exits 0 only when every copy is there and verified', async () => {
   const { checks, shell } = desk();
   const good = await shell('fsck', '--verify');
   assert.is(good.status, 0);
-  assert.match(good.stdout, /^OK: 7 chunks \(6\.9K\), each with all of its copies, verified\n$/);
+  assert.match(good.stdout, /^OK: 7 chunks \(6\.9K\), all copies present and verified\n$/);
   assert.equal(checks.asked, [{ verify: 'bytes' }]);
   for (const [change, status] of [
     [{ unverifiedCopies: 1 }, 1],
@@ -47,7 +47,7 @@ test('a file that is lost is named however many are merely degraded', async () =
   const file = (path: string, state: 'short' | 'lost'): CheckEvent => ({ kind: 'file', path, bytes: 1, troubles: 1, state, losses: 0 });
   checks.checked = [...Array.from({ length: 50 }, (_, i) => file(`/short-${i}`, 'short')), file('/gone', 'lost'), found({})];
   const { stdout } = await shell('fsck');
-  assert.match(stdout, /\/gone: lost\n… and 30 more \(--all names them\)\n/);
+  assert.match(stdout, /\/gone: lost\n… and 30 more \(--all lists them\)\n/);
   assert.not.match(stdout, /short-20/);
   assert.match((await shell('fsck', '--all')).stdout, /short-49/);
 });
@@ -93,7 +93,7 @@ test('put --durability: stored with fewer copies than were asked for is a failur
   assert.is((await put('--durability', '2')).status, 0);
   const short = await put('--durability', '3');
   assert.is(short.status, 5);
-  assert.match(short.stderr, /'\/f' is stored, with 2 durable copies and not 3/);
+  assert.match(short.stderr, /'\/f' was stored with only 2 durable copies instead of 3/);
   assert.equal(asked, [2, 3]);
   assert.is((await put('--durability', 'many')).status, 2);
   assert.is((await shell('ls', '/f')).status, 0);
@@ -126,7 +126,7 @@ test('verify shows each copy of a file, and of a tree only files with one that i
   assert.is((await shell('verify', '/d')).status, 3);
   const tree = await shell('verify', '-r', '/d');
   assert.is(tree.status, 1);
-  assert.match(tree.stdout, /^\/d\/bad: 2\.0K, 3 chunks, [^\n]+\n {2}s1 {2}2 right, 1 damaged\n {2}s2 {2}3 right\n$/);
+  assert.match(tree.stdout, /^\/d\/bad: 2\.0K, 3 chunks, [^\n]+\n {2}s1 {2}2 intact, 1 damaged\n {2}s2 {2}3 intact\n$/);
   assert.match(tree.stderr, /2 files, 4\.0K: 1 with a damaged or missing copy/);
   checks.verified = [file('/d/gone', 3, 'lost')];
   assert.is((await shell('verify', '-r', '/d')).status, 9);

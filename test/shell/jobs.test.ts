@@ -55,7 +55,7 @@ test('an interrupt ends the watching, not the job', async () => {
     return () => undefined;
   } });
   assert.is(status, 130);
-  assert.match(stderr, 'Job 1 goes on');
+  assert.match(stderr, 'Job 1 continues');
   assert.is(remote.jobs.all[0]?.state, 'running');
 });
 

@@ -51,10 +51,10 @@ test('the sync option makes writes synchronous, and a later async overrides it',
 
 test('cache-size is rejected if it is invalid, too small or given without a cache-dir', async () => {
   for (const [options, reason] of [
-    ['cache-dir=/a,cache-size=much', /is a size such as/],
+    ['cache-dir=/a,cache-size=much', /must be a size such as/],
     ['cache-dir=/a,cache-size=1M', /at least 64M/],
-    ['cache-size=1G', /needs cache-dir/],
-    ['cache-dir=', /not ‘cache-dir=’|not 'cache-dir='/],
+    ['cache-size=1G', /requires cache-dir/],
+    ['cache-dir=', /invalid mount option [‘']cache-dir=[’']/],
   ] as const) {
     const { status, stderr, requests } = await mount('-o', options);
     assert.equal([status, requests.length], [2, 0]);

@@ -61,7 +61,7 @@ test('trace runs the command, keeps its output and status, and tells the time', 
   const { say } = world();
   const traced = await say('trace', 'ls', '/none');
   assert.is(traced.status, 4);
-  assert.match(traced.stderr, /cannot access '\/none'.*\n0 ms: 0 ms only here, 0 ms with 0 requests under way\n$/);
+  assert.match(traced.stderr, /cannot access '\/none'.*\n0 ms: 0 ms in the client, 0 ms waiting for 0 requests\n$/);
 });
 
 test('time with requests under way is counted once, however many there are; a row says where theirs went', () => {

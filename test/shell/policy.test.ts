@@ -19,7 +19,7 @@ async function desk() {
 test('the class stands before or after the paths', async () => {
   const { policy } = await desk();
   const set = await policy('set', 'ec=4+2', '/d');
-  assert.equal([set.status, set.stderr], [0, 'ec=4+2 needs 6 seeders, and the cluster has 1: files cannot be written there until you add 5\n']);
+  assert.equal([set.status, set.stderr], [0, 'ec=4+2 needs 6 seeders, but the cluster has 1: files cannot be written there until you add 5\n']);
   assert.is((await policy('show', '/d')).stdout, '/d: ec=4+2\n');
   assert.is((await policy('set', '/d', 'copies=5')).status, 0);
   assert.is((await policy('show', '/d/one')).stdout, '/d/one: copies=3\n');

@@ -56,7 +56,7 @@ test('a large download that was broken off goes on where it was, with what was r
   options.remote.failAfter = limits.partialBytesMin + 100_000;
   const broken = await run(['get', '/big', 'out'], options);
   assert.is(broken.status, 5);
-  assert.match(broken.stderr, /out: \d+K were saved\. Repeat the command to go on/);
+  assert.match(broken.stderr, /out: \d+K saved so far\. Run the command again to resume/);
   const [partial = ''] = await readdir(options.cwd);
   assert.match(partial, /^\.out\.offshore-.*\.partial$/);
 
@@ -167,7 +167,7 @@ test('what is said about a download that was broken off stays on the screen when
   const screen = new TerminalScreen(200);
   screen.write(stderr.replaceAll('\n', '\r\n'));
   assert.match(screen.raw, /get \[/);
-  assert.match(screen.rows.join('\n'), /out: \d+K were saved\. Repeat the command to go on/);
+  assert.match(screen.rows.join('\n'), /out: \d+K saved so far\. Run the command again to resume/);
 }));
 
 test.run();

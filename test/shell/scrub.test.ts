@@ -71,10 +71,10 @@ test('bytes that are lost on every seeder are the worst that it can find', async
 
 test('pace says how often everything is read, and changes it', async () => {
   const { remote, scrub } = desk();
-  assert.match((await scrub('pace')).stdout, 'once in 14d');
-  assert.match((await scrub('pace', '7', '-n')).stdout, 'would read all that it holds once in 7d');
+  assert.match((await scrub('pace')).stdout, 'every 14d');
+  assert.match((await scrub('pace', '7', '-n')).stdout, 'would read all of its data every 7d');
   assert.is(remote.settings.now.scrubMs, limits.scrubMs);
-  assert.match((await scrub('pace', '7')).stdout, 'reads all that it holds once in 7d');
+  assert.match((await scrub('pace', '7')).stdout, 'reads all of its data every 7d');
   assert.is(remote.settings.now.scrubMs, 7 * day);
   for (const words of [['pace', 'often'], ['pace', '7', '8']]) assert.is((await scrub(...words)).status, 2, words.join(' '));
 });

@@ -24,7 +24,7 @@ test('ls says what each has, holds and lacks, and exits 1 when one is not well',
   remote.seeders.rows = [{ ...first, state: 'wiped', leaving: 2, wantedChunks: 7, wantedBytes: 2048 }];
   const wiped = await seeder('ls');
   assert.is(wiped.status, 1);
-  assert.match(wiped.stdout, /wiped .* 4, leaves 2 +7 chunks, 2.0K/);
+  assert.match(wiped.stdout, /wiped .* 4, leaving 2 +7 chunks, 2.0K/);
   assert.is(JSON.parse((await seeder('ls', '--json')).stdout).name, 'seeder-1');
 });
 
@@ -32,7 +32,7 @@ test('a drain shows its plan, runs as a job, and is watched to its end', async (
   const { seeder, asked } = desk();
   const { status, stderr } = await seeder('drain', 'seeder-2');
   assert.is(status, 0);
-  assert.match(stderr, 'seeder-2 gives everything to others: 3.0M in 12 partitions to move, about 1:05; the data stays as safe as it is\n');
+  assert.match(stderr, 'seeder-2 is draining: 3.0M in 12 partitions to move, about 1:05; redundancy is not reduced\n');
   assert.match(stderr, 'job 1: drain: done, 8 of 8 partitions\nseeder-2 is drained. To remove it: seeder remove seeder-2\n');
   assert.equal(asked.map(({ mode }) => mode), ['plan', 'run']);
 });
@@ -51,7 +51,7 @@ test('a dry run changes nothing, and says what would be at risk', async () => {
     const { status, stderr } = await seeder(...words, '--dry-run');
     assert.is(status, 0, words.join(' '));
     assert.match(stderr, 'would');
-    assert.match(stderr, 'no data to move; until then, of the partitions with data, 3 survive no further loss, 9 survive 1 more: seeder-1 must not fail\n');
+    assert.match(stderr, 'no data to move; in the meantime, 3 partitions cannot survive another loss, 9 partitions can survive 1 more loss: seeder-1 must not fail\n');
   }
   assert.ok(asked.every(({ mode }) => mode === 'plan'));
 });
@@ -71,14 +71,14 @@ test('a replacement waits for the empty seeder, and until that has everything', 
   assert.is(status, 0);
   assert.match(stderr, /^Replacing seeder-3: .* to copy/);
   assert.match(stderr, 'Waiting for an empty seeder-3');
-  assert.match(stderr, 'seeder-3 is up and has all data of its 4 partitions\n');
+  assert.match(stderr, 'seeder-3 is up and has all data for its 4 partitions\n');
   assert.equal(asked.at(-1)?.change, { kind: 'remove', seeder: 3, data: 'lost' });
 });
 
 test('replacing a seeder says how many more may be lost meanwhile', () => {
   const plan = { state: 'done', moves: 768, bytes: 1 << 30, ms: 94_000, risk: [{ losses: 2, partitions: 5 }, { losses: 1, partitions: 364 }], pillars: [] } as const;
   assert.is(replacingText(plan), '1.0G to copy, about 1:34. Until then you can lose one more seeder without losing data');
-  assert.is(replacingText({ ...plan, risk: [{ losses: 0, partitions: 1 }] }), '1.0G to copy, about 1:34. Until then no other seeder may be lost');
+  assert.is(replacingText({ ...plan, risk: [{ losses: 0, partitions: 1 }] }), '1.0G to copy, about 1:34. Until then, losing another seeder could lose data');
   assert.is(replacingText({ ...plan, moves: 0, risk: [] }), 'no data to copy');
 });
 
@@ -94,9 +94,9 @@ test('maintenance and labels take effect and are taken back', async () => {
 
 test('a refusal says what to do next; a wrong name exits 4, wrong words 2', async () => {
   const { remote, seeder } = desk();
-  remote.seeders.refusal = new OffshoreError('busy', { hint: 'Drain it first.' }, { message: 'seeder-2 still has data of 4 partitions' });
+  remote.seeders.refusal = new OffshoreError('busy', { hint: 'Drain it first.' }, { message: 'seeder-2 still holds data for 4 partitions' });
   const refused = await seeder('remove', 'seeder-2', '--yes');
-  assert.equal([refused.status, refused.stderr], [1, 'offshore: seeder: seeder-2 still has data of 4 partitions\n  Drain it first.\n']);
+  assert.equal([refused.status, refused.stderr], [1, 'offshore: seeder: seeder-2 still holds data for 4 partitions\n  Drain it first.\n']);
   assert.is((await seeder('drain', 'seeder-9')).status, 4);
   for (const words of [['grow'], ['drain'], ['drain', 'a', 'b'], ['maintenance', 'seeder-1', 'maybe'], ['label', 'seeder-1'], ['label', 'seeder-1', 'x=y'], ['ls', 'x']]) {
     assert.is((await seeder(...words)).status, 2, words.join(' '));

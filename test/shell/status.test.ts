@@ -42,7 +42,7 @@ test('below its class: what survives how much, what is being done, and 1', async
     repair: { chunks: 12, bytes: 3 * MiB, remainingMs: 200_000 },
   });
   assert.is(status, 1);
-  assert.match(stdout, /^DEGRADED: everything can be read; 3\.0M survive only 1 further loss instead of 2\nrepair: 12 copies to make, 3\.0M, about 3:20 left\n/);
+  assert.match(stdout, /^DEGRADED: everything can be read; 3\.0M of data can survive only 1 further loss \(should survive 2 losses\)\nrepair: 12 copies to make, 3\.0M, about 3:20 left\n/);
   assert.match(stdout, /\ncopies=3: 341 partitions have too few copies \(341 behind\); .*\n +survives 1 further loss +341 partitions +3\.0M +too few copies\n +survives 2 further losses +683 partitions +6\.0M\n/);
 });
 
@@ -50,7 +50,7 @@ test('bytes on seeders that are away are not lost; bytes that nobody has are, an
   const seeders = [{ name: 'seeder-2' as NodeName, url: 'http://s2', zone: 'z', state: 'down' as const }];
   const waiting = await statusOf({ seeders, classes: [health([{ state: 'unreadable', losses: 0, partitions: 1, bytes: MiB }], { whole: 1023, stale: 1, belowClass: 1 })] });
   assert.is(waiting.status, 1);
-  assert.match(waiting.stdout, /^NOT ALL READABLE: 1\.0M are only on seeders that are down: start seeder-2\. Nothing is lost yet\. New files cannot be stored\n/);
+  assert.match(waiting.stdout, /^NOT ALL READABLE: 1\.0M of data is only on seeders that are down: start seeder-2\. Nothing is lost yet\. New files cannot be stored\n/);
   const lost = await statusOf({ classes: [health([{ state: 'lost', losses: 0, partitions: 1, bytes: MiB }], { whole: 1023, behind: 1, belowClass: 1 })] });
   assert.is(lost.status, 9);
   assert.match(lost.stdout, /^DATA LOST: .*fsck/);
@@ -71,7 +71,7 @@ test('trackers that all answer are choosing a leader, and none need be started',
   const { leader: _, ...leaderless } = await remote.status(new AbortController().signal);
   remote.status = () => Promise.resolve(leaderless);
   const { stdout } = await run(['status'], { remote, cwd: '/' });
-  assert.match(stdout, /^NO LEADER: tracker-1, tracker-2, tracker-3 answer, and are choosing a leader\./);
+  assert.match(stdout, /^NO LEADER: tracker-1, tracker-2, tracker-3 are up and electing a leader\./);
 });
 
 test('without a seeder that takes files it says so, and how there will be one', async () => {
@@ -82,7 +82,7 @@ test('without a seeder that takes files it says so, and how there will be one', 
     [[seeder('s1', { condition: 'full' }), seeder('s2', { state: 'down' })], /^FULL: every seeder is full, so files cannot be stored: remove files or add a seeder\n/],
     [[seeder('s1', { state: 'down' }), seeder('s2', { state: 'suspect' }), seeder('s3', {})], /^READ-ONLY: files cannot be stored: only s3 can write, and each file needs two seeders: start s1, s2\n/],
     [[seeder('s1', { condition: 'closed' }), seeder('s2', {})], /^READ-ONLY: .*: s1 had a disk error \(check the disk, then restart it\)\n/],
-    [[seeder('s1', { state: 'down', wiped: true }), seeder('s2', {})], /^READ-ONLY: .*: s1 runs with an empty disk \(mount its disk, or: seeder replace s1\)\n[^]*\ns1 +wiped /],
+    [[seeder('s1', { state: 'down', wiped: true }), seeder('s2', {})], /^READ-ONLY: .*: s1 is running with an empty disk \(mount its disk, or: seeder replace s1\)\n[^]*\ns1 +wiped /],
     [[seeder('s1', { condition: 'full' }), seeder('s2', { condition: 'full' }), seeder('s3', {})], /^FULL: only s3 has free space, and each file needs two seeders, so files cannot be stored/],
     [[seeder('s1', { condition: 'full' }), seeder('s2', {}), seeder('s3', {})], /^OK: every file has all its copies\n/],
   ];
@@ -104,7 +104,7 @@ test('a class that wants more seeders than there are says how many to add', asyn
   const none: Survival = { state: 'readable', losses: 0, partitions: 1024, bytes: MiB };
   const { status, stdout } = await statusOf({ classes: [health([none], { belowClass: 1024 })] });
   assert.is(status, 1);
-  assert.match(stdout, /^DEGRADED: everything can be read; 1\.0M survive no further loss instead of 2\. copies=3 needs 3 seeders and there is 1: add 2\n/);
+  assert.match(stdout, /^DEGRADED: everything can be read; 1\.0M of data has no redundancy left \(should survive 2 losses\)\. copies=3 needs 3 seeders, but there is only 1: add 2\n/);
 });
 
 test('what is not proved is not called safe', async () => {

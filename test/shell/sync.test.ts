@@ -169,8 +169,8 @@ test('a path that could be on both sides, or is on none, is not guessed', () => 
   await script('mkdir /both', options);
   const both = await run(['sync', 'both', '/copy'], options);
   assert.is(both.status, 2);
-  assert.match(both.stderr, /'both' is both here and in the cluster\. Write local:both or offshore:both/);
-  assert.match((await run(['sync', '/both', 'nowhere'], options)).stderr, /neither here nor in the cluster/);
+  assert.match(both.stderr, /'both' exists both locally and in the cluster\. Use local:both or offshore:both/);
+  assert.match((await run(['sync', '/both', 'nowhere'], options)).stderr, /neither locally nor in the cluster/);
   assert.is((await run(['sync', 'local:both', 'local:c'], options)).status, 2);
 }));
 
@@ -206,12 +206,12 @@ test('put -c and get -c leave out what is there with equal size and time', () =>
   await run(['put', '-r', 'src', '/'], options);
   options.written();
   assert.match((await run(['put', '-rc', 'src', '/'], options)).stderr, /^\/src: 0 files and 1 directory, 0 bytes, 2 unchanged\n$/);
-  assert.match((await run(['put', '-c', 'src/a', '/src/a'], options)).stderr, /^\/src\/a: is in the cluster already\n$/);
+  assert.match((await run(['put', '-c', 'src/a', '/src/a'], options)).stderr, /^\/src\/a: already up to date\n$/);
   assert.equal(options.written(), []);
   await writeFile(`${options.cwd}/src/b`, 'TWO');
   await utimes(`${options.cwd}/src/b`, 1_000_000, 1_000_000);
   assert.match((await run(['get', '-rc', '/src', '.'], options)).stderr, /0 files and 1 directory, 0 bytes, 2 unchanged/);
-  assert.match((await run(['get', '-c', '/src/b', 'src/b'], options)).stderr, /is here already/);
+  assert.match((await run(['get', '-c', '/src/b', 'src/b'], options)).stderr, /already up to date/);
   assert.is(await readFile(`${options.cwd}/src/b`, 'utf8'), 'TWO', 'size and time are believed');
   await run(['get', '/src/b', 'src/b'], options);
   assert.is(await readFile(`${options.cwd}/src/b`, 'utf8'), 'two', 'without -c contents are compared');

@@ -222,7 +222,7 @@ test('a legacy encoding is reported if it affects the result, as is a malformed 
       "1 line of '-' could not be parsed",
     );
     save(`${folder}/.config/offshore/config.json`, Buffer.from('{"profiles":{"default":{"cwd":"/ü"}}}', 'latin1'));
-    assert.match(await shell(['pwd'], folder), /^2 .*not a text file in UTF-8 or UTF-16/);
+    assert.match(await shell(['pwd'], folder), /^2 .*not a UTF-8 or UTF-16 text file/);
   }));
 
 test('a pasted string is read to its last line and no further', async () => {

@@ -46,7 +46,7 @@ test('every command that reads takes --at, and shows the tree as it was', async 
   await must('rm', '-r', '/d');
   assert.is((await say('ls', '/d')).status, 4);
   assert.is(await must('cat', '/d/*', '--at', then).catch(() => ''), '');
-  assert.match((await say('find', '/d', '-delete', '--at', then)).stderr, 'The past cannot be changed');
+  assert.match((await say('find', '/d', '-delete', '--at', then)).stderr, 'History is read-only');
 });
 
 test('a tree that was removed whole looks to the last byte as it did', async () => {
@@ -70,7 +70,7 @@ test('a moment is an index or a time; what is none, or to come, is refused', asy
   assert.is(await must('ls', '/', '--at', '1 week ago'), '', 'before the beginning there was nothing');
   assert.is((await say('cat', '/a', '--at', 'tea time')).status, 2);
   assert.match((await say('cat', '/a', '--at', 'teatime')).stderr, 'There is no snapshot teatime');
-  assert.match((await say('cat', '/a', '--at', '999999')).stderr, 'The newest entry of the log is');
+  assert.match((await say('cat', '/a', '--at', '999999')).stderr, 'cannot be later than the newest log entry');
 });
 
 test('log tells who did what, a line a command, and follows a file through its names', async () => {
@@ -109,8 +109,8 @@ test('undo takes the last command back, then the one before it, and an undo too'
   await put('/d/e/f', 'new');
   await must('rm', '-r', '/d');
   const { stdout, stderr, status } = await say('undo', '--dry-run');
-  assert.equal([status, stdout], [0, '  take back: rm /d\n'], stderr);
-  assert.match((await say('undo')).stderr, 'undo needs --yes in a script');
+  assert.equal([status, stdout], [0, '  undo: rm /d\n'], stderr);
+  assert.match((await say('undo')).stderr, 'undo requires --yes in a script');
   assert.is((await say('cat', '/d/e/f')).status, 4, 'neither of them did anything');
   await must('undo', '--yes');
   assert.is(await must('cat', '/d/e/f'), 'new');
@@ -128,7 +128,7 @@ test('what others changed since stops an undo before it does anything, unless it
   await put('/d/f', 'theirs');
   const { status, stderr } = await say('undo', String(made?.index), '--yes');
   assert.is(status, 7);
-  assert.match(stderr, 'in the way: /d: something was put into it since');
+  assert.match(stderr, 'conflict: /d: the directory is no longer empty');
   assert.is(await must('cat', '/d/f'), 'theirs');
   await must('undo', String(made?.index), '--yes', '--force');
   assert.is(await must('ls', '/'), '');
@@ -245,11 +245,11 @@ test('undo takes back the last command of this shell, then of this machine, and 
   await must('mkdir', '/mine', '/earlier');
   await run(['mkdir', '/theirs'], { ...clock, remote: connect(), seed: 90, machine: 'ffffffffff' });
   const session = await run(['shell', '-c', 'rm -r /mine', '-c', 'undo --yes', '-c', 'undo --yes'], { ...clock, remote: connect(), seed: 91 });
-  assert.match(session.stderr, /Took back 1 change[^]*Took back 2 changes/);
+  assert.match(session.stderr, /Reverted 1 change[^]*Reverted 2 changes/);
   assert.is(await must('ls', '/'), 'theirs\n');
   const none = await run(['undo', '--yes'], { ...clock, remote: connect(), seed: 92, machine: 'eeeeeeeeee' });
   assert.is(none.status, 4);
-  assert.match(none.stderr, /no command of yours on this machine/);
+  assert.match(none.stderr, /you have no recent changes from this machine/);
 });
 
 test('a tree that a program removed piece by piece is one row of the trash, comes back whole, and undo takes all of it back', async () => {

@@ -28,7 +28,7 @@ test('a tracker that fetches a whole state shows how far it is, and one short of
   const [first, second] = remote.trackers.members;
   assert.ok(first && second);
   remote.trackers.members = [{ ...first, disk: 'low' }, { ...second, receiving: { index: 9 as never, entries: 1200, bytes: 3 << 20 } }];
-  assert.match((await tracker('ls')).stdout, /low .*http:\/\/t1\n.*http:\/\/t2  fetches the state at 9: 1200 rows, 3.0M so far\n/);
+  assert.match((await tracker('ls')).stdout, /low .*http:\/\/t1\n.*http:\/\/t2  is fetching the state at index 9: 1200 rows, 3.0M so far\n/);
   assert.match((await run(['status'], { remote, cwd: '/' })).stdout, /http:\/\/t1  disk low\n.*so far\n/);
 });
 
@@ -38,7 +38,7 @@ test('what takes a tracker away needs --yes where nobody can be asked, and nothi
   assert.equal(asked.map(({ mode }) => mode), ['plan']);
   const { status, stderr } = await tracker('remove', 'tracker-3', '--yes');
   assert.is(status, 0);
-  assert.match(stderr, 'tracker-3 was removed; voters: tracker-1, tracker-2; no further loss is survived');
+  assert.match(stderr, 'tracker-3 was removed; voters: tracker-1, tracker-2; cannot survive a tracker failure');
   assert.equal(asked.at(-1), { change: { kind: 'remove', id: 3 }, thinner: 'refuse', mode: 'run' });
 });
 
@@ -85,10 +85,10 @@ test('of two trackers with one name the id says which is meant', async () => {
 
 test('transfer, also as transfer-leader and behind admin, names who leads then', async () => {
   const { remote, tracker } = desk();
-  assert.match((await tracker('transfer', 'tracker-3')).stderr, 'tracker-3 leads\n');
-  assert.match((await tracker('transfer', 'tracker-3')).stderr, 'tracker-3 leads already\n');
+  assert.match((await tracker('transfer', 'tracker-3')).stderr, 'tracker-3 is now the leader\n');
+  assert.match((await tracker('transfer', 'tracker-3')).stderr, 'tracker-3 is already the leader\n');
   const admin = await run(['admin', 'tracker', 'transfer-leader'], { remote, cwd: '/' });
-  assert.match(admin.stderr, 'tracker-1 leads\n');
+  assert.match(admin.stderr, 'tracker-1 is now the leader\n');
 });
 
 test('snapshot says up to where each log was forgotten', async () => {
@@ -100,8 +100,8 @@ test('a backup is written whole or not at all, and restore tells whether it is',
   const { remote } = desk();
   try {
     const saved = await run(['tracker', 'backup', 'b'], { remote, cwd });
-    assert.equal([saved.status, saved.stderr], [0, 'b: 5.1K, everything up to index 40, from tracker-2\n']);
-    assert.match((await run(['tracker', 'restore', 'b'], { remote, cwd })).stdout, 'b is whole: cluster cccccccccccc as of 2023-11-14 22:13, index 40\n');
+    assert.equal([saved.status, saved.stderr], [0, 'b: 5.1K, metadata up to index 40, from tracker-2\n']);
+    assert.match((await run(['tracker', 'restore', 'b'], { remote, cwd })).stdout, 'b is intact: cluster cccccccccccc as of 2023-11-14 22:13, index 40\n');
     assert.equal((await run(['tracker', 'backup', '-'], { remote, cwd })).bytes, await readFile(`${cwd}/b`));
     await writeFile(`${cwd}/cut`, (await readFile(`${cwd}/b`)).subarray(0, 4000));
     assert.is((await run(['tracker', 'restore', 'cut'], { remote, cwd })).status, 9);

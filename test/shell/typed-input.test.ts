@@ -205,7 +205,7 @@ test('sync counts and names the newer files that it replaces', () =>
 
     assert.match(planned.stdout, `"newerReplaced":1,"newerPaths":["${cwd}/d/edited"]`);
     assert.not.match(kept.stderr, 'newer');
-    assert.match(stderr, /2 files .*1 newer replaced\nReplaced although newer .*: '[^']*\/d\/edited'\n$/);
+    assert.match(stderr, /2 files .*1 newer replaced\nReplaced files newer .*: '[^']*\/d\/edited'\n$/);
   }));
 
 test('sync --delete into a bucket preserves its noncurrent versions', () =>

@@ -52,7 +52,7 @@ export class ForgetfulHistory implements FileHistory {
   }
 
   async plan(): Promise<UndoPlan> {
-    throw new OffshoreError('not-found', {}, { message: 'Nothing to take back' });
+    throw new OffshoreError('not-found', {}, { message: 'Nothing to undo' });
   }
 
   async undo(): Promise<UndoResult> {

@@ -3,7 +3,10 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert, mustExist } from '../../src/base/assert.ts';
-import { readLog, writeLog } from '../../src/storage/kv/core/level-log.ts';
+import { concatBytes } from '../../src/base/bytes.ts';
+import { ByteWriter } from '../../src/base/codec.ts';
+import { maskedCrc } from '../../src/storage/kv/core/level-checksum.ts';
+import { blockBytes, headerBytes, readLog } from '../../src/storage/kv/core/level-log.ts';
 
 export type LevelFileKind = 'log' | 'ldb';
 
@@ -36,4 +39,27 @@ export async function loseRotatedTail(folder: string, options: { readonly kept: 
   await writeFile(log, writeLog(records.slice(0, options.kept)));
   const later = join(folder, `${String(parseInt(log.slice(folder.length + 1), 10) + 50).padStart(6, '0')}.log`);
   await writeFile(later, writeLog(records.slice(options.rotatedAt)));
+}
+
+/** A log with these records, as LevelDB writes it. */
+export function writeLog(records: readonly Uint8Array[]): Uint8Array {
+  const log = new ByteWriter(blockBytes);
+  for (const record of records) {
+    let at = 0;
+    let fragments = 0;
+    do {
+      if (blockBytes - (log.length % blockBytes) < headerBytes) log.raw(new Uint8Array(blockBytes - (log.length % blockBytes)));
+      const room = blockBytes - (log.length % blockBytes) - headerBytes;
+      const payload = record.subarray(at, at + room);
+      const ends = at + payload.length === record.length;
+      // A first fragment may be empty: when the block has room for a header only.
+      const kind = fragments === 0 ? (ends ? 1 : 2) : ends ? 4 : 3;
+      const crc = maskedCrc(concatBytes([Uint8Array.of(kind), payload]));
+      for (const value of [crc & 255, (crc >>> 8) & 255, (crc >>> 16) & 255, crc >>> 24]) log.u8(value);
+      log.u8(payload.length & 255).u8(payload.length >>> 8).u8(kind).raw(payload);
+      at += payload.length;
+      fragments += 1;
+    } while (at < record.length);
+  }
+  return log.finish();
 }

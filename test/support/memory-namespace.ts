@@ -127,7 +127,7 @@ export class MemoryNamespace<C extends StoredContent> {
     const tree = exceeded();
     if (tree === undefined) return done;
     this.#root = before;
-    throw new OffshoreError('quota-exceeded', { tree, hint: `${tree} may hold less.` });
+    throw new OffshoreError('quota-exceeded', { tree, hint: `${tree} is limited to less.` });
   }
 
   holders(path: string | undefined): readonly LockHolder[] {

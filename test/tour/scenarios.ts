@@ -122,6 +122,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'offshore completion fish | source': { program: 'fish', shell: 'fish' },
 
+  'curl -s http://127.0.0.1:7001/v1/authority | jq -r .certificate > offshore-ca.pem': { program: 'jq' },
+  'curl -fsS --cacert offshore-ca.pem --resolve offshore:7001:127.0.0.1 -H @offshore.header https://offshore:7001/metrics':
+    {
+      program: 'jq',
+      before: 'echo "authorization: Bearer $(offshore key add curl --rights metrics)" > offshore.header',
+      after: 'grep -q offshore_ready ~/output',
+    },
   // The page gives this request for an open cluster. A closed one must refuse it.
   "curl -s 'http://127.0.0.1:7001/v1/list?path=/&limit=10'": {
     program: 'curl',

@@ -190,7 +190,8 @@ export class EditedChunks {
       },
       signal,
     );
-    for (const number of missing) entries[number] = mustExist(this.#written.get(number), 'every missing chunk has been stored');
+    for (const number of missing)
+      entries[number] = mustExist(this.#written.get(number), 'every missing chunk has been stored');
     return entries;
   }
 

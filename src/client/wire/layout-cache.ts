@@ -167,7 +167,8 @@ export class LayoutCache {
   /** Responses may arrive out of order: keep the newest version. */
   #adopt(read: Layout | undefined): Layout {
     if (read !== undefined && (this.#layout === undefined || read.version > this.#layout.version)) this.#layout = read;
-    if (this.#layout === undefined) throw new OffshoreError('bad-answer', { reason: 'missing layout in the first response' });
+    if (this.#layout === undefined)
+      throw new OffshoreError('bad-answer', { reason: 'missing layout in the first response' });
     return this.#layout;
   }
 }

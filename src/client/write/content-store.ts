@@ -42,7 +42,11 @@ export class ClusterContents implements ContentStore {
     const long = files.find(({ bytes }) => bytes.length > chunkBytes);
     if (long !== undefined) {
       const message = `Cannot store a file larger than ${chunkBytes} bytes without publishing it`;
-      throw new OffshoreError('file-too-large', { path: long.path, hint: 'Use a regular upload instead.' }, { message });
+      throw new OffshoreError(
+        'file-too-large',
+        { path: long.path, hint: 'Use a regular upload instead.' },
+        { message },
+      );
     }
     const groups = planPacks(files, () => 'all', groupBounds);
     const contents = await mapLimit(

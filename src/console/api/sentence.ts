@@ -38,7 +38,11 @@ function mainSentence(status: ClusterStatus, { alarm, word, text }: Verdict): Se
     names.length === 0 ? '' : ` ${listText(names.toSorted())} ${names.length === 1 ? one : many}.`;
   const start =
     advise([...seeders, ...trackers], 'is not responding. Start it', 'are not responding. Start them') +
-    advise(emptied, 'has an empty disk. Replace it on the Cluster page', 'have empty disks. Replace them on the Cluster page') +
+    advise(
+      emptied,
+      'has an empty disk. Replace it on the Cluster page',
+      'have empty disks. Replace them on the Cluster page',
+    ) +
     advise(failing, 'cannot write. Check its disk', 'cannot write. Check their disks');
   const { remainingMs } = status.repair;
   const repair = remainingMs === undefined ? '' : ` Repair is in progress, about ${durationText(remainingMs)} left.`;
@@ -52,14 +56,11 @@ function mainSentence(status: ClusterStatus, { alarm, word, text }: Verdict): Se
           : `All files are safe, even if ${losses === 1 ? 'a disk fails' : `${losses} disks fail`}.`,
       );
     case 'CHECKING':
-      return say(
-        `Files are available.${start === '' ? ' The disks are still being verified.' : start}`,
-      );
+      return say(`Files are available.${start === '' ? ' The disks are still being verified.' : start}`);
     case 'DEGRADED': {
       if (status.classes.every(({ belowClass }) => belowClass === 0))
         return say(`All files are safe.${start === '' ? ` However, ${text.replace(/^.*but /, '')}.` : start}`);
-      const next =
-        start + repair === '' ? ' If repair does not start soon, add more disks.' : start + repair;
+      const next = start + repair === '' ? ' If repair does not start soon, add more disks.' : start + repair;
       if (losses === 0)
         return say(
           `If one more disk fails, ${sizeOf(readable.filter((row) => row.losses === 0))} could be lost.${next} Do not shut down any machines.`,

@@ -87,7 +87,11 @@ export const uploadCalls = {
           signal,
         );
         if (source.bytes !== ask.bytes)
-          throw new OffshoreError('bad-request', {}, { message: 'The total size of the uploaded pieces does not match the file size' });
+          throw new OffshoreError(
+            'bad-request',
+            {},
+            { message: 'The total size of the uploaded pieces does not match the file size' },
+          );
         await files.upload(source, ask.path, { signal, publish });
       } catch (error) {
         const there = isOffshoreError(error, 'not-found')
@@ -177,7 +181,11 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
     async *run({ query, body }, caller) {
       // Detects corruption by faulty memory or wireless links.
       if (query.sha256 !== undefined && query.sha256 !== hash('sha256', body))
-        throw new OffshoreError('unreachable', {}, { message: 'The upload was corrupted in transit (checksum mismatch)' });
+        throw new OffshoreError(
+          'unreachable',
+          {},
+          { message: 'The upload was corrupted in transit (checksum mismatch)' },
+        );
       yield await run(mustFit(v.object(entries), query), body, caller);
     },
   };

@@ -18,8 +18,7 @@ const style =
 export function uploadPage(page: { readonly takes: Takes; readonly sent: readonly SentLine[] | undefined }): string {
   const { takes, sent } = page;
   const isUsedUp = takes.kind === 'one' && sent?.some(({ kind }) => kind === 'stored') === true;
-  const title =
-    sent === undefined ? `Upload ${takes.kind === 'one' ? 'a file' : 'files'}` : outcome(sent);
+  const title = sent === undefined ? `Upload ${takes.kind === 'one' ? 'a file' : 'files'}` : outcome(sent);
   const list = sent === undefined || sent.length === 0 ? '' : `<ul>\n${sent.map(line).join('')}</ul>\n`;
   return `${pageHead}${style}${pageTop(title)}\n${list}${isUsedUp ? '' : form(takes)}`;
 }

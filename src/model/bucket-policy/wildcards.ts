@@ -7,7 +7,8 @@ const userVariable = /\$\{aws:username\}/g;
 
 export function checkVariables(text: string): void {
   const [other] = /\$\{[^}]*\}?/.exec(text.replace(userVariable, '')) ?? [];
-  if (other !== undefined) throw new PolicyError(`The variable ${other} is not supported. The only supported variable is \${aws:username}`);
+  if (other !== undefined)
+    throw new PolicyError(`The variable ${other} is not supported. The only supported variable is \${aws:username}`);
 }
 
 export function checkPattern(pattern: string): void {

@@ -65,7 +65,13 @@ export const classNumber = meaning<ClassCode>(v.pipe(whole, v.maxValue(0xffff)))
 export const incarnation = meaning<Incarnation>(hex(32));
 /** The name of a node that registers or is added. */
 export const newName = meaning<NodeName>(
-  v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, 'must be 1 to 63 letters, digits, ".", "_" or "-", and start with a letter or digit')),
+  v.pipe(
+    v.string(),
+    v.regex(
+      /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/,
+      'must be 1 to 63 letters, digits, ".", "_" or "-", and start with a letter or digit',
+    ),
+  ),
 );
 export const baseUrl = v.pipe(text, v.regex(/^https?:\/\/[^/\s]{1,300}$/, 'must have the form http://host:port'));
 /** The name of a zone or of a host. */

@@ -1,4 +1,4 @@
-// The console as a service of the HTTP frame: its page, logging in and out, calls, file downloads and the change feed.
+// The console as a service of the HTTP pipeline: its page, logging in and out, calls, file downloads and the change feed.
 
 import { anySignal } from '../../async/abort.ts';
 import { randomBytes } from 'node:crypto';

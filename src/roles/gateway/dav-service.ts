@@ -1,4 +1,4 @@
-// WebDAV as a service of the HTTP frame: Basic authentication, and errors as WebDAV reports them.
+// WebDAV as a service of the HTTP pipeline: Basic authentication, and errors as WebDAV reports them.
 
 import { randomBytes } from 'node:crypto';
 import { limits } from '../../base/limits.ts';

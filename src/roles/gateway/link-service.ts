@@ -1,4 +1,4 @@
-// Links as a service of the HTTP frame: resolves a token to the client that acts for it. The URL is a secret and is
+// Links as a service of the HTTP pipeline: resolves a token to the client that acts for it. The URL is a secret and is
 // never logged.
 
 import { AssertionError } from '../../base/assert.ts';

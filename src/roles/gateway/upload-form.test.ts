@@ -133,12 +133,15 @@ test('an empty, truncated or non-multipart form stores nothing and reports why',
     const head = '--b\r\ncontent-disposition: form-data; name="file"; filename="half"\r\n\r\n';
 
     assert.equal(await post(formOf({ '': '' })), [400, 'No file selected']);
-    assert.equal(await post(`${head}abc`, multipart), [400, 'The form ended before its last file was there']);
-    assert.equal(await post('', multipart), [400, 'The form ended before its last file was there']);
-    assert.equal(await post(`--b\r\n${'x'.repeat(20_000)}`, multipart), [400, 'The name of a file is too long']);
+    assert.equal(await post(`${head}abc`, multipart), [
+      400,
+      'The upload was interrupted before the last file was complete',
+    ]);
+    assert.equal(await post('', multipart), [400, 'The upload was interrupted before the last file was complete']);
+    assert.equal(await post(`--b\r\n${'x'.repeat(20_000)}`, multipart), [400, 'The file name is too long']);
     assert.match(
       (await post('a=b', { 'content-type': 'application/x-www-form-urlencoded' }))[1],
-      'This is no form with files',
+      'The request must be multipart/form-data',
     );
     const present = [];
     for await (const { name } of files.list('/d', signal)) present.push(name);

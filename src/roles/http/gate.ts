@@ -79,7 +79,8 @@ function needsKey(gate: Gate): OffshoreError {
 }
 
 function notAllowed(who: readonly Party[]): OffshoreError {
-  if (who.includes('user')) return new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
+  if (who.includes('user'))
+    return new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
   if (who.includes('operator'))
     return new OffshoreError('permission-denied', {
       hint: 'Only root and the operators group may do this, and the key must not be restricted with --path.',

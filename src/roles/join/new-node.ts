@@ -29,7 +29,10 @@ const portsTried = 64;
 /** `given`: options of the role, which override the derived ones. Throws `bad-option`. */
 export async function planNewNode(given: readonly string[]): Promise<NewNode> {
   if (given.some(holdsSecret))
-    throw refusal('The invitation cannot be passed as an argument, because ps would show it', 'Run the command without it, and paste it at the prompt.');
+    throw refusal(
+      'The invitation cannot be passed as an argument, because ps would show it',
+      'Run the command without it, and paste it at the prompt.',
+    );
   const invitation = invitationString.parse(await readInvitation());
   if (invitation === undefined)
     throw refusal(

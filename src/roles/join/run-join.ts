@@ -80,7 +80,9 @@ function addService(node: NewNode): void {
   run('systemctl', 'daemon-reload');
   run('systemctl', 'enable', unitName(node));
   run('systemctl', 'restart', unitName(node));
-  process.stderr.write(`Started ${unitName(node)}. To view its log: journalctl -u ${unitName(node)}\n${nextStep(node)}`);
+  process.stderr.write(
+    `Started ${unitName(node)}. To view its log: journalctl -u ${unitName(node)}\n${nextStep(node)}`,
+  );
 }
 
 /** The service's user must be able to read the certificate and append to the access log. */

@@ -51,7 +51,10 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
     role: 's3',
     live: [],
     ready: [
-      { name: 'trackers', check: () => (identity.isListed ? healthy : unhealthy('this node has not joined the cluster yet')) },
+      {
+        name: 'trackers',
+        check: () => (identity.isListed ? healthy : unhealthy('this node has not joined the cluster yet')),
+      },
     ],
   });
   const service = new S3Service({ domain }, { ...deps, cluster });

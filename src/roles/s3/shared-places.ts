@@ -65,7 +65,8 @@ function unpacked({ common, nodes, results }: S3PlacesAnswer): readonly SharedRe
   const { index, allOpen, level, scopes, user } = common;
   const nodeAt = (at: number): NodeInfo => {
     const node = nodes[at];
-    if (node === undefined) throw new OffshoreError('bad-answer', { reason: 'a lookup result refers to a missing inode' });
+    if (node === undefined)
+      throw new OffshoreError('bad-answer', { reason: 'a lookup result refers to a missing inode' });
     return node;
   };
   return results.map(({ value, error }) => {

@@ -168,7 +168,10 @@ function mustFit(chunks: readonly PartedChunk[]): void {
     for (const part of parts) {
       sum += part.bytes;
       if (part.offset + part.bytes > bytes)
-        throw new OffshoreError('bad-request', { field: 'parts', problem: 'must not extend past the end of their chunk' });
+        throw new OffshoreError('bad-request', {
+          field: 'parts',
+          problem: 'must not extend past the end of their chunk',
+        });
     }
   }
   if (sum > limits.chunkBytesMax)

@@ -62,7 +62,12 @@ export function givenKey(env: Env): Credential | undefined {
   throw new OffshoreError(
     'bad-option',
     { hint: 'A key begins with OFSK1. To create one: `key add`.' },
-    { message: text === undefined ? 'OFFSHORE_KEY_FILE points to a file that does not exist' : `${name} does not contain a valid key` },
+    {
+      message:
+        text === undefined
+          ? 'OFFSHORE_KEY_FILE points to a file that does not exist'
+          : `${name} does not contain a valid key`,
+    },
   );
 }
 

@@ -29,7 +29,12 @@ export async function refuseBounded(
     const operation = batch.operations[at];
     const isGranted = operation?.kind === 'take-lease' && outcome.ok;
     if (!isGranted || (await isFree(batch, outcome.index, deps, signal))) told.push(outcome);
-    else told.push({ ok: false, code: 'locked', details: { path: operation.path, reason: 'a quota counts there' } });
+    else
+      told.push({
+        ok: false,
+        code: 'locked',
+        details: { path: operation.path, reason: 'a directory that contains a quota cannot be leased' },
+      });
   }
   return told;
 }

@@ -36,7 +36,8 @@ type SharedQuery<T> = (view: PinnedView, isFree: (look: () => Look) => boolean, 
 type Answer<T> = { readonly value: T } | { readonly trees: readonly Ino[] };
 
 const recalled = 'Another client holds a lease on this directory and has not released it yet';
-const replaying = 'Pending changes from a mount in this directory cannot be committed yet (see `offshore repair --help`)';
+const replaying =
+  'Pending changes from a mount in this directory cannot be committed yet (see `offshore repair --help`)';
 
 export class TreeRecalls {
   readonly #deps: TreeRecallsDeps;

@@ -6,7 +6,10 @@ import { hintOf, isOffshoreError } from '../../base/errors.ts';
 import type { Xml } from '../../model/s3.ts';
 
 const table = {
-  AccessControlListNotSupported: [400, 'Only canned ACLs are supported. Use a bucket policy to grant access to individual users'],
+  AccessControlListNotSupported: [
+    400,
+    'Only canned ACLs are supported. Use a bucket policy to grant access to individual users',
+  ],
   AccessDenied: [403, 'Access Denied'],
   AccessForbidden: [403, 'No CORS rule of the bucket allows this request'],
   AuthorizationHeaderMalformed: [400, 'The authorization header is malformed'],
@@ -20,7 +23,10 @@ const table = {
   EntityTooSmall: [400, 'Each part except the last must be at least 5 MiB'],
   IncompleteBody: [400, 'The body does not match the declared content length'],
   InternalError: [500, 'Internal error. See the log of the S3 role for details'],
-  InvalidAccessKeyId: [403, 'The access key is unknown, expired or revoked, or was not created with: offshore key add --s3'],
+  InvalidAccessKeyId: [
+    403,
+    'The access key is unknown, expired or revoked, or was not created with: offshore key add --s3',
+  ],
   InvalidArgument: [400, 'Invalid Argument'],
   InvalidBucketName: [400, 'A bucket name must have 3 to 63 lowercase letters, digits, dots and dashes'],
   InvalidBucketState: [409, 'The request is not valid in the current state of the bucket'],
@@ -67,7 +73,10 @@ const table = {
   RequestTimeTooSkewed: [403, 'The request time differs from the server time by more than 15 minutes'],
   ServerSideEncryptionConfigurationNotFoundError: [404, 'The bucket has no encryption configuration'],
   ServiceUnavailable: [503, 'The cluster is temporarily unavailable. Try again'],
-  SignatureDoesNotMatch: [403, 'The signature does not match. Check the secret key, and make sure that no proxy modifies the request'],
+  SignatureDoesNotMatch: [
+    403,
+    'The signature does not match. Check the secret key, and make sure that no proxy modifies the request',
+  ],
   SlowDown: [503, 'Too many concurrent requests. Try again'],
   XAmzContentSHA256Mismatch: [400, 'x-amz-content-sha256 does not match the body'],
 } as const satisfies Record<string, readonly [number, string]>;

@@ -33,7 +33,8 @@ export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState,
     headers.get(`x-amz-object-lock-${name}`),
   );
   if ((mode ?? until ?? hold) !== undefined) mustHaveLock(state);
-  if (hold !== undefined && !isHold(hold)) throw new S3Error('InvalidArgument', 'The legal hold status must be ON or OFF');
+  if (hold !== undefined && !isHold(hold))
+    throw new S3Error('InvalidArgument', 'The legal hold status must be ON or OFF');
   if ((mode ?? until) !== undefined && !isMode(mode))
     throw new S3Error('InvalidArgument', 'The retention mode must be GOVERNANCE or COMPLIANCE');
   const retention = isMode(mode)

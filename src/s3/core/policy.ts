@@ -113,7 +113,8 @@ export function contextOf(
 function check(statement: Statement, bucket: string, level: number): void {
   const { buckets, actions, onBucket, keyPatterns, exceptKeys } = statement;
   const other = buckets.find((name) => !matches(name, bucket));
-  if (other !== undefined) throw new PolicyError(`The resource arn:aws:s3:::${other} does not match the bucket ${bucket}`);
+  if (other !== undefined)
+    throw new PolicyError(`The resource arn:aws:s3:::${other} does not match the bucket ${bucket}`);
   if (!isDeny(statement)) return;
   if (level < denyLevel)
     throw new PolicyError(

@@ -30,7 +30,10 @@ export function claimOf(request: S3Request, sha256: Sha256Hex): Claim | undefine
   const { headers, query } = request;
   const header = headers.get('authorization');
   if (header !== undefined && (query.has('X-Amz-Algorithm') || query.has('Signature')))
-    throw new S3Error('InvalidArgument', 'A request cannot be signed in both the Authorization header and the query string');
+    throw new S3Error(
+      'InvalidArgument',
+      'A request cannot be signed in both the Authorization header and the query string',
+    );
   if (header?.startsWith(`${algorithm} `)) return byHeader(request, header, sha256);
   if (header?.startsWith('AWS ')) return byOldHeader(request, header);
   if (header !== undefined) throw new S3Error('InvalidArgument', 'Unsupported Authorization Type');
@@ -67,7 +70,10 @@ export function withQueryHeaders(request: S3Request): S3Request {
 export function readCredential(credential: string): Pick<Claim, 'id'> & { readonly day: NonNullable<Claim['day']> } {
   const [, id, date, region] = /^([^/]*)\/(\d{8})\/([ -.0-~]{0,64})\/s3\/aws4_request$/.exec(credential) ?? [];
   if (id === undefined || date === undefined || region === undefined)
-    throw new S3Error('AuthorizationHeaderMalformed', 'The credential must have the form KEY/DATE/REGION/s3/aws4_request');
+    throw new S3Error(
+      'AuthorizationHeaderMalformed',
+      'The credential must have the form KEY/DATE/REGION/s3/aws4_request',
+    );
   return { id, day: { date, region } };
 }
 
@@ -115,7 +121,8 @@ function byQuery(request: S3Request, sha256: Sha256Hex): Claim {
     : undefined;
   if (query.get('X-Amz-Algorithm') !== algorithm || timeMs === undefined || lastsMs === undefined)
     throw new S3Error('AuthorizationQueryParametersError');
-  if (lastsMs > limits.s3PresignedMsMax) throw new S3Error('AccessDenied', 'X-Amz-Expires must not exceed 604800 seconds');
+  if (lastsMs > limits.s3PresignedMsMax)
+    throw new S3Error('AccessDenied', 'X-Amz-Expires must not exceed 604800 seconds');
   if (nowMs >= timeMs + lastsMs) throw new S3Error('AccessDenied', 'Request has expired');
   if (timeMs > nowMs + limits.s3ClockSkewMsMax) throw new S3Error('AccessDenied', 'Request is not valid yet');
   const payload = query.get('X-Amz-Content-Sha256') ?? 'UNSIGNED-PAYLOAD';
@@ -205,7 +212,10 @@ function byOldQuery(request: S3Request): Claim {
   const { query, nowMs } = request;
   const [id, signature, expires = ''] = ['AWSAccessKeyId', 'Signature', 'Expires'].map((name) => query.get(name));
   if (id === undefined || signature === undefined || !/^\d{1,12}$/.test(expires))
-    throw new S3Error('AccessDenied', 'Query-string authentication requires the Signature, Expires and AWSAccessKeyId parameters');
+    throw new S3Error(
+      'AccessDenied',
+      'Query-string authentication requires the Signature, Expires and AWSAccessKeyId parameters',
+    );
   if (nowMs >= 1000 * Number(expires)) throw new S3Error('AccessDenied', 'Request has expired');
   if (1000 * Number(expires) > nowMs + limits.s3PresignedMsMax + limits.s3ClockSkewMsMax)
     throw new S3Error('AccessDenied', 'A presigned URL must expire within 7 days');

@@ -174,7 +174,8 @@ function wantedPart(
   const whole = { range: { start: 0, end: bytes }, headers: checksumHeaders(checksum) };
   const number = countIn(query.get('partNumber'), 'partNumber');
   if (number !== undefined) {
-    if (headers.has('range')) throw new S3Error('InvalidRequest', 'Cannot specify both a Range header and a partNumber parameter');
+    if (headers.has('range'))
+      throw new S3Error('InvalidRequest', 'Cannot specify both a Range header and a partNumber parameter');
     const lengths = partLengths(record);
     if (number === 1 && lengths.length === 0) return whole;
     const length = lengths[number - 1];

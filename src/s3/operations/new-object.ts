@@ -31,6 +31,9 @@ export async function enterToCreate(call: Call, { acl = 'private', tags }: Objec
   // Writes through the other interfaces preserve a file's mode, so their later content would be exposed too.
   const oldMode = entered.state.current?.node.mode ?? 0o777;
   if (!isMarker(key) && (objectMode(acl) & ~oldMode & 0o7) !== 0 && !entered.keyAllows('read'))
-    throw new S3Error('AccessDenied', 'Overwriting an object with a more permissive ACL requires a key with read permission');
+    throw new S3Error(
+      'AccessDenied',
+      'Overwriting an object with a more permissive ACL requires a key with read permission',
+    );
   return entered;
 }

@@ -167,5 +167,6 @@ async function changeLock(call: Call, action: Action, read: () => Promise<Partia
 }
 
 function mustHaveRight(entered: Entered, right: 'read' | 'remove'): void {
-  if (!entered.keyAllows(right)) throw new S3Error('AccessDenied', `This operation requires a key with ${right} permission`);
+  if (!entered.keyAllows(right))
+    throw new S3Error('AccessDenied', `This operation requires a key with ${right} permission`);
 }

@@ -41,8 +41,7 @@ export async function createUpload(call: Call): Promise<HttpReply> {
   const labels = labelsIn(headers);
   const checksum = checksumWish(headers);
   const entered = await enterToCreate(call, labels);
-  if (isMarker(key))
-    throw new S3Error('InvalidArgument', 'A multipart upload cannot use a key that ends with a slash');
+  if (isMarker(key)) throw new S3Error('InvalidArgument', 'A multipart upload cannot use a key that ends with a slash');
   mustAllowAcl(entered.settings, labels.acl);
   // Some clients send their conditions only with this request, so they are stored and checked again on completion.
   const conditions = [...headers].filter(([name]) => name === 'if-match' || name === 'if-none-match');

@@ -8,7 +8,10 @@ import type { Input } from '../streams/input.ts';
 export async function readPasted(input: Input, prompt: string, signal: AbortSignal): Promise<string> {
   let text = '';
   for (let count = 0; count < limits.pastedLinesMax && text.length < limits.shellLineBytesMax; count += 1) {
-    const line = await input.nextLine({ prompt: count === 0 ? prompt : '(paste the rest, or press Enter twice) ', signal });
+    const line = await input.nextLine({
+      prompt: count === 0 ? prompt : '(paste the rest, or press Enter twice) ',
+      signal,
+    });
     if (line === undefined) break;
     text += `${line.trim()}\n`;
     if (hasAccessString(text) || (input.isTerminal && (text === '\n' || text.endsWith('\n\n\n')))) break;

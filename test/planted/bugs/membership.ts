@@ -55,7 +55,7 @@ export const membershipBugs: readonly PlantedBug[] = [
   {
     id: 'wiped-member-let-in', pitfall: 'P27', what: 'A tracker with an empty disk gets the id back that its name had.',
     file: 'src/raft/driver/members/seat.ts',
-    find: "return { kind: 'refuse', code: 'wiped-member', because: 'the cluster knows this name with other data' };",
+    find: "return { kind: 'refuse', code: 'wiped-member', because: 'this name is already registered with a different data directory' };",
     replace: "return { kind: 'adopt', as: 'founder', id: namesake.id, ...place };",
     detectors: ['simulator', 'src/raft/driver/members/seat.test.ts'],
   },

@@ -29,7 +29,8 @@ export function AddMachine() {
     return (
       <Page title="Add a machine">
         <p>
-          This cluster is open, so machines can join without an invitation. Run <code>offshore --role=seeder</code> on the new machine, with the addresses of the trackers.
+          This cluster is open, so machines can join without an invitation. Run <code>offshore --role=seeder</code> on
+          the new machine, with the addresses of the trackers.
         </p>
       </Page>
     );

@@ -1,7 +1,7 @@
 // The overview: problems that need attention, space, and running jobs.
 
 import type { ComponentChildren } from 'preact';
-import { countText, durationText,  sizeText } from '../../../base/words.ts';
+import { countText, durationText, sizeText } from '../../../base/words.ts';
 import { Button, Loading, Page, Table, Trouble } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
@@ -130,7 +130,8 @@ function needsOf({
     else if (state === 'suspect' || state === 'down')
       needs.push([`${name} is not responding. Start it, or remove it if its disk has failed.`, toMachines]);
     else if (state === 'maintenance') needs.push([`${name} was stopped. Start it again.`, toMachines]);
-    else if (state === 'cordoned') needs.push([`${name} is in maintenance. Return it to service when the work is complete.`, toMachines]);
+    else if (state === 'cordoned')
+      needs.push([`${name} is in maintenance. Return it to service when the work is complete.`, toMachines]);
     else if (condition === 'full') needs.push([`${name} is full.`, toAdd]);
     else if (condition === 'closed')
       needs.push([`${name} could not write to its disk. Check the disk, then restart the seeder.`, toMachines]);

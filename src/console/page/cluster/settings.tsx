@@ -15,7 +15,10 @@ const asSentence = (text: string): string =>
 export function Settings() {
   const settings = useAnswer('settings', {});
   return (
-    <Page title="Settings" about="These settings apply to the whole cluster. You can also manage them with “offshore config”.">
+    <Page
+      title="Settings"
+      about="These settings apply to the whole cluster. You can also manage them with “offshore config”."
+    >
       <Table
         of={settings}
         rows={settings.item}

@@ -22,7 +22,8 @@ export function WhatIf({ lose }: { readonly lose: readonly string[] }) {
               ? 'all file metadata would be lost, unless you have a tracker backup.'
               : 'no files would be lost.'}
       </strong>{' '}
-      {consequences(item)} {item.lostBytes > 0 && <Button does={() => showFilesAtRisk(lose)}>Show affected files</Button>}
+      {consequences(item)}{' '}
+      {item.lostBytes > 0 && <Button does={() => showFilesAtRisk(lose)}>Show affected files</Button>}
     </p>
   );
 }

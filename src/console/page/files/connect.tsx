@@ -84,7 +84,10 @@ function Steps({ program, url, id, secret }: Made) {
         />
       ) : (
         <>
-          <CopyText label="Server address" text={program === 'Linux file manager' ? url.replace(/^http/, 'dav') : url} />
+          <CopyText
+            label="Server address"
+            text={program === 'Linux file manager' ? url.replace(/^http/, 'dav') : url}
+          />
           <CopyText label="Username" text={id} />
           <CopyText label="Password" text={secret} />
           {program === 'Windows Explorer' && <CopyText label="Command to allow large files" text={registryLine} />}

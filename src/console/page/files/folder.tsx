@@ -84,7 +84,8 @@ export function Folder({
       </div>
       {isLarge && (
         <label class="field">
-          This folder has {numberText(entry.children ?? 0)} items, too many to sort by size or date. Show names that begin with
+          This folder has {numberText(entry.children ?? 0)} items, too many to sort by size or date. Show names that
+          begin with
           <input
             type="search"
             autocapitalize="none"

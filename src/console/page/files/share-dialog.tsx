@@ -23,8 +23,8 @@ export function askShare(folder: string, { name, kind, mayWrite }: Entry): Promi
       `Link to “${name}”`,
       <>
         <p>
-          Anyone with this link can {use === 'add' ? 'upload files to this folder' : 'view and download this item'} until{' '}
-          {exactText(link.endsMs).replace(/:\d\d$/, '')}. Copy the link now, because it will not be shown again.
+          Anyone with this link can {use === 'add' ? 'upload files to this folder' : 'view and download this item'}{' '}
+          until {exactText(link.endsMs).replace(/:\d\d$/, '')}. Copy the link now, because it will not be shown again.
         </p>
         <CopyLink url={gateway + link.path} />
         <Close />

@@ -105,7 +105,9 @@ export function TimeMachine({
           </span>
         )}
         {position === 0 && log.isDone && past !== undefined && (
-          <span class="muted">No earlier changes to show. This folder’s history is kept for {durationText(past.keptMs)}.</span>
+          <span class="muted">
+            No earlier changes to show. This folder’s history is kept for {durationText(past.keptMs)}.
+          </span>
         )}
       </p>
       <Trouble failure={log.failure} />

@@ -80,11 +80,13 @@ function Content({ path, at, entry }: Viewed) {
   // The content id gives each version its own URL, so the browser's cache is never stale.
   const url = href('files', path, { at, content: entry.content });
   const [kind, fail] = [kindOf(entry), (): void => setFailed(true)];
-  if (entry.content === undefined && entry.bytes > 0) return <p class="empty">You do not have permission to view this file.</p>;
+  if (entry.content === undefined && entry.bytes > 0)
+    return <p class="empty">You do not have permission to view this file.</p>;
   if (hasFailed || kind === 'other')
     return (
       <p class="empty">
-        {hasFailed ? 'The preview could not be loaded.' : 'This file type cannot be previewed.'} Download the file to open it.
+        {hasFailed ? 'The preview could not be loaded.' : 'This file type cannot be previewed.'} Download the file to
+        open it.
       </p>
     );
   if (kind === 'picture') return <img src={url} alt={entry.name} onError={fail} />;
@@ -169,9 +171,7 @@ function Details({ path, at, entry }: Viewed) {
                   <a class="button" href={href('browse', path, { at: String(version.index) })}>
                     Open
                   </a>{' '}
-                  <Button does={() => bringBack(parentOf(path), [entry.name], String(version.index))}>
-                    Restore
-                  </Button>
+                  <Button does={() => bringBack(parentOf(path), [entry.name], String(version.index))}>Restore</Button>
                 </>
               ),
           },

@@ -177,7 +177,10 @@ async function addDevice(): Promise<void> {
   await showDialog(
     'Add a device',
     <>
-      <p>Scan the code with your phone, or open the link on the other device. The link can be used once, and expires at {clockText(invited.endsMs)}.</p>
+      <p>
+        Scan the code with your phone, or open the link on the other device. The link can be used once, and expires at{' '}
+        {clockText(invited.endsMs)}.
+      </p>
       <CopyLink url={loginUrl(invited.code)} />
       <Close />
     </>,

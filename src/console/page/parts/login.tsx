@@ -68,8 +68,8 @@ export function LoginForm({
       does={(field) => enter(findLoginCode(field('link')) ?? field('link').slice(0, 64))}
     >
       <p>
-        Log in with a link instead of a password. To get one, choose <em>Add a device</em> on a device where you are logged in, run{' '}
-        <code>offshore console</code> in a terminal, or ask your administrator.
+        Log in with a link instead of a password. To get one, choose <em>Add a device</em> on a device where you are
+        logged in, run <code>offshore console</code> in a terminal, or ask your administrator.
       </p>
       <Field label="Login link" name="link" />
     </Form>

@@ -36,7 +36,9 @@ export function useAnswer<Name extends CallName>(
         const soFar = items.concat(part);
         items = soFar;
         setState((old) =>
-          old.queryKey === queryKey && old.isDone ? old : { items: soFar, item: soFar[0], isDone: false, queryKey, round },
+          old.queryKey === queryKey && old.isDone
+            ? old
+            : { items: soFar, item: soFar[0], isDone: false, queryKey, round },
         );
       }
       setState({ items, item: items[0], isDone: true, queryKey, round });

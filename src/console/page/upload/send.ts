@@ -130,7 +130,11 @@ function uploadKey({ path, file }: Sending): string {
 /** Browsers refuse to read a file that has changed since it was chosen. */
 function read(blob: Blob): Promise<ArrayBuffer> {
   return blob.arrayBuffer().catch(() => {
-    throw new Failure({ code: 'unreadable', status: 400, message: 'The file is unreadable, or was modified after you selected it' });
+    throw new Failure({
+      code: 'unreadable',
+      status: 400,
+      message: 'The file is unreadable, or was modified after you selected it',
+    });
   });
 }
 

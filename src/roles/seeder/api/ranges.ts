@@ -22,7 +22,10 @@ export function mountRangesApi(app: Hono, deps: { readonly station: () => Pick<S
   mount(app, 'readRanges', async (c, signal) => {
     const { storageClass, ranges } = await readJson(c, readRangesRequest, limits.jsonBodyBytesMax, signal);
     if (ranges.reduce((sum, { bytes }) => sum + bytes, 0) > limits.sharedBodyBytesMax)
-      throw new OffshoreError('bad-request', { field: 'ranges', problem: `must not exceed ${limits.sharedBodyBytesMax} bytes in total` });
+      throw new OffshoreError('bad-request', {
+        field: 'ranges',
+        problem: `must not exceed ${limits.sharedBodyBytesMax} bytes in total`,
+      });
     const classCode = parseClass(storageClass);
     const { store } = deps.station();
     const spans = spansOf(ranges);

@@ -139,7 +139,8 @@ export class Custodian implements Duty {
     if (fact === undefined)
       throw new OffshoreError(this.#deps.identity?.node.isClosed === true ? 'starting' : 'no-secret');
     const secret = this.#deps.identity?.secrets.of(fact.authority);
-    if (secret === undefined) throw new OffshoreError('starting', { reason: 'the leader does not have the secret yet' });
+    if (secret === undefined)
+      throw new OffshoreError('starting', { reason: 'the leader does not have the secret yet' });
     return secret;
   }
 
@@ -183,7 +184,11 @@ export class Custodian implements Duty {
       ),
     );
     if (have.filter(Boolean).length <= voters.length / 2)
-      throw new OffshoreError('no-leader', {}, { message: 'The new secret could not be stored on a majority of the trackers' });
+      throw new OffshoreError(
+        'no-leader',
+        {},
+        { message: 'The new secret could not be stored on a majority of the trackers' },
+      );
     await this.#name(
       next,
       { ...wish, ...(wish.why === 'planned' ? { endorsement: old.endorse(next).toString('base64') } : {}) },

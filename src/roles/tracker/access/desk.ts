@@ -84,7 +84,8 @@ export function nowOf({ raft, proposer, clock }: DeskDeps): Moment {
 
 export function mustActorOf(c: Context): Actor {
   const { actor } = frameOf(c).caller;
-  if (actor === undefined) throw new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
+  if (actor === undefined)
+    throw new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
   return actor;
 }
 

@@ -67,7 +67,9 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
       scopes.length > 0 ||
       fixedEndOf(metaMachine(deps.raft).rows.get(keyTable, by.id)) !== undefined
     )
-      throw new OffshoreError('permission-denied', { hint: 'This operation requires a key with no --path restriction and no expiry.' });
+      throw new OffshoreError('permission-denied', {
+        hint: 'This operation requires a key with no --path restriction and no expiry.',
+      });
     return invite(c, { role: 'user', name, lastsMs: limits.loginCodeMs }, deps, signal);
   });
   mount(app, 'joinNode', (c, signal) => join(c, deps, signal));

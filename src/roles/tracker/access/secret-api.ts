@@ -83,7 +83,8 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
       peer?.standing === 'listed'
         ? deps.raft.status().members.find(({ incarnation }) => incarnation === peer.incarnation)
         : undefined;
-    if (from === undefined) throw new OffshoreError('starting', { reason: 'the caller is not a member of the cluster' });
+    if (from === undefined)
+      throw new OffshoreError('starting', { reason: 'the caller is not a member of the cluster' });
     await deps.keeper.fetchSecrets(deps.clientOf([from.url]), signal);
     return answerJson(c, {});
   });

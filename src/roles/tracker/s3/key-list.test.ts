@@ -134,7 +134,7 @@ test('an empty directory is listed as a key, a symbolic link is not, and S3 neve
     ['empty/', 'file'],
   );
   for (const name of ['file/below', 'link', 'link/below'])
-    assert.match((await world.put(name).catch((error: Error) => error.message)) ?? '', 'was not written by S3');
+    assert.match((await world.put(name).catch((error: Error) => error.message)) ?? '', 'was not created through S3');
 });
 
 test('a key can be 500 directories deep', async () => {

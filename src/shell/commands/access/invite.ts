@@ -115,6 +115,8 @@ node remove NAME  revoke the key of a gateway, a stolen seeder or a node that wa
 
 function mustNodeName(name: string): string {
   if (!/^[a-z0-9][a-z0-9._-]{0,62}$/.test(name))
-    throw new UsageProblem('the name must have 1 to 63 characters (a-z, 0-9, ".", "_", "-") and begin with a letter or digit');
+    throw new UsageProblem(
+      'the name must have 1 to 63 characters (a-z, 0-9, ".", "_", "-") and begin with a letter or digit',
+    );
   return name;
 }

@@ -37,7 +37,9 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
   expires = Option.String('--expires', { description: 'add: lifetime of the key, such as 30d (default: unlimited)' });
   user = Option.String('--user', { description: 'ls, add: manage the keys of this user (root only)' });
 
-  s3 = Option.Boolean('--s3', false, { description: 'add: create an S3 key and print it as AWS environment variables' });
+  s3 = Option.Boolean('--s3', false, {
+    description: 'add: create an S3 key and print it as AWS environment variables',
+  });
   webdav = Option.Boolean('--webdav', false, {
     description: 'add: print the key as a user name and password for WebDAV clients',
   });
@@ -66,7 +68,8 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
 
   async #add(name: string): Promise<void> {
     const use = this.rights === 'metrics' ? 'metrics' : 'files';
-    if (use === 'metrics' && this.pathOptions.length > 0) throw new UsageProblem('--rights metrics cannot be combined with --path');
+    if (use === 'metrics' && this.pathOptions.length > 0)
+      throw new UsageProblem('--rights metrics cannot be combined with --path');
     if (use === 'metrics' && (this.s3 || this.webdav))
       throw new UsageProblem('--rights metrics cannot be combined with --s3 or --webdav');
     const given = use === 'metrics' || this.rights === undefined ? undefined : rightsIn(this.rights);

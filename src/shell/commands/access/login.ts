@@ -35,7 +35,9 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     if (given !== undefined && this.data !== undefined)
       throw new UsageProblem('--data cannot be combined with an invitation or key');
     if (given !== undefined && secretString.parse(given) !== undefined)
-      throw new UsageProblem('the secret cannot be passed as an argument, because ps would show it. Run login and paste it');
+      throw new UsageProblem(
+        'the secret cannot be passed as an argument, because ps would show it. Run login and paste it',
+      );
     const { logins } = this.session.deps;
     const credential = await (this.data === undefined
       ? this.#credentialOf(given ?? (await this.readSecret('the invitation')))
@@ -76,8 +78,7 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
 
   async #fromFolder(typed: string): Promise<Credential> {
     const key = await this.session.deps.logins.firstKeyIn(this.localPath(this.literal(typed)));
-    if (key === undefined)
-      throw new OffshoreError('not-found', {}, { message: `No secret found in ${typed}/secrets` });
+    if (key === undefined) throw new OffshoreError('not-found', {}, { message: `No secret found in ${typed}/secrets` });
     return { ...key, trackers: await this.session.trackers() };
   }
 

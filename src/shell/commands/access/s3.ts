@@ -108,7 +108,8 @@ S3 clients sign requests with a key from \`key add --s3\`. Objects are ordinary 
 }
 
 function pathOf(name: string): string {
-  if (!isBucketName(name)) throw new UsageProblem('a bucket name must consist of 3 to 63 lowercase letters, digits, dots and hyphens');
+  if (!isBucketName(name))
+    throw new UsageProblem('a bucket name must consist of 3 to 63 lowercase letters, digits, dots and hyphens');
   return `${bucketsPath}/${name}`;
 }
 

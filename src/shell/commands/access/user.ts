@@ -85,7 +85,9 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     await (await this.access()).changeUser({ kind: 'state', name, state }, this.signal);
     await this.done(
       { type: 'user', name, state },
-      state === 'on' ? `Enabled ${name}` : `Disabled ${name}: effective immediately on trackers, and within 15 minutes on seeders`,
+      state === 'on'
+        ? `Enabled ${name}`
+        : `Disabled ${name}: effective immediately on trackers, and within 15 minutes on seeders`,
     );
   }
 }

@@ -38,11 +38,7 @@ export class MergedTree {
       return new OffshoreError('not-a-directory', {}, { message: `${quoteName(path)} exists and is not a directory` });
     }
     if (kind === 'file' && there === 'symlink' && !(await this.#leadsOn(path))) {
-      return new OffshoreError(
-        'not-found',
-        {},
-        { message: `Not writing through dangling symlink ${quoteName(path)}` },
-      );
+      return new OffshoreError('not-found', {}, { message: `Not writing through dangling symlink ${quoteName(path)}` });
     }
     return there === undefined ? 'free' : 'exists';
   }

@@ -19,7 +19,9 @@ export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by:
   const others = open.filter((each) => each.role !== role || each.name !== name);
   const isCounted = (each: InvitationRow): boolean => context.level < 5 || each.role !== 'user';
   if (isCounted(invitation) && others.filter(isCounted).length >= limits.invitationsMax)
-    throw refusal('too-many', { hint: `A cluster cannot have more than ${limits.invitationsMax} pending invitations.` });
+    throw refusal('too-many', {
+      hint: `A cluster cannot have more than ${limits.invitationsMax} pending invitations.`,
+    });
   const maker = context.level < 5 || by === undefined ? [] : [{ hash: invitation.hash, key: by.id }];
   save(context, { open: [...others, invitation], spent, makers: [...makers, ...maker] });
 }

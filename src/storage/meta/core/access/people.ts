@@ -31,7 +31,8 @@ export function addUser(context: Context, { name, uid: wished, groups }: ChangeO
   if (people.groups.some((group) => group.name === name))
     throw refusal('exists', { user: name, hint: `A user or group named ${name} already exists.` });
   const other = people.groups.find(({ id }) => id === wished);
-  if (other !== undefined) throw refusal('exists', { uid: wished, hint: `The id ${other.id} is already used by ${other.name}.` });
+  if (other !== undefined)
+    throw refusal('exists', { uid: wished, hint: `The id ${other.id} is already used by ${other.name}.` });
   const user = { name, id: wished ?? freeId(people) };
   draft.put(peopleFact, 'only', { ...people, users: [...people.users, user], groups: [...people.groups, user] });
   draft.put(userTable, name, { uid: user.id, groups: groupIds(context, groups), state: 'on', keys: [], links: 0 });
@@ -76,7 +77,9 @@ export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { ac
   const isOwn = row !== undefined && actor?.name === row.user && (actor.scopes.length === 0 || by?.id === id);
   if (row === undefined || (!isOwn && !isRoot(actor))) throw refusal('no-such-key', { key: id });
   if (id === mustFact(context).firstKey)
-    throw refusal('permission-denied', { hint: 'This key is derived from the cluster secret. To revoke it: secret rotate' });
+    throw refusal('permission-denied', {
+      hint: 'This key is derived from the cluster secret. To revoke it: secret rotate',
+    });
   dropKey(context, id);
   if (context.level < 5 || (row.use === 'browser' && by?.id === id)) return;
   withdrawMadeBy(context, { id, user: row.user });
@@ -177,7 +180,9 @@ function putKey(context: Context, { id, hash }: HashedKey, wish: NewKey): void {
     user.keys.length >= limits.keysPerUserMax ||
     (wish.use === 'metrics' && metricsKeys.length >= limits.keysPerUserMax);
   if (isFull && id !== firstKey)
-    throw refusal('too-many', { hint: `A user cannot have more than ${limits.keysPerUserMax} keys. To revoke one: key remove ID` });
+    throw refusal('too-many', {
+      hint: `A user cannot have more than ${limits.keysPerUserMax} keys. To revoke one: key remove ID`,
+    });
   draft.put(keyTable, id, { ...wish, hash, made: context.index, madeMs: now.wallMs });
   draft.put(userTable, wish.user, { ...user, keys: [...user.keys, id] });
   if (wish.use === 'metrics') changeFact(context, { metricsKeys: [...metricsKeys, id] });
@@ -202,7 +207,9 @@ function groupIds(context: Context, names: readonly string[]): readonly number[]
     return id;
   });
   if (peopleOf(context).groups.length > limits.usersAndGroupsMax)
-    throw refusal('too-many', { hint: `A cluster cannot have more than ${limits.usersAndGroupsMax} users and groups.` });
+    throw refusal('too-many', {
+      hint: `A cluster cannot have more than ${limits.usersAndGroupsMax} users and groups.`,
+    });
   return ids;
 }
 

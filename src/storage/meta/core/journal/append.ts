@@ -31,7 +31,8 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
   if (lease.recalled !== undefined || (leases.length > 1 && nestedWith(draft, top).length > 1))
     throw refusal('busy', { reason: 'the lease has been recalled or overlaps another lease' });
   const { streams: before = [], witnessed = [] } = draft.get(journalTable, top) ?? {};
-  if (witnessed.some((mark) => mark.file === file)) throw refusal('busy', { reason: 'the records of this stream must be sent to witnesses' });
+  if (witnessed.some((mark) => mark.file === file))
+    throw refusal('busy', { reason: 'the records of this stream must be sent to witnesses' });
   const { records = 0, bytes = 0 } = before.find((each) => each.file === file) ?? {};
   const streams = [
     ...before.filter((each) => each.file !== file),
