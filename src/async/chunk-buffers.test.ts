@@ -11,8 +11,8 @@ const take = (pool: ChunkBuffers, length: number) => mustExist(pool.take(length)
 test('a buffer that is returned twice is reused only once', () => {
   const pool = new ChunkBuffers();
   const first = take(pool, MiB);
-  pool.giveBack(first);
-  pool.giveBack(first.subarray(1));
+  pool.release(first);
+  pool.release(first.subarray(1));
   const [second, third] = [take(pool, MiB - 1), take(pool, MiB)];
   assert.ok(second.buffer === first.buffer && third.buffer !== first.buffer);
   assert.is(second.length, MiB - 1);
@@ -21,19 +21,19 @@ test('a buffer that is returned twice is reused only once', () => {
 test('a buffer that the pool did not allocate never enters it', () => {
   const pool = new ChunkBuffers();
   const foreign = new Uint8Array(MiB);
-  pool.giveBack(foreign);
+  pool.release(foreign);
   pool.sent(pool.handOver(foreign));
   assert.ok(take(pool, MiB).buffer !== foreign.buffer);
 });
 
 test('a completed write frees a buffer only if the whole array was handed over and sent', () => {
   const pool = new ChunkBuffers();
-  const [kept, given] = [take(pool, MiB), pool.handOver(take(pool, MiB))];
+  const [kept, released] = [take(pool, MiB), pool.handOver(take(pool, MiB))];
   pool.sent(kept);
-  pool.sent(given.subarray(0, 1000));
-  assert.ok(![kept.buffer, given.buffer].includes(take(pool, MiB).buffer));
-  pool.sent(given);
-  assert.ok(take(pool, MiB).buffer === given.buffer);
+  pool.sent(released.subarray(0, 1000));
+  assert.ok(![kept.buffer, released.buffer].includes(take(pool, MiB).buffer));
+  pool.sent(released);
+  assert.ok(take(pool, MiB).buffer === released.buffer);
 });
 
 test('buffers beyond the pool limit are reused until they are garbage-collected', async () => {
@@ -43,7 +43,7 @@ test('buffers beyond the pool limit are reused until they are garbage-collected'
   const useMany = () => {
     const taken = Array.from({ length: count }, () => take(pool, MiB));
     const reused = taken.filter((bytes) => bytes[0] === 1).length;
-    for (const bytes of taken) pool.giveBack(bytes.fill(1, 0, 1));
+    for (const bytes of taken) pool.release(bytes.fill(1, 0, 1));
     return reused;
   };
   assert.equal([useMany(), useMany()], [0, count]);

@@ -3,7 +3,7 @@
 // only its last user may return it, after the last write from it has completed.
 
 import { limits } from '../base/limits.ts';
-import { registerSpareMemory } from './spare-memory.ts';
+import { registerReclaimableMemory } from './spare-memory.ts';
 
 export class ChunkBuffers {
   /** Keyed by length: a power of two, plus two pages for aligned buffers. */
@@ -11,7 +11,7 @@ export class ChunkBuffers {
   #freeBytes = 0;
   /** Buffers beyond the pool's limit. They occupy memory until they are collected, so they are reused until then. */
   readonly #surplus = new Map<number, WeakRef<ArrayBufferLike>[]>();
-  readonly #lent = new WeakSet<ArrayBufferLike>();
+  readonly #checkedOut = new WeakSet<ArrayBufferLike>();
   readonly #handedOver = new WeakSet<Uint8Array>();
   /**
    * With `NODE_DEBUG=offshore-buffers`, as in the tests, a node overwrites returned buffers to expose a use after
@@ -23,7 +23,7 @@ export class ChunkBuffers {
   take(length: number): Uint8Array | undefined {
     if (length < limits.pooledBytesMin || length > limits.chunkBytesMax) return undefined;
     const size = powerOfTwoFor(length);
-    return this.#lend(this.#reuse(size) ?? new ArrayBuffer(size), length);
+    return this.#checkOut(this.#reuse(size) ?? new ArrayBuffer(size), length);
   }
 
   /**
@@ -33,12 +33,12 @@ export class ChunkBuffers {
     const slack = 2 * limits.pageBytes;
     const size = powerOfTwoFor(Math.max(limits.pooledBytesMin, length - slack)) + slack;
     // V8 maps the memory of a resizable buffer itself, in whole pages.
-    return this.#lend(this.#reuse(size) ?? new ArrayBuffer(size, { maxByteLength: size }), length);
+    return this.#checkOut(this.#reuse(size) ?? new ArrayBuffer(size, { maxByteLength: size }), length);
   }
 
   /** Returns a buffer to the pool. No part of it may be used afterwards. Buffers from elsewhere are ignored. */
-  giveBack({ buffer }: Uint8Array): void {
-    if (!this.#lent.delete(buffer)) return;
+  release({ buffer }: Uint8Array): void {
+    if (!this.#checkedOut.delete(buffer)) return;
     this.onReturn?.(new Uint8Array(buffer));
     const size = buffer.byteLength;
     if (this.#freeBytes + size > limits.pooledFreeBytesMax) {
@@ -49,24 +49,24 @@ export class ChunkBuffers {
     }
   }
 
-  isLent({ buffer }: Uint8Array): boolean {
-    return this.#lent.has(buffer);
+  isCheckedOut({ buffer }: Uint8Array): boolean {
+    return this.#checkedOut.has(buffer);
   }
 
   /** For a lent buffer that comes back from another thread, as a new object. */
   adopt({ buffer }: Uint8Array): void {
-    this.#lent.add(buffer);
+    this.#checkedOut.add(buffer);
   }
 
   /** The caller keeps no reference to these bytes, so the socket or file that they are written to is their last user. */
   handOver(bytes: Uint8Array): Uint8Array {
-    if (this.#lent.has(bytes.buffer)) this.#handedOver.add(bytes);
+    if (this.#checkedOut.has(bytes.buffer)) this.#handedOver.add(bytes);
     return bytes;
   }
 
   /** Call after a write has completed. Returns the buffer to the pool only if this exact array was handed over. */
   sent(bytes: Uint8Array): void {
-    if (this.#handedOver.delete(bytes)) this.giveBack(bytes);
+    if (this.#handedOver.delete(bytes)) this.release(bytes);
   }
 
   releaseMemory(): void {
@@ -76,15 +76,15 @@ export class ChunkBuffers {
   }
 
   #reuse(size: number): ArrayBufferLike | undefined {
-    let used = this.#free.get(size)?.pop();
-    if (used !== undefined) this.#freeBytes -= size;
+    let reused = this.#free.get(size)?.pop();
+    if (reused !== undefined) this.#freeBytes -= size;
     const surplus = this.#surplus.get(size) ?? [];
-    while (used === undefined && surplus.length > 0) used = surplus.pop()?.deref();
-    return used;
+    while (reused === undefined && surplus.length > 0) reused = surplus.pop()?.deref();
+    return reused;
   }
 
-  #lend(buffer: ArrayBufferLike, length: number): Uint8Array {
-    this.#lent.add(buffer);
+  #checkOut(buffer: ArrayBufferLike, length: number): Uint8Array {
+    this.#checkedOut.add(buffer);
     return new Uint8Array(buffer, 0, length);
   }
 }
@@ -100,4 +100,4 @@ function powerOfTwoFor(length: number): number {
 }
 
 export const chunkBuffers = new ChunkBuffers();
-registerSpareMemory(chunkBuffers);
+registerReclaimableMemory(chunkBuffers);

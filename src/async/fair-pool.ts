@@ -30,7 +30,7 @@ interface Waiter {
 
 export class FairPool {
   readonly #resource: string;
-  readonly #held = new Map<string, number>();
+  readonly #usage = new Map<string, number>();
   /** Bounded by the number of admitted requests. */
   readonly #waiters = new Set<Waiter>();
   #free: number;
@@ -44,7 +44,7 @@ export class FairPool {
   tryTake(accounts: Accounts, amount = 1): Release | undefined {
     const free = this.#free;
     const isOverShare = (name: string, depth: number): boolean =>
-      (this.#held.get(name) ?? 0) >= (sharesOfFree[depth] ?? 1) * free;
+      (this.#usage.get(name) ?? 0) >= (sharesOfFree[depth] ?? 1) * free;
     if (amount > free || accounts.some(isOverShare)) return undefined;
     this.#add(accounts, amount);
     let isHeld = true;
@@ -74,12 +74,12 @@ export class FairPool {
       this.tryTake(accounts, amount) ??
       new Promise((resolve, reject) => {
         const admit = (release: Release): void => {
-          off();
+          stopListening();
           resolve(release);
         };
         const waiter = { accounts, amount, admit };
         this.#waiters.add(waiter);
-        const off = onAbort(signal, () => {
+        const stopListening = onAbort(signal, () => {
           this.#waiters.delete(waiter);
           reject(toAbortError(signal));
         });
@@ -90,9 +90,9 @@ export class FairPool {
   #add(accounts: Accounts, amount: number): void {
     this.#free -= amount;
     for (const name of accounts) {
-      const held = (this.#held.get(name) ?? 0) + amount;
-      if (held === 0) this.#held.delete(name);
-      else this.#held.set(name, held);
+      const used = (this.#usage.get(name) ?? 0) + amount;
+      if (used === 0) this.#usage.delete(name);
+      else this.#usage.set(name, used);
     }
   }
 

@@ -4,28 +4,28 @@ import { limits } from '../base/limits.ts';
 import { InlineCalls } from './inline-calls.ts';
 
 /** Returns one letter per call: `i` if it ran inline, `t` if it ran on a thread. */
-async function placesOf(count: number, msOf: (at: number) => number) {
+async function modesOf(count: number, msOf: (at: number) => number) {
   let nowMs = 0;
   const calls = new InlineCalls({ monotonicMs: () => nowMs });
-  let places = '';
+  let modes = '';
   for (let at = 0; at < count; at += 1) {
     const inline = () => {
       nowMs += msOf(at);
       return 'i';
     };
-    places += await calls.run(inline, async () => 't');
+    modes += await calls.run(inline, async () => 't');
   }
-  return places;
+  return modes;
 }
 
 test('fast calls run inline, but periodically yield to the event loop', async () => {
-  assert.is(await placesOf(limits.inlineCallsMax + 1, () => 0), `${'i'.repeat(limits.inlineCallsMax - 1)}ti`);
+  assert.is(await modesOf(limits.inlineCallsMax + 1, () => 0), `${'i'.repeat(limits.inlineCallsMax - 1)}ti`);
 });
 
 test('after a slow call, calls run on threads for a while and then inline again', async () => {
   const threaded = 't'.repeat(limits.threadedCallsAfterSlow);
-  assert.is(await placesOf(threaded.length + 4, (at) => (at === 1 ? 10 : 0)), `ii${threaded}ii`);
-  assert.is(await placesOf(2 * threaded.length + 2, () => 10), `i${threaded}i${threaded}`);
+  assert.is(await modesOf(threaded.length + 4, (at) => (at === 1 ? 10 : 0)), `ii${threaded}ii`);
+  assert.is(await modesOf(2 * threaded.length + 2, () => 10), `i${threaded}i${threaded}`);
 });
 
 test.run();

@@ -17,11 +17,11 @@ export class InlineCalls {
   run<T>(inline: () => T, threaded: () => Promise<T>): T | Promise<T> {
     this.#calls += 1;
     if (this.#calls <= this.#threadedUntil || this.#calls % limits.inlineCallsMax === 0) return threaded();
-    const beganMs = this.#clock.monotonicMs();
+    const startedMs = this.#clock.monotonicMs();
     try {
       return inline();
     } finally {
-      const isSlow = this.#clock.monotonicMs() - beganMs > limits.inlineCallMsMax;
+      const isSlow = this.#clock.monotonicMs() - startedMs > limits.inlineCallMsMax;
       if (isSlow) this.#threadedUntil = this.#calls + limits.threadedCallsAfterSlow;
     }
   }

@@ -4,49 +4,49 @@
 import type { Clock } from '../base/clock.ts';
 import { mustNotBeAborted, onAbort, toAbortError } from './abort.ts';
 
-interface Rest {
-  readonly isOver: () => boolean;
-  readonly end: () => void;
+interface ConditionWaiter {
+  readonly isMet: () => boolean;
+  readonly wake: () => void;
 }
 
-export interface RestsDeps {
+export interface ConditionWaitersDeps {
   readonly clock: Clock;
   /** The simulation drops notifications, to show that correctness does not depend on them. */
   readonly isMissed?: () => boolean;
 }
 
-export class Rests {
-  readonly #deps: RestsDeps;
-  readonly #rests = new Set<Rest>();
+export class ConditionWaiters {
+  readonly #deps: ConditionWaitersDeps;
+  readonly #waiters = new Set<ConditionWaiter>();
 
-  constructor(deps: RestsDeps) {
+  constructor(deps: ConditionWaitersDeps) {
     this.#deps = deps;
   }
 
-  look(): void {
+  notify(): void {
     if (this.#deps.isMissed?.() === true) return;
-    for (const rest of [...this.#rests]) if (rest.isOver()) rest.end();
+    for (const waiter of [...this.#waiters]) if (waiter.isMet()) waiter.wake();
   }
 
   /** Resolves when `notify` finds `isMet` true, or after `ms` at the latest. */
-  async rest(ms: number, isOver: () => boolean, signal: AbortSignal): Promise<void> {
+  async wait(ms: number, isMet: () => boolean, signal: AbortSignal): Promise<void> {
     mustNotBeAborted(signal);
-    if (ms <= 0 || isOver()) return;
+    if (ms <= 0 || isMet()) return;
     await new Promise<void>((resolve, reject) => {
-      const leave = (): void => {
-        this.#rests.delete(rest);
+      const cleanUp = (): void => {
+        this.#waiters.delete(waiter);
         cancel();
-        off();
+        stopListening();
       };
-      const end = (): void => {
-        leave();
+      const wake = (): void => {
+        cleanUp();
         resolve();
       };
-      const rest: Rest = { isOver, end };
-      this.#rests.add(rest);
-      const cancel = this.#deps.clock.schedule(ms, end);
-      const off = onAbort(signal, () => {
-        leave();
+      const waiter: ConditionWaiter = { isMet, wake };
+      this.#waiters.add(waiter);
+      const cancel = this.#deps.clock.schedule(ms, wake);
+      const stopListening = onAbort(signal, () => {
+        cleanUp();
         reject(toAbortError(signal));
       });
     });

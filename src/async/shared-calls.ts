@@ -13,10 +13,10 @@ import { Canceller } from './canceller.ts';
  * `linger`: also waits for as many requests as the last call had, since their clients tend to return, but only while
  * requests keep arriving. In both modes, the request after a lone request is sent immediately.
  */
-export type Gathering = 'after-turn' | 'linger';
+export type BatchingMode = 'after-turn' | 'linger';
 
 export interface SharedCallsOptions<Item> {
-  readonly gathering: Gathering;
+  readonly gathering: BatchingMode;
   readonly itemsMax: number;
   /** A larger item is sent alone. */
   readonly bytesMax: number;
@@ -29,27 +29,27 @@ export interface SharedCallsDeps<Item, Result> {
   readonly call: (items: readonly Item[], signal: AbortSignal) => Promise<readonly Result[]>;
 }
 
-interface Flight {
+interface InFlightCall {
   readonly canceller: Canceller;
   requesters: number;
 }
 
-interface Request<Item, Result> {
+interface PendingRequest<Item, Result> {
   readonly item: Item;
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
   stopListening: () => void;
-  flight: Flight | undefined;
+  flight: InFlightCall | undefined;
 }
 
 export class SharedCalls<Item, Result> {
   readonly #options: SharedCallsOptions<Item>;
   readonly #deps: SharedCallsDeps<Item, Result>;
   /** An array: a Set that is filled and emptied keeps its old entries alive until a full garbage collection. */
-  #waiting: Request<Item, Result>[] = [];
+  #waiting: PendingRequest<Item, Result>[] = [];
   /** The call that the next one waits for. */
-  #current: { readonly flight: Flight; readonly sinceMs: number } | undefined;
-  #expected = nobody;
+  #current: { readonly flight: InFlightCall; readonly sinceMs: number } | undefined;
+  #expected = noneExpected;
   #lastArrivalMs = 0;
   /** The last call had one request, and no other arrived meanwhile. */
   #isLone = false;
@@ -66,16 +66,16 @@ export class SharedCalls<Item, Result> {
       if (signal.aborted) return reject(toAbortError(signal));
       if (this.#waiting.length >= limits.sharedWaitersMax)
         return reject(new OffshoreError('overloaded', { waiting: this.#waiting.length }));
-      const request: Request<Item, Result> = { item, resolve, reject, stopListening: nothing, flight: undefined };
-      request.stopListening = onAbort(signal, () => this.#leave(request, signal));
+      const request: PendingRequest<Item, Result> = { item, resolve, reject, stopListening: noop, flight: undefined };
+      request.stopListening = onAbort(signal, () => this.#cancel(request, signal));
       const isFirst = this.#waiting.push(request) === 1 && this.#current === undefined;
       if (isFirst && this.#isLone) return this.#begin();
       if (this.#expected.requests > 0) this.#lastArrivalMs = this.#deps.clock.monotonicMs();
-      this.#plan();
+      this.#schedule();
     });
   }
 
-  #leave(request: Request<Item, Result>, signal: AbortSignal): void {
+  #cancel(request: PendingRequest<Item, Result>, signal: AbortSignal): void {
     request.reject(toAbortError(signal));
     const { flight } = request;
     if (flight === undefined) return void this.#waiting.splice(this.#waiting.indexOf(request), 1);
@@ -83,7 +83,7 @@ export class SharedCalls<Item, Result> {
     if (flight.requesters === 0) flight.canceller.abort(notNeeded);
   }
 
-  #plan(): void {
+  #schedule(): void {
     if (this.#waiting.length === 0) return;
     const { clock } = this.#deps;
     const dueMs = this.#dueMs();
@@ -93,10 +93,10 @@ export class SharedCalls<Item, Result> {
     this.#timer = { dueMs, cancel };
   }
 
-  #wake(plannedMs: number): void {
+  #wake(scheduledMs: number): void {
     this.#timer = undefined;
     const dueMs = this.#dueMs();
-    if (dueMs > plannedMs && dueMs > this.#deps.clock.monotonicMs()) this.#plan();
+    if (dueMs > scheduledMs && dueMs > this.#deps.clock.monotonicMs()) this.#schedule();
     else this.#begin();
   }
 
@@ -111,20 +111,20 @@ export class SharedCalls<Item, Result> {
   #begin(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    const flight: Flight = { canceller: new Canceller(), requesters: 0 };
-    const group = this.#board(flight);
+    const flight: InFlightCall = { canceller: new Canceller(), requesters: 0 };
+    const group = this.#takeBatch(flight);
     if (group.length === 0) return;
     // Requests that did not fit need not wait for this call.
     this.#current = this.#waiting.length > 0 ? undefined : { flight, sinceMs: this.#deps.clock.monotonicMs() };
-    this.#expected = nobody;
+    this.#expected = noneExpected;
     this.#isLone = false;
-    void this.#fly(group, flight);
-    this.#plan();
+    void this.#send(group, flight);
+    this.#schedule();
   }
 
-  #board(flight: Flight): readonly Request<Item, Result>[] {
+  #takeBatch(flight: InFlightCall): readonly PendingRequest<Item, Result>[] {
     const { itemsMax, bytesMax, bytesOf } = this.#options;
-    const group: Request<Item, Result>[] = [];
+    const group: PendingRequest<Item, Result>[] = [];
     let bytes = 0;
     for (const request of this.#waiting) {
       bytes += bytesOf(request.item);
@@ -136,7 +136,7 @@ export class SharedCalls<Item, Result> {
     return group;
   }
 
-  async #fly(group: readonly Request<Item, Result>[], flight: Flight): Promise<void> {
+  async #send(group: readonly PendingRequest<Item, Result>[], flight: InFlightCall): Promise<void> {
     const { call, clock } = this.#deps;
     try {
       const results = await call(
@@ -156,10 +156,10 @@ export class SharedCalls<Item, Result> {
       this.#lastArrivalMs = clock.monotonicMs();
       this.#expected = { requests, untilMs: this.#lastArrivalMs + limits.sharedLingerMsMax };
     }
-    this.#plan();
+    this.#schedule();
   }
 }
 
-const nobody = { requests: 0, untilMs: 0 };
+const noneExpected = { requests: 0, untilMs: 0 };
 
-function nothing(): void {}
+function noop(): void {}

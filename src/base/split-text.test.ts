@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { splitText } from './split-text.ts';
 
 test('splitText matches String.prototype.split, including empty parts', () => {
-  const text = fc.array(fc.constantFrom('/', 'a', '😀')).map((signs) => signs.join(''));
+  const text = fc.array(fc.constantFrom('/', 'a', '😀')).map((characters) => characters.join(''));
   fc.assert(fc.property(text, (each) => assert.equal(splitText(each, '/'), each.split('/'))));
 });
 

@@ -4,7 +4,7 @@
 
 import type { OffshoreError } from '../base/errors.ts';
 import type { ContentId, Ino, LogIndex } from '../base/ids.ts';
-import type { DoneBefore, JournaledFile } from '../model/tree-lease.ts';
+import type { WriteBackInfo, JournaledFile } from '../model/tree-lease.ts';
 import type { FileContent, GroupedOperation, OperationId } from '../model/operation.ts';
 import type { Shortcuts } from './write/shortcuts.ts';
 
@@ -14,12 +14,12 @@ export interface TreeLeases {
    * release of an earlier lease cannot reach the trackers. The caller then writes through to the trackers. The path
    * must name a directory and contain no symbolic link. Throws `busy` while this client still holds a lease on it.
    */
-  take(path: string, signal: AbortSignal): Promise<HeldTree | undefined>;
+  take(path: string, signal: AbortSignal): Promise<TreeLeaseHandle | undefined>;
   /** Discards the journals that are waiting for their replay, and returns their number. Root only. */
   discardJournals(signal: AbortSignal): Promise<number>;
 }
 
-export interface HeldTree {
+export interface TreeLeaseHandle {
   /** The root directory of the tree. */
   readonly top: Ino;
   /** Aborts when another client accesses the tree: the holder must soon flush all changes and release the lease. */
@@ -52,14 +52,14 @@ export interface HeldTree {
    */
   tell(
     operations: readonly GroupedOperation[],
-    done: readonly DoneBefore[],
+    done: readonly WriteBackInfo[],
     signal: AbortSignal,
     operationId?: OperationId,
   ): Promise<LogIndex>;
   /** False below format level 5. */
   readonly hasJournal: boolean;
   /** Creates a journal stream, for the next group or for one file. Nothing is sent yet. */
-  journalStream(): JournalStream;
+  journalStream(): JournalWriter;
   /**
    * Leaves the journal to the leader once `before` has settled. `isSilent` becomes true immediately, and the lease is
    * then lost.
@@ -69,7 +69,7 @@ export interface HeldTree {
    * Guarantees that no other client is admitted for `ms`, which must be less than `limits.treeLeaseMarginMs`. Must not
    * be called while `isSilent`.
    */
-  keepFor(ms: number): void;
+  pinFor(ms: number): void;
   /** Resolves when that time has passed. */
   kept(): Promise<void>;
   /** Releases the lease. All changes must have been flushed. */
@@ -77,14 +77,14 @@ export interface HeldTree {
 }
 
 /** The leader replays its records when the lease ends, unless they are superseded: those of a file by its next publish, any others by the next `commit`. The stream must not be used after that. */
-export interface JournalStream {
+export interface JournalWriter {
   /** Makes a record durable (`protocol/journal-record.ts`), one call at a time. If this throws, the record may have been appended all the same, and no other one may follow. */
   append(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void>;
   /** Removes the records of a group. */
   clear(signal: AbortSignal): Promise<void>;
 }
 
-export interface FilePlace {
+export interface FileDestination {
   /**
    * The file's future path, without symbolic links. Its directory, or the nearest ancestor that the trackers know,
    * determines the storage class.
@@ -94,7 +94,7 @@ export interface FilePlace {
   readonly classDirectory?: string;
 }
 
-export interface SmallFile extends FilePlace {
+export interface SmallFileToStore extends FileDestination {
   /** At most one chunk (4 MiB). The array must never change. */
   readonly bytes: Uint8Array;
 }
@@ -105,7 +105,11 @@ export interface ContentStore {
    * Returns one content per file, in order. Files of the same class share chunks. Each must be published within a few
    * minutes. After `reupload` the caller stores them again, without shortcuts.
    */
-  storeSmall(files: readonly SmallFile[], signal: AbortSignal, shortcuts?: Shortcuts): Promise<readonly FileContent[]>;
+  storeSmall(
+    files: readonly SmallFileToStore[],
+    signal: AbortSignal,
+    shortcuts?: Shortcuts,
+  ): Promise<readonly FileContent[]>;
   /** The content id that a small file with these bytes gets. Nothing is sent. The array must never change. */
   idOf(bytes: Uint8Array): Promise<ContentId>;
   /** The fast path of `idOf`. Undefined if the file is too large to hash on this thread. */

@@ -22,7 +22,7 @@ import type { WatchAnswer } from '../protocol/watch-api.ts';
 import type { When } from '../model/when.ts';
 import { Bandwidth } from './wire/bandwidth.ts';
 import type { ChunkRef } from './core/chunk-standing.ts';
-import { placesOf } from './health/chunk-places.ts';
+import { locateChunks } from './health/chunk-places.ts';
 import { BundleReader } from './read/bundle-reader.ts';
 import { ChunkReader } from './read/chunk-reader.ts';
 import { ChunkWriter } from './write/chunk-writer.ts';
@@ -51,12 +51,12 @@ import { ClusterLocks, type Locks } from './locks.ts';
 import { ClusterManifests } from './edit/known-manifests.ts';
 import type { ContentStore } from './held-tree.ts';
 import { ClusterContents } from './write/content-store.ts';
-import { HeldFileClass } from './write/held-file-class.ts';
+import { LeasedFileClass } from './write/held-file-class.ts';
 import { NewFileClass } from './write/new-file-class.ts';
 import { pingNodes } from './admin/node-ping.ts';
 import { ClusterNodes, type NodeSurvey } from './admin/node-survey.ts';
 import { uploadTree } from './write/pack-upload.ts';
-import { PieceMemory } from './write/piece-memory.ts';
+import { UploadBufferPool } from './write/piece-memory.ts';
 import { pagesAhead } from './read/pages-ahead.ts';
 import { randomId } from '../base/random-id.ts';
 import { readMany } from './read/read-many.ts';
@@ -68,7 +68,7 @@ import { ClusterSeeders, type SeederAdmin } from './admin/seeder-admin.ts';
 import { ClientSession } from './wire/session.ts';
 import { ClusterSettings, type SettingsAdmin } from './admin/settings-admin.ts';
 import { ClusterShares, type Shares } from './shares.ts';
-import { contentOfSource } from './write/source-content.ts';
+import { contentIdOfSource } from './write/source-content.ts';
 import { ClusterTrees } from './trees/cluster-trees.ts';
 import { ClusterTrackers, type TrackerAdmin } from './admin/tracker-admin.ts';
 import { TrackerClient } from '../rpc/tracker-client.ts';
@@ -172,7 +172,7 @@ class OffshoreClient implements ServingFiles {
       layouts: this.#layouts, session: this.#session, level, classes: new NewFileClass({ trackers: this.#trackers, clock }),
       hasher, sha256, clock, rng, chunkBytes, retries, trackers: this.#trackers, reader: this.#reader, bundles: this.#bundles,
       budget: new Semaphore({ permits: limits.uploadBytesMax, waitersMax: limits.uploadWaitersMax }),
-      memory: new PieceMemory(chunkBytes),
+      memory: new UploadBufferPool(chunkBytes),
       trackerReach: () => {
         const copies = Math.floor(this.#trackers.trackers.length / 2) + 1;
         return { copies, lossesSurvived: copies - 1 };
@@ -180,7 +180,7 @@ class OffshoreClient implements ServingFiles {
     };
     this.bodies = new SharedBodies(uploads, deps.recentBodies);
     this.#uploads = shares === undefined ? uploads : { ...uploads, bodies: this.bodies };
-    const heldClasses = new HeldFileClass({ trackers: this.#trackers, clock });
+    const heldClasses = new LeasedFileClass({ trackers: this.#trackers, clock });
     const contents = new ClusterContents({ context: this.#uploads, classes: heldClasses });
     this.manifests = new ClusterManifests({ context: this.#uploads, downloads: this.#downloads, classes: heldClasses });
     const storeSmall: ContentStore['storeSmall'] = (files, outer, shortcuts) => this.#while(outer, (signal) => contents.storeSmall(files, signal, shortcuts));
@@ -212,7 +212,7 @@ class OffshoreClient implements ServingFiles {
   run(operations: readonly Operation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<readonly Outcome[]> {
     const operationId = (options.operationId ?? randomId(this.#deps.rng)) as OperationId;
     return this.#while(options.signal, async (signal) => {
-      await this.#uploads.level.mustTake(operations, signal);
+      await this.#uploads.level.mustSupport(operations, signal);
       return await this.#session.run(operations, { operationId, signal });
     });
   }
@@ -285,7 +285,7 @@ class OffshoreClient implements ServingFiles {
 
   async contentOf(source: FileSource, signal: AbortSignal, like: Pick<RemoteFile, 'chunkBytes'> = {}): Promise<ContentId> {
     const { chunkBytes = this.#uploads.chunkBytes } = like;
-    return this.#while(signal, (inner) => contentOfSource(source, { ...this.#uploads, chunkBytes }, inner));
+    return this.#while(signal, (inner) => contentIdOfSource(source, { ...this.#uploads, chunkBytes }, inner));
   }
 
   async *watch(path: string, options: WatchOptions): AsyncGenerator<WatchAnswer, void, undefined> {
@@ -328,7 +328,7 @@ class OffshoreClient implements ServingFiles {
   }
 
   async formatLevel(signal: AbortSignal): Promise<number> {
-    return this.#while(signal, (inner) => this.#uploads.level.known(inner));
+    return this.#while(signal, (inner) => this.#uploads.level.current(inner));
   }
 
   async status(signal: AbortSignal): Promise<ClusterStatus> {
@@ -351,7 +351,7 @@ class OffshoreClient implements ServingFiles {
   }
 
   places(path: string, signal: AbortSignal): AsyncIterable<ChunkPlace> {
-    return placesOf(path, { trackers: this.#trackers, layouts: this.#layouts, seeders: this.#seeders, reader: this.#reader }, signal);
+    return locateChunks(path, { trackers: this.#trackers, layouts: this.#layouts, seeders: this.#seeders, reader: this.#reader }, signal);
   }
 
   /** Stops what is under way and gives the session back, if that is quick: trackers remember a limited number of them. Seeders still hear of wrong copies. */

@@ -8,7 +8,7 @@ import type { ManifestEntry } from '../model/manifest.ts';
 import type { DirectoryEntry, NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange, Expect, ExtendedChange, Follow, Operation, Outcome, FileContent } from '../model/operation.ts';
 import type { Retentions } from '../model/retention.ts';
-import type { KnownManifest, StoredContent, StoredVersion } from '../model/stored-version.ts';
+import type { CachedManifest, StoredContent, StoredVersion } from '../model/stored-version.ts';
 import type { QuotaUse } from '../model/tree-quota.ts';
 import type { FindQuestion, FoundNode } from '../protocol/find-api.ts';
 import type { ClusterStatus } from '../protocol/status-api.ts';
@@ -19,7 +19,7 @@ import type { FileHistory } from './history/file-history.ts';
 import type { HealthChecks } from './health/health-checks.ts';
 import type { CollectionAdmin } from './admin/collection-admin.ts';
 import type { JobAdmin } from './admin/job-admin.ts';
-import type { ContentStore, FilePlace, TreeLeases } from './held-tree.ts';
+import type { ContentStore, FileDestination, TreeLeases } from './held-tree.ts';
 import type { Locks } from './locks.ts';
 import type { NodeSurvey } from './admin/node-survey.ts';
 import type { SeederAdmin } from './admin/seeder-admin.ts';
@@ -167,8 +167,8 @@ export interface RemoteFile {
 /** For the holder of a lease, whose newest versions the trackers do not know yet. */
 export interface KnownManifests {
   /** With the class that a new file gets there. */
-  ofEmpty(place: FilePlace, signal: AbortSignal): Promise<KnownManifest>;
-  open(path: string, node: NodeInfo, manifest: KnownManifest): RemoteFile;
+  ofEmpty(place: FileDestination, signal: AbortSignal): Promise<CachedManifest>;
+  open(path: string, node: NodeInfo, manifest: CachedManifest): RemoteFile;
   /** After `reupload`: the same chunks under a new stamp. */
   renew(path: string, content: StoredContent, signal: AbortSignal): Promise<StoredContent>;
 }
@@ -180,7 +180,7 @@ export interface DraftStart {
     | { readonly kind: 'present' }
     | { readonly kind: 'nothing'; readonly version: LogIndex }
     /** The caller knows the present version, so the trackers are not asked. */
-    | { readonly kind: 'known'; readonly version: LogIndex; readonly manifest: KnownManifest };
+    | { readonly kind: 'known'; readonly version: LogIndex; readonly manifest: CachedManifest };
   /** The caller knows that no quota applies, so writes do not ask for one. */
   readonly hasNoQuota?: boolean;
 }

@@ -7,20 +7,20 @@ import type { HttpReply } from '../http/reply.ts';
 import { isBelow } from '../model/edit-lock.ts';
 import type { GroupedOperation } from '../model/operation.ts';
 import { owns } from '../model/permission.ts';
-import { keptPermissions } from './core/kept-permissions.ts';
-import { type DavCall, mustRetry, mustSucceed, type Resource } from './dav-call.ts';
+import { preservedPermissions } from './core/kept-permissions.ts';
+import { type DavCall, mustRetry, mustSucceed, type DavResource } from './dav-call.ts';
 import { DavError } from './dav-error.ts';
-import { planProperties, sentTime } from './properties.ts';
+import { planProperties, requestedMtime } from './properties.ts';
 import { readXml } from './read-xml.ts';
 
 /** The source and destination of a MOVE or COPY. */
-interface Transfer {
-  readonly from: Resource;
-  readonly to: Resource;
+interface DavTransfer {
+  readonly from: DavResource;
+  readonly to: DavResource;
   readonly replace: 'allowed' | 'never';
   /** Steps that check the conditions, and steps that clear the destination. */
   readonly guards: readonly GroupedOperation[];
-  readonly clearing: readonly GroupedOperation[];
+  readonly clearSteps: readonly GroupedOperation[];
 }
 
 export async function mkcol(call: DavCall): Promise<HttpReply> {
@@ -34,9 +34,9 @@ export async function mkcol(call: DavCall): Promise<HttpReply> {
   if (node !== undefined) throw new DavError(405, 'A file or directory with this name already exists');
   const guards = await call.guards({ path, node });
   const properties = body && planProperties(call, body, path, undefined);
-  if (properties !== undefined && properties.told.length > 1)
+  if (properties !== undefined && properties.propstats.length > 1)
     throw new DavError(403, 'One or more properties cannot be set');
-  const mtimeMs = sentTime(request);
+  const mtimeMs = requestedMtime(request);
   const time: readonly GroupedOperation[] =
     mtimeMs === undefined ? [] : [{ kind: 'set-attributes', path, change: { mtimeMs }, follow: 'never' }];
   mustSucceed(
@@ -62,16 +62,16 @@ export async function remove(call: DavCall): Promise<HttpReply> {
     depthOf(call, { path, node }, ['infinity']);
     // A file has no descendants, and a request without tokens has no lock to release: the transaction checks the rest.
     const isPlain = node?.kind === 'file' && call.tokens.length === 0;
-    const leaving = isPlain ? [call.checkLocks(path, 'name')] : await call.leaving(path);
+    const lockSteps = isPlain ? [call.checkLocks(path, 'name')] : await call.lockReleaseSteps(path);
     const outcome = await call.run(
-      [...(await call.guards({ path, node })), ...leaving, { kind: 'remove', path, what: isPlain ? 'file' : 'tree' }],
+      [...(await call.guards({ path, node })), ...lockSteps, { kind: 'remove', path, what: isPlain ? 'file' : 'tree' }],
       recent.operationId('remove', path),
     );
-    const hasBecomeFolder = !outcome.ok && outcome.code === 'is-a-directory' && tries < limits.retriesDefault;
-    if (hasBecomeFolder || mustRetry(outcome, tries)) continue;
+    const hasBecomeDirectory = !outcome.ok && outcome.code === 'is-a-directory' && tries < limits.retriesDefault;
+    if (hasBecomeDirectory || mustRetry(outcome, tries)) continue;
     if (!outcome.ok)
       throw new OffshoreError(outcome.code === 'not-a-directory' ? 'not-found' : outcome.code, outcome.details);
-    if (node?.kind === 'file') recent.noteVacated(path, node);
+    if (node?.kind === 'file') recent.recordRemoval(path, node);
     return { status: 204 };
   }
 }
@@ -80,19 +80,19 @@ export async function move(call: DavCall): Promise<HttpReply> {
   const { recent } = call.deps;
   for (let tries = 1; ; tries += 1) {
     const transfer = await planTransfer(call);
-    const { from, to, replace, guards, clearing } = transfer;
+    const { from, to, replace, guards, clearSteps } = transfer;
     depthOf(call, from, ['infinity']);
     const operations: readonly GroupedOperation[] = [
       ...guards,
-      ...(await call.leaving(from.path)),
-      ...clearing,
-      ...(await permissionsOfSave(call, transfer)),
+      ...(await call.lockReleaseSteps(from.path)),
+      ...clearSteps,
+      ...(await inheritPermissions(call, transfer)),
       { kind: 'rename', from: from.path, to: to.path, replace },
     ];
     const outcome = await call.run(operations, recent.operationId('alone', to.path));
     if (mustRetry(outcome, tries)) continue;
     mustSucceed(outcome);
-    if (from.node?.kind === 'file') recent.noteVacated(from.path, from.node);
+    if (from.node?.kind === 'file') recent.recordRemoval(from.path, from.node);
     return { status: to.node === undefined ? 201 : 204 };
   }
 }
@@ -104,21 +104,21 @@ export async function copy(call: DavCall): Promise<HttpReply> {
     deps: { files, recent, me },
   } = call;
   for (let tries = 1; ; tries += 1) {
-    const { from, to, replace, guards, clearing } = await planTransfer(call);
+    const { from, to, replace, guards, clearSteps } = await planTransfer(call);
     const operationId = recent.operationId(to.node === undefined ? 'add' : 'alone', to.path);
     const list: typeof files.list =
-      depthOf(call, from, ['0', 'infinity']) === '0' ? async function* none() {} : (...all) => files.list(...all);
+      depthOf(call, from, ['0', 'infinity']) === '0' ? async function* none() {} : (...args) => files.list(...args);
     const deps = {
       files: { stat: (path: string) => files.stat(path, path === from.path ? 'final-symlink' : 'never', signal), list },
       run: (operations: Parameters<typeof files.run>[0]) => files.run(operations, { signal, operationId }),
     };
     const { ino } = await buildTree(from.path, deps, { signal, times: 'kept' });
-    const operations: GroupedOperation[] = [...guards, ...clearing, { kind: 'attach', ino, path: to.path, replace }];
+    const operations: GroupedOperation[] = [...guards, ...clearSteps, { kind: 'attach', ino, path: to.path, replace }];
     if (replace === 'allowed' && to.node !== undefined)
       operations.push({
         kind: 'set-attributes',
         path: to.path,
-        change: keptPermissions(me, undefined, to.node),
+        change: preservedPermissions(me, undefined, to.node),
         follow: 'never',
       });
     const outcome = await call.run(operations, operationId);
@@ -128,7 +128,7 @@ export async function copy(call: DavCall): Promise<HttpReply> {
   }
 }
 
-async function planTransfer(call: DavCall): Promise<Transfer> {
+async function planTransfer(call: DavCall): Promise<DavTransfer> {
   const { header } = call.request;
   const [destination, overwrite] = [header('destination'), header('overwrite')?.toUpperCase() ?? 'T'];
   if (destination === undefined) throw new DavError(400, 'The Destination header is required');
@@ -144,21 +144,21 @@ async function planTransfer(call: DavCall): Promise<Transfer> {
   const clearing: readonly GroupedOperation[] =
     to.node === undefined || isFileOverFile
       ? [call.checkLocks(to.path, 'name')]
-      : [...(await call.leaving(to.path)), { kind: 'remove', path: to.path, what: 'tree' }];
-  return { from, to, replace: isFileOverFile ? 'allowed' : 'never', guards, clearing };
+      : [...(await call.lockReleaseSteps(to.path)), { kind: 'remove', path: to.path, what: 'tree' }];
+  return { from, to, replace: isFileOverFile ? 'allowed' : 'never', guards, clearSteps: clearing };
 }
 
 /**
  * A file that is moved over another inherits its permissions, unless the moved file is another user's, or has other
  * hard links that would change with it.
  */
-async function permissionsOfSave(call: DavCall, { from, to }: Transfer): Promise<readonly GroupedOperation[]> {
+async function inheritPermissions(call: DavCall, { from, to }: DavTransfer): Promise<readonly GroupedOperation[]> {
   const { files, recent, me } = call.deps;
-  const replaced = to.node ?? recent.savedOver({ from: from.path, to: to.path });
+  const replaced = to.node ?? recent.replacedBySave({ from: from.path, to: to.path });
   if (replaced?.kind !== 'file' || from.node?.kind !== 'file') return [];
   const moved = await files.stat(from.path, 'never', call.request.signal);
   if (moved.kind !== 'file' || moved.links > 1 || !owns(me, moved)) return [];
-  const change = keptPermissions(me, moved.gid, replaced);
+  const change = preservedPermissions(me, moved.gid, replaced);
   const { mode, uid, gid } = { ...moved, ...change };
   if (mode === moved.mode && uid === moved.uid && gid === moved.gid) return [];
   const expect = { kind: 'version', version: moved.version, ino: moved.ino } as const;
@@ -166,7 +166,7 @@ async function permissionsOfSave(call: DavCall, { from, to }: Transfer): Promise
 }
 
 /** Throws 400 for a depth that the method does not support. For a file the header is ignored (RFC 4918, 10.2). */
-function depthOf({ request }: DavCall, { node }: Resource, allowed: readonly string[]): string {
+function depthOf({ request }: DavCall, { node }: DavResource, allowed: readonly string[]): string {
   const depth = (node?.kind === 'directory' ? request.header('depth')?.toLowerCase() : undefined) ?? 'infinity';
   if (!allowed.includes(depth))
     throw new DavError(400, `Depth must be ${allowed.join(' or ')} for ${request.method} on a directory`);

@@ -10,11 +10,11 @@ import type { ExtendedChange } from '../model/operation.ts';
 import { attributeText, hasAttribute, toAttribute } from '../model/s3.ts';
 import type { DavCall } from './dav-call.ts';
 
-export const ownCloudSpace = 'http://owncloud.org/ns';
+export const ownCloudNamespace = 'http://owncloud.org/ns';
 const attribute = 'offshore.checksums';
-const storedForm = /^([0-9a-f]{32}) (SHA1:[0-9a-f]{40} MD5:[0-9a-f]{32})$/;
+const storedPattern = /^([0-9a-f]{32}) (SHA1:[0-9a-f]{40} MD5:[0-9a-f]{32})$/;
 
-export class Checksums {
+export class OwnCloudChecksums {
   readonly #sha1 = createHash('sha1');
   readonly #md5 = createHash('md5');
 
@@ -46,7 +46,7 @@ export function checksumReader({
 }: DavCall): (path: string, node: NodeInfo) => Promise<string | undefined> {
   let bytesLeft: number = limits.davRehashBytesMax;
   return async (path, node) => {
-    const [, content, stored] = storedForm.exec(attributeText(node, attribute) ?? '') ?? [];
+    const [, content, stored] = storedPattern.exec(attributeText(node, attribute) ?? '') ?? [];
     if (content === undefined || node.contentId === undefined) return undefined;
     if (node.contentId.startsWith(content)) return stored;
     if (node.bytes > bytesLeft) return undefined;
@@ -54,7 +54,7 @@ export function checksumReader({
     try {
       const file = await files.open(path, request.signal);
       if (file.node.contentId !== node.contentId) return undefined;
-      const checksums = new Checksums();
+      const checksums = new OwnCloudChecksums();
       for await (const part of request.read(file, { start: 0, end: node.bytes })) checksums.add(part);
       return checksums.text();
     } catch (error) {

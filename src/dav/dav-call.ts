@@ -5,19 +5,19 @@ import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import type { RemoteFile, RemoteFiles } from '../client/remote-files.ts';
-import { judge, type Representation } from '../http/conditions.ts';
+import { evaluatePreconditions, type Representation } from '../http/conditions.ts';
 import { readNames } from '../http/core/names-in-url.ts';
 import { pathOfNames, type HttpRequest } from '../http/request.ts';
 import { type EditLock, isBelow } from '../model/edit-lock.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { Follow, GroupedOperation, Outcome } from '../model/operation.ts';
 import type { User } from '../model/permission.ts';
-import { parseIf, tokensIn, tokenUri } from './core/if-header.ts';
-import { forExplorer, formsOf, isExplorer, newName } from './core/names.ts';
+import { parseIf, parseLockTokens, tokenUri } from './core/if-header.ts';
+import { forExplorer, nameVariants, isExplorer, normalizeNewName } from './core/names.ts';
 import { DavError } from './dav-error.ts';
 import type { ClientChanges } from './recent-changes.ts';
 
-export interface Resource {
+export interface DavResource {
   readonly path: string;
   /** With symbolic links followed; undefined if nothing exists at the path. */
   readonly node: NodeInfo | undefined;
@@ -30,7 +30,7 @@ export interface DavDeps {
   readonly root: string;
   readonly recent: ClientChanges;
   /** Generates 32 unguessable hex digits. */
-  readonly drawToken: () => string;
+  readonly generateToken: () => string;
 }
 
 const conditionHeaders = ['if', 'if-match', 'if-none-match', 'if-unmodified-since'];
@@ -44,30 +44,29 @@ export class DavCall {
   constructor(request: HttpRequest, deps: DavDeps) {
     this.request = request;
     this.deps = deps;
-    this.tokens = [...new Set([...tokensIn(request.header('if')), ...tokensIn(request.header('lock-token'))])].slice(
-      0,
-      limits.lockHoldersMax,
-    );
+    this.tokens = [
+      ...new Set([...parseLockTokens(request.header('if')), ...parseLockTokens(request.header('lock-token'))]),
+    ].slice(0, limits.lockHoldersMax);
   }
 
   /**
    * The resource of the request, or of a URL in one of its headers. Only the URL's path is used: proxies rewrite the
    * rest.
    */
-  async find(url?: string): Promise<Resource> {
-    const names = this.#namesIn(url);
+  async find(url?: string): Promise<DavResource> {
+    const names = this.#parseNames(url);
     const userAgent = this.request.header('user-agent');
-    const forms = names.map((name) => formsOf(name, userAgent));
+    const forms = names.map((name) => nameVariants(name, userAgent));
     const first = pathOfNames(forms.map(([form = '']) => form));
     const node = await this.#stat(first);
     if (node !== undefined || forms.every(({ length }) => length === 1)) return { path: first, node };
-    let found: Resource = { path: '/', node };
+    let found: DavResource = { path: '/', node };
     for (const [at, name] of names.entries()) {
       const parent = found.path;
-      found = { path: joinPath(parent, newName(name, userAgent)), node: undefined };
+      found = { path: joinPath(parent, normalizeNewName(name, userAgent)), node: undefined };
       for (const form of forms[at] ?? []) {
-        const there = found.node === undefined ? await this.#stat(joinPath(parent, form)) : undefined;
-        if (there !== undefined) found = { path: joinPath(parent, form), node: there };
+        const existing = found.node === undefined ? await this.#stat(joinPath(parent, form)) : undefined;
+        if (existing !== undefined) found = { path: joinPath(parent, form), node: existing };
       }
     }
     return found;
@@ -79,7 +78,9 @@ export class DavCall {
    */
   async tryOpen(): Promise<{ readonly path: string; readonly node: NodeInfo; readonly file: RemoteFile } | undefined> {
     const { header, signal } = this.request;
-    const path = pathOfNames(this.#namesIn(undefined).map((name) => formsOf(name, header('user-agent'))[0] ?? ''));
+    const path = pathOfNames(
+      this.#parseNames(undefined).map((name) => nameVariants(name, header('user-agent'))[0] ?? ''),
+    );
     try {
       const file = await this.deps.files.open(path, signal);
       return { path, node: file.node, file };
@@ -89,7 +90,7 @@ export class DavCall {
     }
   }
 
-  async mustFind(): Promise<Resource & { readonly node: NodeInfo }> {
+  async mustFind(): Promise<DavResource & { readonly node: NodeInfo }> {
     const { path, node } = await this.find();
     if (node === undefined) throw new OffshoreError('not-found');
     return { path, node };
@@ -103,7 +104,7 @@ export class DavCall {
     return `${this.request.base}${this.deps.root}/${names.map(encodeURIComponent).join('/')}${kind === 'directory' && path !== '/' ? '/' : ''}`;
   }
 
-  locksAround(path: string): Promise<readonly EditLock[]> {
+  relatedLocks(path: string): Promise<readonly EditLock[]> {
     return this.deps.root === '/dav' ? this.deps.files.locks.editLocks(path, this.request.signal) : Promise.resolve([]);
   }
 
@@ -112,15 +113,15 @@ export class DavCall {
   }
 
   /** Throws 412 unless `If`, `If-Match` and the like hold. Returns the other resources whose entity tags decided that. */
-  async mustHold(resource: Resource): Promise<readonly Resource[]> {
+  async checkPreconditions(resource: DavResource): Promise<readonly DavResource[]> {
     const { header, atMs } = this.request;
-    if (judge(header, 'write', resource.node && representationOf(resource.node), atMs) !== 'proceed')
-      throw failedCondition(resource);
-    return this.mustHoldIf(resource);
+    if (evaluatePreconditions(header, 'write', resource.node && representationOf(resource.node), atMs) !== 'proceed')
+      throw preconditionFailed(resource);
+    return this.checkIfHeader(resource);
   }
 
   /** The same for `If` alone, which applies to every method (RFC 4918, 10.4). */
-  async mustHoldIf(resource: Resource): Promise<readonly Resource[]> {
+  async checkIfHeader(resource: DavResource): Promise<readonly DavResource[]> {
     const text = this.request.header('if');
     if (text === undefined) return [];
     const lists = parseIf(text);
@@ -128,30 +129,30 @@ export class DavCall {
       throw new DavError(400, 'The If header is malformed');
     for (const list of lists) {
       const { path, node } = list.resource === undefined ? resource : await this.find(list.resource);
-      const locks = list.conditions.some(({ kind }) => kind === 'token') ? await this.locksAround(path) : [];
+      const locks = list.conditions.some(({ kind }) => kind === 'token') ? await this.relatedLocks(path) : [];
       const holds = (kind: string, value: string): boolean =>
         kind === 'tag'
           ? node !== undefined && value.replace(/^W\//, '') === representationOf(node).tag
           : locks.some(({ token }) => tokenUri(token) === value);
-      if (list.conditions.every(({ isNot, kind, value }) => isNot !== holds(kind, value)))
+      if (list.conditions.every(({ isNegated, kind, value }) => isNegated !== holds(kind, value)))
         return path !== resource.path && list.conditions.some(({ kind }) => kind === 'tag') ? [{ path, node }] : [];
     }
-    throw failedCondition(resource);
+    throw preconditionFailed(resource);
   }
 
-  /** Like `mustHold`, for a change. Returns the first steps of its transaction, which fail if a file that the conditions read has changed since. */
-  async guards(resource: Resource): Promise<readonly GroupedOperation[]> {
+  /** Like `checkPreconditions`, for a change. Returns the first steps of its transaction, which fail if a file that the conditions read has changed since. */
+  async guards(resource: DavResource): Promise<readonly GroupedOperation[]> {
     if (!this.isConditional) return [];
-    return this.unchanged([resource, ...(await this.mustHold(resource))]);
+    return this.versionGuards([resource, ...(await this.checkPreconditions(resource))]);
   }
 
   /** Renaming a file to its own name changes nothing and needs no permission, but checks its version. */
-  async unchanged(resources: readonly Resource[]): Promise<readonly GroupedOperation[]> {
+  async versionGuards(resources: readonly DavResource[]): Promise<readonly GroupedOperation[]> {
     const guards: GroupedOperation[] = [];
     for (const { path, node } of resources) {
       if (node?.kind !== 'file') continue;
-      const own = await this.#stat(path, 'never');
-      const { version, ino } = own?.kind === 'symlink' ? own : node;
+      const unresolved = await this.#stat(path, 'never');
+      const { version, ino } = unresolved?.kind === 'symlink' ? unresolved : node;
       guards.push({
         kind: 'rename',
         from: path,
@@ -168,14 +169,14 @@ export class DavCall {
   }
 
   /** The steps before a tree is removed or moved: the locks in it must be the caller's, and are released. */
-  async leaving(path: string): Promise<readonly GroupedOperation[]> {
-    const inside = (await this.locksAround(path)).filter((lock) => lock.path === path || isBelow(lock.path, path));
-    const own = inside.filter((lock) => this.owns(lock));
-    const other = inside.find((lock) => lock.leftMs > 0 && !own.some((each) => each.path === lock.path));
-    if (other !== undefined) throw new OffshoreError('locked', { path: other.path });
+  async lockReleaseSteps(path: string): Promise<readonly GroupedOperation[]> {
+    const inside = (await this.relatedLocks(path)).filter((lock) => lock.path === path || isBelow(lock.path, path));
+    const ownLocks = inside.filter((lock) => this.owns(lock));
+    const conflicting = inside.find((lock) => lock.leftMs > 0 && !ownLocks.some((each) => each.path === lock.path));
+    if (conflicting !== undefined) throw new OffshoreError('locked', { path: conflicting.path });
     return [
       this.checkLocks(path, 'name'),
-      ...own.map(
+      ...ownLocks.map(
         (lock) => ({ kind: 'edit-lock', path: lock.path, step: { kind: 'drop', token: lock.token } }) as const,
       ),
     ];
@@ -193,14 +194,17 @@ export class DavCall {
     return outcome as Outcome;
   }
 
-  #namesIn(url: string | undefined): readonly string[] {
+  #parseNames(url: string | undefined): readonly string[] {
     const { root } = this.deps;
     const { base } = this.request;
-    const [sent = ''] = url?.replace(/^https?:\/\/[^/]*/i, '').split('?') ?? [base + this.request.path];
+    const [urlPath = ''] = url?.replace(/^https?:\/\/[^/]*/i, '').split('?') ?? [base + this.request.path];
     // Some proxies remove the base path from `Destination` too.
-    const top = [base + root, root].find((each) => `${sent}/`.startsWith(`${each}/`));
-    if (top === undefined) throw new DavError(url === undefined ? 404 : 502, `The URL must be under ${base}${root}/`);
-    const names = sent.includes('#') ? undefined : readNames(sent.slice(top.length).replace(/\/+/g, '/'))?.names;
+    const prefix = [base + root, root].find((each) => `${urlPath}/`.startsWith(`${each}/`));
+    if (prefix === undefined)
+      throw new DavError(url === undefined ? 404 : 502, `The URL must be under ${base}${root}/`);
+    const names = urlPath.includes('#')
+      ? undefined
+      : readNames(urlPath.slice(prefix.length).replace(/\/+/g, '/'))?.names;
     if (names === undefined) throw new DavError(400, 'The URL contains an invalid file name');
     return names;
   }
@@ -213,7 +217,7 @@ export class DavCall {
   }
 }
 
-function failedCondition({ node }: Resource): DavError {
+function preconditionFailed({ node }: DavResource): DavError {
   return new DavError(412, 'The file does not match the preconditions of the request', {
     headers: { etag: node && representationOf(node).tag },
   });
@@ -228,12 +232,12 @@ export function mustRetry(outcome: Outcome, tries: number): boolean {
  * Throws the WebDAV error for a failed outcome: a missing directory is a conflict. `exists`: the status for a name that
  * is taken.
  */
-export function mustSucceed(outcome: Outcome, exists = 412): void {
+export function mustSucceed(outcome: Outcome, existsStatus = 412): void {
   if (outcome.ok) return;
   if (outcome.code === 'not-found' || outcome.code === 'not-a-directory')
     throw new DavError(409, 'The parent directory does not exist');
   throw outcome.code === 'exists'
-    ? new DavError(exists, 'A file or directory with this name already exists')
+    ? new DavError(existsStatus, 'A file or directory with this name already exists')
     : new OffshoreError(outcome.code, outcome.details);
 }
 

@@ -3,7 +3,7 @@
 import type { ErrorCodeName } from '../base/error-codes.ts';
 import { hintOf, type OffshoreError } from '../base/errors.ts';
 import type { HttpReply } from '../http/reply.ts';
-import { escapeXml, xmlHead } from './core/xml.ts';
+import { escapeXml, xmlDeclaration } from './core/xml.ts';
 
 export const xmlType = { 'content-type': 'application/xml; charset=utf-8' };
 
@@ -28,7 +28,7 @@ const statuses: Partial<Record<ErrorCodeName, number>> = {
   'version-unsupported': 501,
 };
 
-export function davRefusal(error: DavError | OffshoreError): HttpReply {
+export function davErrorResponse(error: DavError | OffshoreError): HttpReply {
   const { status, message, more } =
     error instanceof DavError ? error : new DavError(statuses[error.code] ?? error.row.status, withHint(error));
   const href = more.href === undefined ? '' : `<D:href>${escapeXml(more.href)}</D:href>`;
@@ -41,7 +41,7 @@ export function davRefusal(error: DavError | OffshoreError): HttpReply {
   return {
     status,
     headers: { ...xmlType, ...more.headers },
-    body: `${xmlHead}<D:error xmlns:D="DAV:">${condition}<message xmlns="urn:offshore">${escapeXml(message)}</message></D:error>\n`,
+    body: `${xmlDeclaration}<D:error xmlns:D="DAV:">${condition}<message xmlns="urn:offshore">${escapeXml(message)}</message></D:error>\n`,
   };
 }
 

@@ -4,18 +4,19 @@
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { HttpReply } from '../http/reply.ts';
-import { type EditLock, type EditLockWish, isBelow } from '../model/edit-lock.ts';
+import { type EditLock, type EditLockOptions, isBelow } from '../model/edit-lock.ts';
 import type { GroupedOperation } from '../model/operation.ts';
-import { tokensIn, tokenUri } from './core/if-header.ts';
-import { type DavElement, davChild, escapeXml, parseElements, writeXml, xmlHead } from './core/xml.ts';
+import { parseLockTokens, tokenUri } from './core/if-header.ts';
+import { type DavElement, davChild, escapeXml, parseElements, writeXml, xmlDeclaration } from './core/xml.ts';
 import { type DavCall, mustSucceed } from './dav-call.ts';
 import { DavError, xmlType } from './dav-error.ts';
 import { readXml } from './read-xml.ts';
 
-const kindOf = (mode: string): string => `<D:lockscope><D:${mode}/></D:lockscope><D:locktype><D:write/></D:locktype>`;
+const lockKindXml = (mode: string): string =>
+  `<D:lockscope><D:${mode}/></D:lockscope><D:locktype><D:write/></D:locktype>`;
 
 export const supportedLocks = ['exclusive', 'shared']
-  .map((mode) => `<D:lockentry>${kindOf(mode)}</D:lockentry>`)
+  .map((mode) => `<D:lockentry>${lockKindXml(mode)}</D:lockentry>`)
   .join('');
 
 export async function lock(call: DavCall): Promise<HttpReply> {
@@ -24,26 +25,35 @@ export async function lock(call: DavCall): Promise<HttpReply> {
   const seconds = Number(/^Second-(\d{1,10})/i.exec(request.header('timeout') ?? '')?.[1] ?? Number.POSITIVE_INFINITY);
   const lastsMs = Math.min(1000 * Math.max(1, seconds), limits.editLockMsMax);
   const { path, node } = await call.find();
-  await call.mustHold({ path, node });
-  const locks = await call.locksAround(path);
+  await call.checkPreconditions({ path, node });
+  const locks = await call.relatedLocks(path);
   const renewed = info === undefined ? locks.find((each) => covers(each, path) && call.owns(each)) : undefined;
   if (info === undefined && renewed === undefined)
     throw new DavError(412, 'The lock to refresh does not exist', { condition: 'lock-token-matches-request-uri' });
-  const { token, mode, depth, note } = renewed ?? wishIn(call, info);
-  const rival =
+  const { token, mode, depth, note } = renewed ?? parseLockRequest(call, info);
+  const conflicting =
     renewed === undefined && depth === 'tree'
       ? locks.find(
           (each) => isBelow(each.path, path) && each.leftMs > 0 && (mode === 'exclusive' || each.mode === 'exclusive'),
         )
       : undefined;
-  if (rival !== undefined) throw new OffshoreError('locked', { path: rival.path });
-  const taken = { path: renewed?.path ?? path, token, mode, depth, note, lastsMs, leftMs: lastsMs, user: deps.me.name };
-  const take: GroupedOperation = {
+  if (conflicting !== undefined) throw new OffshoreError('locked', { path: conflicting.path });
+  const granted = {
+    path: renewed?.path ?? path,
+    token,
+    mode,
+    depth,
+    note,
+    lastsMs,
+    leftMs: lastsMs,
+    user: deps.me.name,
+  };
+  const acquire: GroupedOperation = {
     kind: 'edit-lock',
-    path: taken.path,
+    path: granted.path,
     step: { kind: 'take', token, mode, depth, note, lastsMs },
   };
-  const empty: GroupedOperation = {
+  const createEmpty: GroupedOperation = {
     kind: 'publish',
     path,
     content: { kind: 'inline', bytes: new Uint8Array(0) },
@@ -54,11 +64,11 @@ export async function lock(call: DavCall): Promise<HttpReply> {
   const isNew = node === undefined && renewed === undefined;
   mustSucceed(
     await (isNew
-      ? call.run([call.checkLocks(path, 'name'), empty, take], deps.recent.operationId('add', path))
-      : call.run([take])),
+      ? call.run([call.checkLocks(path, 'name'), createEmpty, acquire], deps.recent.operationId('add', path))
+      : call.run([acquire])),
     423,
   );
-  const body = `${xmlHead}<D:prop xmlns:D="DAV:"><D:lockdiscovery>${lockDiscovery(call, [taken], path)}</D:lockdiscovery></D:prop>\n`;
+  const body = `${xmlDeclaration}<D:prop xmlns:D="DAV:"><D:lockdiscovery>${lockDiscovery(call, [granted], path)}</D:lockdiscovery></D:prop>\n`;
   // A refresh does not return the header (RFC 4918, 9.10.2).
   const headers = { ...xmlType, 'lock-token': renewed === undefined ? `<${tokenUri(token)}>` : undefined };
   return { status: isNew ? 201 : 200, headers, body };
@@ -67,19 +77,21 @@ export async function lock(call: DavCall): Promise<HttpReply> {
 export async function unlock(call: DavCall): Promise<HttpReply> {
   const header = call.request.header('lock-token');
   if (header === undefined) throw new DavError(400, 'UNLOCK requires a Lock-Token header');
-  const [{ path, node }, [token]] = [await call.find(), tokensIn(header)];
-  await call.mustHoldIf({ path, node });
-  const locks = (await call.locksAround(path)).filter((each) => covers(each, path));
-  const meant = locks.find((each) => each.token === token);
+  const [{ path, node }, [token]] = [await call.find(), parseLockTokens(header)];
+  await call.checkIfHeader({ path, node });
+  const locks = (await call.relatedLocks(path)).filter((each) => covers(each, path));
+  const matching = locks.find((each) => each.token === token);
   // An expired lock counts as already released.
-  if (meant === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0)))
+  if (matching === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0)))
     throw new DavError(409, 'The token does not match any lock on this file', {
       condition: 'lock-token-matches-request-uri',
     });
-  if (meant !== undefined && meant.user !== call.deps.me.name)
-    throw new DavError(403, `This lock is held by ${meant.user}`);
-  if (meant !== undefined)
-    mustSucceed(await call.run([{ kind: 'edit-lock', path: meant.path, step: { kind: 'drop', token: meant.token } }]));
+  if (matching !== undefined && matching.user !== call.deps.me.name)
+    throw new DavError(403, `This lock is held by ${matching.user}`);
+  if (matching !== undefined)
+    mustSucceed(
+      await call.run([{ kind: 'edit-lock', path: matching.path, step: { kind: 'drop', token: matching.token } }]),
+    );
   return { status: 204 };
 }
 
@@ -89,16 +101,16 @@ export function lockDiscovery(call: DavCall, locks: readonly EditLock[], path: s
     .map(({ mode, depth, note, leftMs, token, path: root }) => {
       const owner = parseElements(note, limits.davXmlDepthMax).map(writeXml).join('');
       const names = `<D:locktoken><D:href>${tokenUri(token)}</D:href></D:locktoken><D:lockroot><D:href>${escapeXml(call.hrefOf(root))}</D:href></D:lockroot>`;
-      return `<D:activelock>${kindOf(mode)}<D:depth>${depth === 'tree' ? 'infinity' : '0'}</D:depth>${owner}<D:timeout>Second-${Math.ceil(leftMs / 1000)}</D:timeout>${names}</D:activelock>`;
+      return `<D:activelock>${lockKindXml(mode)}<D:depth>${depth === 'tree' ? 'infinity' : '0'}</D:depth>${owner}<D:timeout>Second-${Math.ceil(leftMs / 1000)}</D:timeout>${names}</D:activelock>`;
     })
     .join('');
 }
 
-function covers(held: EditLock, path: string): boolean {
-  return held.path === path || (held.depth === 'tree' && isBelow(path, held.path));
+function covers(editLock: EditLock, path: string): boolean {
+  return editLock.path === path || (editLock.depth === 'tree' && isBelow(path, editLock.path));
 }
 
-function wishIn({ request, deps }: DavCall, info: DavElement | undefined): Omit<EditLockWish, 'lastsMs'> {
+function parseLockRequest({ request, deps }: DavCall, info: DavElement | undefined): Omit<EditLockOptions, 'lastsMs'> {
   const depth = request.header('depth')?.toLowerCase() ?? 'infinity';
   const [scope, owner] = [davChild(info, 'lockscope'), davChild(info, 'owner')];
   const note = owner === undefined ? '' : JSON.stringify([owner]);
@@ -108,7 +120,7 @@ function wishIn({ request, deps }: DavCall, info: DavElement | undefined): Omit<
   if (type !== undefined && davChild(type, 'write') === undefined)
     throw new DavError(400, 'Only write locks are supported');
   return {
-    token: deps.drawToken(),
+    token: deps.generateToken(),
     mode: davChild(scope, 'shared') === undefined ? 'exclusive' : 'shared',
     depth: depth === '0' ? 'itself' : 'tree',
     note: note.length > limits.editLockNoteMax ? '' : note,

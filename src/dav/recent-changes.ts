@@ -9,45 +9,45 @@ import { baseName } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import { randomId } from '../base/random-id.ts';
 import type { Rng } from '../base/rng.ts';
-import { isExtraFile } from '../model/console.ts';
-import type { Owned } from '../model/permission.ts';
+import { isOsMetadataFile } from '../model/console.ts';
+import type { OwnedNode } from '../model/permission.ts';
 
-export type RunKind = 'add' | 'remove' | 'alone';
+export type RequestGroupKind = 'add' | 'remove' | 'alone';
 
 /** The record of one client: a key, or an address in an open cluster. */
 export interface ClientChanges {
-  operationId(kind: RunKind, path: string): string;
-  noteWritten(path: string): void;
+  operationId(kind: RequestGroupKind, path: string): string;
+  recordWrite(path: string): void;
   /** The file was deleted or moved away. */
-  noteVacated(path: string, file: Owned): void;
+  recordRemoval(path: string, file: OwnedNode): void;
   /** The file that had the name `to`, if moving `from` there completes a save. */
-  savedOver(move: { readonly from: string; readonly to: string }): Owned | undefined;
+  replacedBySave(move: { readonly from: string; readonly to: string }): OwnedNode | undefined;
 }
 
-interface Run {
-  readonly kind: RunKind;
+interface RequestGroup {
+  readonly kind: RequestGroupKind;
   readonly id: string;
   readonly beganMs: number;
   readonly lastMs: number;
 }
 
-interface Note {
+interface PathEvent {
   readonly path: string;
   /** Undefined for a file that was written. */
-  readonly vacatedBy: Owned | undefined;
+  readonly removedFile: OwnedNode | undefined;
   readonly atMs: number;
 }
 
-interface Recent {
-  run?: Run;
-  notes: readonly Note[];
+interface ClientActivity {
+  group?: RequestGroup;
+  events: readonly PathEvent[];
   usedMs: number;
 }
 
 export class RecentChanges {
   readonly #deps: { readonly clock: Clock; readonly rng: Rng };
   /** Least recently used first. Entries only expire, so no client can evict another. */
-  readonly #byClient = new Map<string, Recent>();
+  readonly #byClient = new Map<string, ClientActivity>();
 
   constructor(deps: { readonly clock: Clock; readonly rng: Rng }) {
     this.#deps = deps;
@@ -55,39 +55,39 @@ export class RecentChanges {
 
   of(client: string): ClientChanges {
     return {
-      operationId: (kind, path) => this.#operationId(this.#use(client), kind, path),
-      noteWritten: (path) => addNote(this.#use(client), path, undefined),
-      noteVacated: (path, { kind, mode, uid, gid }) => addNote(this.#use(client), path, { kind, mode, uid, gid }),
-      savedOver: ({ from, to }) => {
-        const { notes, usedMs } = this.#use(client);
+      operationId: (kind, path) => this.#operationId(this.#touch(client), kind, path),
+      recordWrite: (path) => addEvent(this.#touch(client), path, undefined),
+      recordRemoval: (path, { kind, mode, uid, gid }) => addEvent(this.#touch(client), path, { kind, mode, uid, gid }),
+      replacedBySave: ({ from, to }) => {
+        const { events, usedMs } = this.#touch(client);
         const [source, target] = [from, to].map((path) =>
-          notes.find((note) => note.path === path && usedMs - note.atMs < limits.davSaveMsMax),
+          events.find((event) => event.path === path && usedMs - event.atMs < limits.davSaveMsMax),
         );
-        return source !== undefined && source.vacatedBy === undefined ? target?.vacatedBy : undefined;
+        return source !== undefined && source.removedFile === undefined ? target?.removedFile : undefined;
       },
     };
   }
 
-  #operationId(recent: Recent, kind: RunKind, path: string): string {
+  #operationId(recent: ClientActivity, kind: RequestGroupKind, path: string): string {
     const { rng } = this.#deps;
-    if (isExtraFile(baseName(path))) return randomId(rng);
-    const { run: last, usedMs: nowMs } = recent;
+    if (isOsMetadataFile(baseName(path))) return randomId(rng);
+    const { group: last, usedMs: nowMs } = recent;
     const continues =
       kind !== 'alone' &&
       last?.kind === kind &&
-      nowMs - last.lastMs < limits.davRunPauseMs &&
-      nowMs - last.beganMs < limits.davRunMsMax;
-    recent.run = { ...(continues ? last : { kind, id: randomId(rng), beganMs: nowMs }), lastMs: nowMs };
-    return recent.run.id;
+      nowMs - last.lastMs < limits.davOperationGapMs &&
+      nowMs - last.beganMs < limits.davOperationMsMax;
+    recent.group = { ...(continues ? last : { kind, id: randomId(rng), beganMs: nowMs }), lastMs: nowMs };
+    return recent.group.id;
   }
 
-  #use(client: string): Recent {
+  #touch(client: string): ClientActivity {
     const usedMs = this.#deps.clock.monotonicMs();
     for (const [name, each] of this.#byClient) {
       if (usedMs - each.usedMs < limits.davSaveMsMax) break;
       this.#byClient.delete(name);
     }
-    const recent = this.#byClient.get(client) ?? { notes: [], usedMs };
+    const recent = this.#byClient.get(client) ?? { events: [], usedMs };
     recent.usedMs = usedMs;
     this.#byClient.delete(client);
     this.#byClient.set(client, recent);
@@ -95,7 +95,9 @@ export class RecentChanges {
   }
 }
 
-function addNote(recent: Recent, path: string, vacatedBy: Owned | undefined): void {
-  const others = recent.notes.filter((note) => note.path !== path);
-  recent.notes = [...others, { path, vacatedBy, atMs: recent.usedMs }].slice(-limits.davSaveNotesMax);
+function addEvent(recent: ClientActivity, path: string, removedFile: OwnedNode | undefined): void {
+  const others = recent.events.filter((event) => event.path !== path);
+  recent.events = [...others, { path, removedFile: removedFile, atMs: recent.usedMs }].slice(
+    -limits.davRecentChangesMax,
+  );
 }

@@ -8,7 +8,7 @@ import type { HttpReply } from '../http/reply.ts';
 import { headerNames } from '../protocol/headers.ts';
 import { toProblemAnswer } from '../protocol/problem.ts';
 import { errorPage } from './core/page.ts';
-import { type FormDeps, showForm, takeForm } from './shared-forms.ts';
+import { type FormDeps, showForm, handleFormPost } from './shared-forms.ts';
 import { readShared } from './shared-reads.ts';
 import { isAboutLink, prefersPages, type SharedRequest, toldToStranger } from './shared-request.ts';
 import { type UploadShare, writeShared } from './shared-uploads.ts';
@@ -31,7 +31,7 @@ async function read(request: SharedRequest, share: Extract<Share, { kind: 'read'
 
 async function write(request: SharedRequest, share: UploadShare, deps: FormDeps, signal: AbortSignal): Promise<HttpReply> {
   if (request.method === 'PUT') return writeShared(request, share, deps.files, signal);
-  if (request.method === 'POST') return takeForm(request, share, deps, signal);
+  if (request.method === 'POST') return handleFormPost(request, share, deps, signal);
   if (prefersPages(request)) return showForm(request, share, deps, signal);
   throw new OffshoreError('link-refused', { hint: 'To upload a file, run: curl --upload-file FILE LINK' }, { message: 'This link is for uploads only' });
 }

@@ -9,22 +9,22 @@ import type { RemoteFiles } from '../client/remote-files.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
 import { checkedBody } from '../http/body-checksums.ts';
-import type { Header } from '../http/conditions.ts';
-import { type SentLine, type Takes, uploadPage } from './core/upload-page.ts';
+import type { HeaderGetter } from '../http/conditions.ts';
+import { type UploadResultLine, type AcceptedUploads, uploadPage } from './core/upload-page.ts';
 import { isName } from '../http/core/names-in-url.ts';
 import { readForm } from '../http/form-parts.ts';
-import { BodyRefusal, mustSendFile } from '../http/sent-body.ts';
+import { InvalidBodyError, checkUploadHeaders } from '../http/sent-body.ts';
 import { mustMean, prefersPages, type SharedRequest, toldToStranger } from './shared-request.ts';
 import { mustBeOpen, ownTarget, publish, type Target, type UploadShare } from './shared-uploads.ts';
 
 export interface FormDeps {
   readonly files: RemoteFiles;
   /** Logs an error that the cluster caused, and returns the version of it that a client may see. */
-  readonly told: (error: unknown) => OffshoreError;
+  readonly reportError: (error: unknown) => OffshoreError;
 }
 
 /** The result for one file of a form. */
-export type Sent =
+export type FormFileResult =
   | { readonly name: string; readonly kind: 'stored'; readonly bytes: number; readonly contentId: string }
   | { readonly name: string; readonly kind: 'refused'; readonly error: OffshoreError };
 
@@ -35,38 +35,39 @@ export async function showForm(
   { files }: FormDeps,
   signal: AbortSignal,
 ): Promise<HttpReply> {
-  mustBePlaceOfForm(request, share);
+  mustBeFormUrl(request, share);
   if (share.kind === 'write') await mustBeOpen(share, ownTarget(share), files, signal);
-  return page(200, uploadPage({ takes: takenBy(share), sent: undefined }));
+  return page(200, uploadPage({ accepts: acceptedBy(share), results: undefined }));
 }
 
 /** Stores the files of the form in order, each atomically. If the connection breaks, the completed files are kept. */
-export async function takeForm(
+export async function handleFormPost(
   request: SharedRequest,
   share: UploadShare,
   deps: FormDeps,
   signal: AbortSignal,
 ): Promise<HttpReply> {
-  mustBeOwnPage(request.header);
-  mustBePlaceOfForm(request, share);
-  mustSendFile(request.header);
+  mustBeSameOrigin(request.header);
+  mustBeFormUrl(request, share);
+  checkUploadHeaders(request.header);
   // The files of a form are published one by one, before a checksum of the whole body could be verified.
   if (checkedBody(request.header, request.body).hasChecksum)
-    throw new BodyRefusal(
+    throw new InvalidBodyError(
       'bad-request',
       {},
       { message: 'Checksum headers are not supported for form uploads. Upload each file with PUT instead' },
     );
-  const sent: Sent[] = [];
+  const results: FormFileResult[] = [];
   for await (const { fileName, content } of readForm(request.header('content-type'), request.body)) {
     if (fileName === undefined || fileName === '') continue;
-    sent.push(await store(fileName, content, { share, before: sent, deps }, signal));
-    if (sent.length > limits.gatewayFormFilesMax) break;
+    results.push(await store(fileName, content, { share, previousResults: results, deps }, signal));
+    if (results.length > limits.gatewayFormFilesMax) break;
   }
-  const refusal = sent.find((each) => each.kind === 'refused');
-  const status = refusal?.error.row.status ?? (sent.length === 0 ? 400 : 201);
-  if (prefersPages(request)) return page(status, uploadPage({ takes: takenBy(share), sent: sent.map(lineOf) }));
-  const body = encodeUtf8(`${JSON.stringify({ files: sent.map(recordOf) })}\n`);
+  const refusal = results.find((each) => each.kind === 'refused');
+  const status = refusal?.error.row.status ?? (results.length === 0 ? 400 : 201);
+  if (prefersPages(request))
+    return page(status, uploadPage({ accepts: acceptedBy(share), results: results.map(lineOf) }));
+  const body = encodeUtf8(`${JSON.stringify({ files: results.map(recordOf) })}\n`);
   return {
     status,
     headers: { [headerNames.contentType]: jsonType, [headerNames.contentLength]: String(body.length) },
@@ -74,67 +75,68 @@ export async function takeForm(
   };
 }
 
-interface Circumstances {
+interface FormContext {
   readonly share: UploadShare;
-  readonly before: readonly Sent[];
+  readonly previousResults: readonly FormFileResult[];
   readonly deps: FormDeps;
 }
 
 async function store(
   fileName: string,
   content: AsyncIterable<Uint8Array>,
-  { share, before, deps: { files, told } }: Circumstances,
+  { share, previousResults, deps: { files, reportError } }: FormContext,
   signal: AbortSignal,
-): Promise<Sent> {
+): Promise<FormFileResult> {
   try {
-    if (before.length >= limits.gatewayFormFilesMax)
-      throw new BodyRefusal(
+    if (previousResults.length >= limits.gatewayFormFilesMax)
+      throw new InvalidBodyError(
         'body-too-large',
         {},
         {
           message: `Cannot upload more than ${limits.gatewayFormFilesMax} files at once. Upload the remaining files separately`,
         },
       );
-    const target = targetOf(share, fileName, before);
+    const target = targetOf(share, fileName, previousResults);
     await mustBeOpen(share, target, files, signal);
     const { bytes, contentId } = await publish(share, target, { stream: content }, files, signal);
     return { name: baseName(target.path), kind: 'stored', bytes, contentId };
   } catch (error) {
     // The client has disconnected, or the rest of the form is malformed.
     if (signal.aborted || isOffshoreError(error, 'aborted') || isOffshoreError(error, 'bad-request')) throw error;
-    return { name: fileName, kind: 'refused', error: toldToStranger(told(error)) };
+    return { name: fileName, kind: 'refused', error: toldToStranger(reportError(error)) };
   }
 }
 
 /** A single-file link fixes the file's name, so the name that the client sent is ignored. */
-function targetOf(share: UploadShare, fileName: string, before: readonly Sent[]): Target {
+function targetOf(share: UploadShare, fileName: string, previousResults: readonly FormFileResult[]): Target {
   if (share.kind === 'write') {
-    if (before.length > 0) throw new OffshoreError('link-over', {}, { message: 'This link accepts only one file' });
+    if (previousResults.length > 0)
+      throw new OffshoreError('link-over', {}, { message: 'This link accepts only one file' });
     return ownTarget(share);
   }
   if (!isName(fileName)) throw new OffshoreError('invalid-name');
   return { path: joinPath(share.path, fileName), expect: { kind: 'absent' } };
 }
 
-function takenBy(share: UploadShare): Takes {
+function acceptedBy(share: UploadShare): AcceptedUploads {
   return share.kind === 'add'
     ? { kind: 'many' }
     : { kind: 'one', name: baseName(share.path), replaces: share.replaces !== undefined };
 }
 
-function lineOf(sent: Sent): SentLine {
-  if (sent.kind === 'stored') return sent;
-  const why = sent.error.code === 'exists' ? 'A file with this name already exists' : sent.error.message;
-  return { kind: 'refused', name: sent.name, why };
+function lineOf(result: FormFileResult): UploadResultLine {
+  if (result.kind === 'stored') return result;
+  const why = result.error.code === 'exists' ? 'A file with this name already exists' : result.error.message;
+  return { kind: 'refused', name: result.name, why };
 }
 
-function recordOf(sent: Sent): object {
-  if (sent.kind === 'stored') return { name: sent.name, bytes: sent.bytes, contentId: sent.contentId };
-  return { name: sent.name, error: { code: sent.error.code, message: sent.error.message } };
+function recordOf(result: FormFileResult): object {
+  if (result.kind === 'stored') return { name: result.name, bytes: result.bytes, contentId: result.contentId };
+  return { name: result.name, error: { code: result.error.code, message: result.error.message } };
 }
 
 /** The form is served only at the root of the link. */
-function mustBePlaceOfForm({ place: { names } }: SharedRequest, share: UploadShare): void {
+function mustBeFormUrl({ place: { names } }: SharedRequest, share: UploadShare): void {
   if (share.kind === 'write') mustMean(share.path, names);
   else if (names.length > 0) throw new OffshoreError('not-found');
 }
@@ -144,14 +146,14 @@ function mustBePlaceOfForm({ place: { names } }: SharedRequest, share: UploadSha
  * the response. Browsers report the source of a request in headers that a page cannot change. Older browsers, and all
  * browsers without TLS, send only `Origin`. Other clients send neither header.
  */
-function mustBeOwnPage(header: Header): void {
+function mustBeSameOrigin(header: HeaderGetter): void {
   const site = header('sec-fetch-site');
   const origin = header('origin');
-  const isOwn =
+  const isSameOrigin =
     site === undefined
       ? origin === undefined || origin.replace(/^https?:\/\//, '') === header('host')
       : site === 'same-origin' || site === 'none';
-  if (!isOwn)
+  if (!isSameOrigin)
     throw new OffshoreError(
       'link-refused',
       { hint: 'Open the link directly, and select your files on that page.' },

@@ -7,20 +7,20 @@ import type { RemoteFiles } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { Share } from '../model/share.ts';
 import { headerNames } from '../protocol/headers.ts';
-import { judge } from '../http/conditions.ts';
+import { evaluatePreconditions } from '../http/conditions.ts';
 import { type NamesInUrl, referenceTo } from '../http/core/names-in-url.ts';
-import { download, inPieces } from '../http/download.ts';
+import { download, batchText } from '../http/download.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { listingEnd, listingHead, listingRow } from './core/page.ts';
 import { mustMean, prefersPages, type SharedRequest } from './shared-request.ts';
 import { zipOf } from './zip.ts';
-import { isExtraFile } from '../model/console.ts';
+import { isOsMetadataFile } from '../model/console.ts';
 
 const plainType = 'text/plain; charset=utf-8';
 
 export async function readShared(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
   const found = await find(share.path, request.place, files, signal);
-  if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { folder: found.path, names: [], title: baseName(found.path) || 'files' }, request);
+  if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { directory: found.path, names: [], title: baseName(found.path) || 'files' }, request);
   if (found.node.kind === 'directory') return request.place.means === 'directory' ? list(request, found.path, files, signal) : toFolder(request);
   const file = await files.open(found.path, signal);
   // What was looked at may have made room for a link that leads elsewhere.
@@ -55,9 +55,9 @@ function toFolder({ token, place: { names } }: SharedRequest): HttpReply {
 /** For programs: a relative reference a line, to be put behind the URL. */
 function list(request: SharedRequest, path: string, files: RemoteFiles, signal: AbortSignal): HttpReply {
   // A list has no tag, so nobody can know its version.
-  if (judge(request.header, 'read', {}, request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
+  if (evaluatePreconditions(request.header, 'read', {}, request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
   const asPage = prefersPages(request);
-  return { status: 200, headers: { [headerNames.contentType]: asPage ? 'text/html; charset=utf-8' : plainType, vary: 'accept' }, body: inPieces(asPage ? pageOf(path, files, signal) : linesOf(path, files, signal)) };
+  return { status: 200, headers: { [headerNames.contentType]: asPage ? 'text/html; charset=utf-8' : plainType, vary: 'accept' }, body: batchText(asPage ? pageOf(path, files, signal) : linesOf(path, files, signal)) };
 }
 
 async function* linesOf(path: string, files: RemoteFiles, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
@@ -66,6 +66,6 @@ async function* linesOf(path: string, files: RemoteFiles, signal: AbortSignal): 
 
 async function* pageOf(path: string, files: RemoteFiles, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
   yield listingHead(path === '/' ? path : baseName(path));
-  for await (const entry of files.list(path, signal)) if (entry.node.kind !== 'symlink' && !isExtraFile(entry.name)) yield listingRow(entry);
+  for await (const entry of files.list(path, signal)) if (entry.node.kind !== 'symlink' && !isOsMetadataFile(entry.name)) yield listingRow(entry);
   yield listingEnd;
 }

@@ -4,7 +4,7 @@ import { OffshoreError } from '../base/errors.ts';
 import { baseName } from '../base/fs-path.ts';
 import type { NamesInUrl } from '../http/core/names-in-url.ts';
 import type { HttpRequest } from '../http/request.ts';
-import { BodyRefusal } from '../http/sent-body.ts';
+import { InvalidBodyError } from '../http/sent-body.ts';
 
 export interface SharedRequest extends HttpRequest {
   readonly token: string;
@@ -26,7 +26,7 @@ export function mustMean(path: string, names: readonly string[]): void {
 export function toldToStranger(error: OffshoreError): OffshoreError {
   if (error.code === 'outcome-unknown') return new OffshoreError(error.code, {}, { message: 'The upload could not be confirmed. Try again in a few minutes.' });
   if (error.row.status > 501 && error.row.status < 505) return new OffshoreError(error.code, {}, { message: 'These files are not available right now. Try again in a few minutes.' });
-  return new OffshoreError(error.code, {}, isAboutLink(error) || error instanceof BodyRefusal ? { message: error.message } : {});
+  return new OffshoreError(error.code, {}, isAboutLink(error) || error instanceof InvalidBodyError ? { message: error.message } : {});
 }
 
 export function isAboutLink({ code }: OffshoreError): boolean {

@@ -13,8 +13,8 @@ import { representationOf } from '../http/download.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
 import { checkedBody } from '../http/body-checksums.ts';
-import { judge } from '../http/conditions.ts';
-import { mustSendFile } from '../http/sent-body.ts';
+import { evaluatePreconditions } from '../http/conditions.ts';
+import { checkUploadHeaders } from '../http/sent-body.ts';
 import { mustMean, type SharedRequest } from './shared-request.ts';
 
 export type UploadShare = Exclude<Share, { kind: 'read' }>;
@@ -27,8 +27,8 @@ export async function writeShared(request: SharedRequest, share: UploadShare, fi
   const target = targetOf(share, request);
   const present = await mustBeOpen(share, target, files, signal);
   // What is published replaces this very version, so what holds now holds then.
-  if (judge(request.header, 'write', present === undefined ? undefined : representationOf(present), request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
-  mustSendFile(request.header);
+  if (evaluatePreconditions(request.header, 'write', present === undefined ? undefined : representationOf(present), request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
+  checkUploadHeaders(request.header);
   const length = request.header('content-length');
   const { bytes, contentId } = await publish(share, target, { stream: checkedBody(request.header, request.body).body, bytes: length === undefined ? undefined : Number(length) }, files, signal);
   const body = encodeUtf8(`${JSON.stringify({ bytes, contentId })}\n`);

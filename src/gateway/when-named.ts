@@ -3,7 +3,7 @@
 import type { WallMillis, LogIndex } from '../base/ids.ts';
 import type { When } from '../model/when.ts';
 
-export function whenNamed(text: string): When {
+export function parsePointInTime(text: string): When {
   if (/^\d{1,15}$/.test(text)) return { kind: 'index', index: Number(text) as LogIndex };
   const [, date, time = 'T00:00', zone = 'Z'] =
     /^(\d{4}-\d\d-\d\d)(T\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?(Z|[+-]\d\d:\d\d)?$/.exec(text) ?? [];

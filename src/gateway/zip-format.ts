@@ -14,22 +14,22 @@ export interface ZipEntry {
 
 type Field = readonly [bytes: number, value: number];
 
-const most = 0xffff_ffff;
+const uint32Max = 0xffff_ffff;
 const blockBytes = 0xffff;
-const blockHeadBytes = 5;
+const blockHeaderBytes = 5;
 const [utf8Flag, descriptorFlag, deflated] = [0x0800, 0x0008, 8];
 /** From the NTFS epoch (1601) to the Unix epoch. */
 const ntfsEpochMs = 11_644_473_600_000;
 
 /** The length of an entry, from its local header to the end of its data descriptor. */
 export function entryBytes(entry: ZipEntry): number {
-  return localHead(entry).length + packedBytes(entry) + descriptor(entry).length;
+  return localHeader(entry).length + compressedBytes(entry) + dataDescriptor(entry).length;
 }
 
-export function localHead(entry: ZipEntry): Buffer {
-  const isWide = packedBytes(entry) >= most;
+export function localHeader(entry: ZipEntry): Buffer {
+  const isZip64 = compressedBytes(entry) >= uint32Max;
   const name = Buffer.from(entry.name);
-  const wide: readonly Field[] = isWide
+  const zip64Fields: readonly Field[] = isZip64
     ? [
         [2, 1],
         [2, 16],
@@ -37,9 +37,9 @@ export function localHead(entry: ZipEntry): Buffer {
         [8, 0],
       ]
     : [];
-  const extra = Buffer.concat([fields(...wide), exactTime(entry.node.mtimeMs)]);
-  const size = isWide ? most : 0;
-  const head = fields(
+  const extra = Buffer.concat([fields(...zip64Fields), timestampFields(entry.node.mtimeMs)]);
+  const size = isZip64 ? uint32Max : 0;
+  const header = fields(
     [4, 0x04034b50],
     ...commonFields(entry),
     [4, 0],
@@ -48,75 +48,75 @@ export function localHead(entry: ZipEntry): Buffer {
     [2, name.length],
     [2, extra.length],
   );
-  return Buffer.concat([head, name, extra]);
+  return Buffer.concat([header, name, extra]);
 }
 
 /** Inserts deflate block headers into a part of a file that begins at offset `start`. */
-export function inBlocks(
+export function toDeflateBlocks(
   part: Uint8Array,
   { start, fileBytes }: { readonly start: number; readonly fileBytes: number },
 ): Buffer {
   const pieces: Uint8Array[] = [];
   for (let at = 0; at < part.length; ) {
-    const [inBlock, left] = [(start + at) % blockBytes, fileBytes - start - at];
-    const length = Math.min(blockBytes, left);
-    if (inBlock === 0) pieces.push(fields([1, length === left ? 1 : 0], [2, length], [2, length ^ 0xffff]));
+    const [inBlock, remaining] = [(start + at) % blockBytes, fileBytes - start - at];
+    const length = Math.min(blockBytes, remaining);
+    if (inBlock === 0) pieces.push(fields([1, length === remaining ? 1 : 0], [2, length], [2, length ^ 0xffff]));
     pieces.push(part.subarray(at, at + blockBytes - inBlock));
     at += blockBytes - inBlock;
   }
   return Buffer.concat(pieces);
 }
 
-export function descriptor(entry: ZipEntry): Buffer {
-  const [{ bytes }, packed] = [entry.node, packedBytes(entry)];
-  const width = packed < most ? 4 : 8;
-  return bytes === 0 ? fields() : fields([4, 0x08074b50], [4, entry.crc], [width, packed], [width, bytes]);
+export function dataDescriptor(entry: ZipEntry): Buffer {
+  const [{ bytes }, compressed] = [entry.node, compressedBytes(entry)];
+  const width = compressed < uint32Max ? 4 : 8;
+  return bytes === 0 ? fields() : fields([4, 0x08074b50], [4, entry.crc], [width, compressed], [width, bytes]);
 }
 
-export function centralHead(entry: ZipEntry): Buffer {
+export function centralHeader(entry: ZipEntry): Buffer {
   const { node, crc, offset } = entry;
-  const [name, packed] = [Buffer.from(entry.name), packedBytes(entry)];
-  const wide: Field[] =
-    packed < most
+  const [name, compressed] = [Buffer.from(entry.name), compressedBytes(entry)];
+  const zip64Fields: Field[] =
+    compressed < uint32Max
       ? []
       : [
           [8, node.bytes],
-          [8, packed],
+          [8, compressed],
         ];
-  if (offset >= most) wide.push([8, offset]);
+  if (offset >= uint32Max) zip64Fields.push([8, offset]);
   const extra = Buffer.concat([
-    wide.length === 0 ? fields() : fields([2, 1], [2, 8 * wide.length], ...wide),
-    exactTime(node.mtimeMs),
+    zip64Fields.length === 0 ? fields() : fields([2, 1], [2, 8 * zip64Fields.length], ...zip64Fields),
+    timestampFields(node.mtimeMs),
   ]);
   const mode = ((node.kind === 'directory' ? 0o040700 : 0o100600) | (node.mode & 0o777)) * 0x10000;
-  const head = fields(
+  const header = fields(
     [4, 0x02014b50],
     [2, 0x032d],
     ...commonFields(entry),
     [4, crc],
-    [4, Math.min(packed, most)],
-    [4, packed < most ? node.bytes : most],
+    [4, Math.min(compressed, uint32Max)],
+    [4, compressed < uint32Max ? node.bytes : uint32Max],
     [2, name.length],
     [2, extra.length],
     [6, 0],
     [4, mode],
-    [4, Math.min(offset, most)],
+    [4, Math.min(offset, uint32Max)],
   );
-  return Buffer.concat([head, name, extra]);
+  return Buffer.concat([header, name, extra]);
 }
 
-export function endOf(count: number, listBytes: number, offset: number): Buffer {
-  const short = fields(
+export function endOfCentralDirectory(count: number, centralDirectoryBytes: number, offset: number): Buffer {
+  const endRecord = fields(
     [4, 0x06054b50],
     [4, 0],
     [2, Math.min(count, 0xffff)],
     [2, Math.min(count, 0xffff)],
-    [4, listBytes],
-    [4, Math.min(offset, most)],
+    [4, centralDirectoryBytes],
+    [4, Math.min(offset, uint32Max)],
     [2, 0],
   );
-  if (count < 0xffff && offset < most) return short;
-  const long = fields(
+  if (count < 0xffff && offset < uint32Max) return endRecord;
+  const zip64Records = fields(
     [4, 0x06064b50],
     [8, 44],
     [2, 45],
@@ -124,18 +124,18 @@ export function endOf(count: number, listBytes: number, offset: number): Buffer 
     [8, 0],
     [8, count],
     [8, count],
-    [8, listBytes],
+    [8, centralDirectoryBytes],
     [8, offset],
     [4, 0x07064b50],
     [4, 0],
-    [8, offset + listBytes],
+    [8, offset + centralDirectoryBytes],
     [4, 1],
   );
-  return Buffer.concat([long, short]);
+  return Buffer.concat([zip64Records, endRecord]);
 }
 
-function packedBytes({ node: { bytes } }: ZipEntry): number {
-  return bytes + blockHeadBytes * Math.ceil(bytes / blockBytes);
+function compressedBytes({ node: { bytes } }: ZipEntry): number {
+  return bytes + blockHeaderBytes * Math.ceil(bytes / blockBytes);
 }
 
 /** Version, flags, method and time. Directories and empty files use the method "stored", and need no descriptor. */
@@ -153,7 +153,7 @@ function commonFields({ node }: ZipEntry): readonly Field[] {
  * The DOS time has no zone, so the UTC time goes into Info-ZIP's extra field. The NTFS field is added for times where
  * readers disagree about the sign of Info-ZIP's.
  */
-function exactTime(ms: number): Buffer {
+function timestampFields(ms: number): Buffer {
   const seconds = Math.floor(ms / 1000);
   const unix =
     seconds >= -(2 ** 31) && seconds < 2 ** 32 ? fields([2, 0x5455], [2, 5], [1, 1], [4, seconds >>> 0]) : fields();
@@ -168,7 +168,8 @@ function fields(...all: readonly Field[]): Buffer {
   const buffer = Buffer.alloc(all.reduce((sum, [bytes]) => sum + bytes, 0));
   let at = 0;
   for (const [bytes, value] of all) {
-    for (let place = 0; place < bytes; place += 1) buffer[at + place] = Math.floor(value / 256 ** place) % 256;
+    for (let byteIndex = 0; byteIndex < bytes; byteIndex += 1)
+      buffer[at + byteIndex] = Math.floor(value / 256 ** byteIndex) % 256;
     at += bytes;
   }
   return buffer;

@@ -64,10 +64,10 @@ test('a streaming reader unpacks files with sizes around a block boundary, and t
 test('the local header holds the time in UTC, even before 1970 and after 2038', async () => {
   const seconds = [1_700_000_000, -86_400, 4_000_000_000];
   const { zip } = await zipOfFlatFolder(seconds.map((each) => ({ name: String(each), mtimeMs: 1000 * each })));
-  const [usual, ...odd] = unpack(zip).map(({ extra }) => extra);
-  assert.is(usual?.get(0x5455)?.readInt32LE(1), 1_700_000_000);
+  const [inRange, ...outOfRange] = unpack(zip).map(({ extra }) => extra);
+  assert.is(inRange?.get(0x5455)?.readInt32LE(1), 1_700_000_000);
   assert.equal(
-    odd.map((extra) => Number((extra.get(0x000a)?.readBigUInt64LE(8) ?? 0n) / 10_000_000n) - 11_644_473_600),
+    outOfRange.map((extra) => Number((extra.get(0x000a)?.readBigUInt64LE(8) ?? 0n) / 10_000_000n) - 11_644_473_600),
     seconds.slice(1),
   );
 });

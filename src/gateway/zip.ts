@@ -11,15 +11,23 @@ import { disposition } from '../http/core/media-type.ts';
 import type { HttpReply } from '../http/reply.ts';
 import type { HttpRequest } from '../http/request.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import { centralHead, descriptor, endOf, entryBytes, inBlocks, localHead, type ZipEntry } from './zip-format.ts';
+import {
+  centralHeader,
+  dataDescriptor,
+  endOfCentralDirectory,
+  entryBytes,
+  toDeflateBlocks,
+  localHeader,
+  type ZipEntry,
+} from './zip-format.ts';
 
 interface Entry extends ZipEntry {
   readonly path: string;
   readonly node: ZipEntry['node'] & Pick<NodeInfo, 'ino'>;
 }
 
-interface Wanted {
-  readonly folder: string;
+interface ZipSelection {
+  readonly directory: string;
   /** The directory entries to include; empty means all. */
   readonly names: readonly string[];
   readonly title: string;
@@ -32,31 +40,32 @@ type ZipRequest = Pick<HttpRequest, 'signal' | 'reserve' | 'read'>;
 const entryMemoryBytes = 200;
 const reserveStepBytes = 256 * KiB;
 
-export async function zipOf(files: Files, wanted: Wanted, request: ZipRequest): Promise<HttpReply> {
-  const { entries, offset } = await listEntries(files, wanted, request);
-  const listBytes = entries.reduce((sum, entry) => sum + centralHead(entry).length, 0);
-  const end = endOf(entries.length, listBytes, offset);
+export async function zipOf(files: Files, selection: ZipSelection, request: ZipRequest): Promise<HttpReply> {
+  const { entries, offset } = await listEntries(files, selection, request);
+  const centralDirectoryBytes = entries.reduce((sum, entry) => sum + centralHeader(entry).length, 0);
+  const end = endOfCentralDirectory(entries.length, centralDirectoryBytes, offset);
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
     for (const entry of entries) {
       const { bytes: fileBytes } = entry.node;
       const file = fileBytes === 0 ? undefined : await openListed(files, entry, request.signal);
-      yield localHead(entry);
+      yield localHeader(entry);
       if (file === undefined) continue;
       let start = 0;
       for await (const part of request.read(file, { start, end: fileBytes })) {
         entry.crc = crc32(part, entry.crc);
-        yield inBlocks(part, { start, fileBytes });
+        yield toDeflateBlocks(part, { start, fileBytes });
         start += part.length;
       }
-      yield descriptor(entry);
+      yield dataDescriptor(entry);
     }
-    for (let at = 0; at < entries.length; at += 100) yield Buffer.concat(entries.slice(at, at + 100).map(centralHead));
+    for (let at = 0; at < entries.length; at += 100)
+      yield Buffer.concat(entries.slice(at, at + 100).map(centralHeader));
     yield end;
   }
   const headers = {
     'content-type': 'application/zip',
-    'content-length': String(offset + listBytes + end.length),
-    'content-disposition': disposition(`${wanted.title}.zip`, 'keep'),
+    'content-length': String(offset + centralDirectoryBytes + end.length),
+    'content-disposition': disposition(`${selection.title}.zip`, 'keep'),
   };
   return { status: 200, headers, body: body() };
 }
@@ -64,38 +73,38 @@ export async function zipOf(files: Files, wanted: Wanted, request: ZipRequest): 
 /** `offset`: where the last entry ends. */
 async function listEntries(
   files: Files,
-  wanted: Wanted,
+  selection: ZipSelection,
   { signal, reserve }: ZipRequest,
 ): Promise<{ readonly entries: readonly Entry[]; readonly offset: number }> {
   const entries: Entry[] = [];
-  const chosen = new Set(wanted.names);
+  const selected = new Set(selection.names);
   let [offset, unreserved] = [0, 0];
-  const walk = async (directory: string, lead: string): Promise<void> => {
+  const walk = async (directory: string, prefix: string): Promise<void> => {
     const renamed = new Set<string>();
     for await (const { name, node } of files.list(directory, signal)) {
       const { kind, ino, bytes, mode, mtimeMs } = node;
       const path = joinPath(directory, name);
-      if ((lead === '' && chosen.size > 0 && !chosen.has(name)) || !(await isReadable(files, path, node, signal)))
+      if ((prefix === '' && selected.size > 0 && !selected.has(name)) || !(await isReadable(files, path, node, signal)))
         continue;
       if (entries.length >= limits.zipEntriesMax) {
         const message = `A zip download cannot contain more than ${limits.zipEntriesMax} files and folders`;
         throw new OffshoreError('too-many', { hint: 'Download the subfolders separately' }, { message });
       }
       if (Buffer.byteLength(path) > limits.pathBytesMax) throw new OffshoreError('path-too-long');
-      const own = name.includes('\\') ? await safeName(files, { directory, name, renamed }, signal) : name;
-      const shown = `${lead}${own}${kind === 'directory' ? '/' : ''}`;
-      const entry = { path, name: shown, node: { kind, ino, bytes, mode, mtimeMs }, offset, crc: 0 };
+      const entryName = name.includes('\\') ? await safeName(files, { directory, name, renamed }, signal) : name;
+      const archivePath = `${prefix}${entryName}${kind === 'directory' ? '/' : ''}`;
+      const entry = { path, name: archivePath, node: { kind, ino, bytes, mode, mtimeMs }, offset, crc: 0 };
       entries.push(entry);
       offset += entryBytes(entry);
-      unreserved += entryMemoryBytes + path.length + shown.length;
+      unreserved += entryMemoryBytes + path.length + archivePath.length;
       if (unreserved >= reserveStepBytes) {
         reserve(unreserved);
         unreserved = 0;
       }
-      if (kind === 'directory') await walk(path, shown).catch(unlessClosed);
+      if (kind === 'directory') await walk(path, archivePath).catch(ignoreInaccessible);
     }
   };
-  await walk(wanted.folder, '');
+  await walk(selection.directory, '');
   return { entries, offset };
 }
 
@@ -103,7 +112,7 @@ async function listEntries(
 async function isReadable(files: Files, path: string, node: NodeInfo, signal: AbortSignal): Promise<boolean> {
   if ((node.contentId ?? node.children) === undefined) return false;
   if (node.kind !== 'file' || (node.mode & 0o400) !== 0) return true;
-  return (await files.open(path, signal).catch(unlessClosed)) !== undefined;
+  return (await files.open(path, signal).catch(ignoreInaccessible)) !== undefined;
 }
 
 /**
@@ -115,17 +124,17 @@ async function safeName(
   { directory, name, renamed }: { readonly directory: string; readonly name: string; readonly renamed: Set<string> },
   signal: AbortSignal,
 ): Promise<string> {
-  const plain = name.replaceAll('\\', '_');
-  const isTaken = async (tried: string): Promise<boolean> =>
-    renamed.has(tried) ||
-    (Buffer.byteLength(tried) <= limits.nameBytesMax &&
-      (await files.stat(joinPath(directory, tried), 'never', signal).catch(unlessClosed)) !== undefined);
-  let tried = plain;
+  const sanitized = name.replaceAll('\\', '_');
+  const isTaken = async (candidate: string): Promise<boolean> =>
+    renamed.has(candidate) ||
+    (Buffer.byteLength(candidate) <= limits.nameBytesMax &&
+      (await files.stat(joinPath(directory, candidate), 'never', signal).catch(ignoreInaccessible)) !== undefined);
+  let candidate = sanitized;
   // Start above the numbers already assigned, so that many such names take linear time.
-  for (let number = renamed.size + 2; await isTaken(tried); number += 1)
-    tried = plain.replace(/(?<=.)(\.[^.]*)?$/s, ` (${number})$1`);
-  renamed.add(tried);
-  return tried;
+  for (let number = renamed.size + 2; await isTaken(candidate); number += 1)
+    candidate = sanitized.replace(/(?<=.)(\.[^.]*)?$/s, ` (${number})$1`);
+  renamed.add(candidate);
+  return candidate;
 }
 
 /** The length of the zip has already been sent, so the download must fail if the file's size has changed. */
@@ -135,7 +144,7 @@ async function openListed(files: Files, { path, node }: Entry, signal: AbortSign
   return file;
 }
 
-function unlessClosed(error: unknown): undefined {
+function ignoreInaccessible(error: unknown): undefined {
   if (isOffshoreError(error, 'permission-denied') || isOffshoreError(error, 'not-found')) return undefined;
   throw error;
 }

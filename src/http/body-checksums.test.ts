@@ -14,7 +14,7 @@ async function send(name: string, value: string, text: string): Promise<string> 
   }
   let read = '';
   try {
-    const { body } = checkedBody((wanted) => (wanted === name.toLowerCase() ? value : undefined), parts());
+    const { body } = checkedBody((headerName) => (headerName === name.toLowerCase() ? value : undefined), parts());
     for await (const part of body) read += Buffer.from(part).toString();
   } catch (error) {
     return (error as Error).message;

@@ -2,15 +2,15 @@
 // (RFC 9530). A checksum that cannot be verified is refused, never ignored.
 
 import { createHash } from 'node:crypto';
-import type { Header } from './conditions.ts';
-import { BodyRefusal } from './sent-body.ts';
+import type { HeaderGetter } from './conditions.ts';
+import { InvalidBodyError } from './sent-body.ts';
 
 interface Hasher {
   update(bytes: Uint8Array): unknown;
   digest(): Buffer;
 }
 
-interface Claim {
+interface ExpectedChecksum {
   readonly header: string;
   readonly hasher: Hasher;
   readonly digest: Buffer;
@@ -30,37 +30,37 @@ const headers = ['Content-MD5', 'OC-Checksum', 'Digest', 'Content-Digest', 'Repr
 
 /** Throws `bad-request` at once for a malformed or unsupported checksum. The returned body throws it after its last piece if a checksum does not match. */
 export function checkedBody(
-  header: Header,
+  header: HeaderGetter,
   body: AsyncIterable<Uint8Array>,
 ): { readonly body: AsyncIterable<Uint8Array>; readonly hasChecksum: boolean } {
-  const claims = headers.flatMap((name) => claimsIn(name, header(name.toLowerCase())?.trim() ?? ''));
+  const expected = headers.flatMap((name) => parseChecksumHeader(name, header(name.toLowerCase())?.trim() ?? ''));
   async function* checked(): AsyncGenerator<Uint8Array, void, undefined> {
     for await (const part of body) {
-      for (const { hasher } of claims) hasher.update(part);
+      for (const { hasher } of expected) hasher.update(part);
       yield part;
     }
-    const wrong = claims.find(({ hasher, digest }) => !hasher.digest().equals(digest));
-    if (wrong !== undefined) throw refusal(`${wrong.header} does not match the body`);
+    const mismatch = expected.find(({ hasher, digest }) => !hasher.digest().equals(digest));
+    if (mismatch !== undefined) throw badRequest(`${mismatch.header} does not match the body`);
   }
-  return claims.length === 0 ? { body, hasChecksum: false } : { body: checked(), hasChecksum: true };
+  return expected.length === 0 ? { body, hasChecksum: false } : { body: checked(), hasChecksum: true };
 }
 
 /** A header may list several algorithms; one of them must be supported. */
-function claimsIn(header: string, text: string): readonly Claim[] {
+function parseChecksumHeader(header: string, text: string): readonly ExpectedChecksum[] {
   if (text === '') return [];
-  const claims = new Map<string, Claim>();
+  const expected = new Map<string, ExpectedChecksum>();
   for (const item of header === 'Content-MD5' ? [`md5=${text}`] : text.split(/[\s,]+/)) {
-    const [, given = '', value = ''] = /^([\w-]+)[:=]:?([^:;]*)/.exec(item) ?? [];
-    const [algorithm, bytes] = algorithms.get(given.toLowerCase().replaceAll('-', '')) ?? [];
+    const [, algorithmName = '', value = ''] = /^([\w-]+)[:=]:?([^:;]*)/.exec(item) ?? [];
+    const [algorithm, bytes] = algorithms.get(algorithmName.toLowerCase().replaceAll('-', '')) ?? [];
     if (algorithm === undefined || bytes === undefined) continue;
     const hex = algorithm === 'adler32' && value !== '' ? value.padStart(8, '0') : value;
     const digest = Buffer.from(hex, hex.length === 2 * bytes && /^[0-9a-f]+$/i.test(hex) ? 'hex' : 'base64');
-    if (digest.length !== bytes || claims.get(algorithm)?.digest.equals(digest) === false)
-      throw refusal(`${header} does not contain a valid ${algorithm.toUpperCase()} checksum`);
-    claims.set(algorithm, { header, digest, hasher: algorithm === 'adler32' ? adler32() : createHash(algorithm) });
+    if (digest.length !== bytes || expected.get(algorithm)?.digest.equals(digest) === false)
+      throw badRequest(`${header} does not contain a valid ${algorithm.toUpperCase()} checksum`);
+    expected.set(algorithm, { header, digest, hasher: algorithm === 'adler32' ? adler32() : createHash(algorithm) });
   }
-  if (claims.size === 0) throw refusal(`${header} must use MD5, SHA1, SHA256, SHA512, SHA3-256 or ADLER32`);
-  return [...claims.values()];
+  if (expected.size === 0) throw badRequest(`${header} must use MD5, SHA1, SHA256, SHA512, SHA3-256 or ADLER32`);
+  return [...expected.values()];
 }
 
 /** RFC 1950, section 8.2. */
@@ -77,6 +77,6 @@ function adler32(): Hasher {
   };
 }
 
-function refusal(message: string): BodyRefusal {
-  return new BodyRefusal('bad-request', {}, { message });
+function badRequest(message: string): InvalidBodyError {
+  return new InvalidBodyError('bad-request', {}, { message });
 }

@@ -2,11 +2,11 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isRangeOf, judge, lastModified } from './conditions.ts';
+import { matchesIfRange, evaluatePreconditions, lastModified } from './conditions.ts';
 import { formatHttpDate, parseHttpDate } from './http-date.ts';
 import { multipartOf } from './core/multipart.ts';
 import { selectParts } from './core/ranges.ts';
-import { mustSendFile } from './sent-body.ts';
+import { checkUploadHeaders } from './sent-body.ts';
 
 const nowMs = Date.UTC(2026, 11, 22, 12);
 /** Includes half a second, which an HTTP date cannot represent. */
@@ -14,14 +14,17 @@ const modifiedMs = Date.UTC(1994, 10, 6, 8, 49, 37, 500);
 const file = { tag: '"a,b"', modifiedMs, changedMs: Date.UTC(2026, 11, 1) };
 const date = 'Sun, 06 Nov 1994 08:49:37 GMT';
 
-const has =
+const headerGetter =
   (headers: Readonly<Record<string, string>>) =>
   (name: string): string | undefined =>
     headers[name];
-const read = (headers: Readonly<Record<string, string>>): string => judge(has(headers), 'read', file, nowMs);
-const write = (headers: Readonly<Record<string, string>>): string => judge(has(headers), 'write', file, nowMs);
+const read = (headers: Readonly<Record<string, string>>): string =>
+  evaluatePreconditions(headerGetter(headers), 'read', file, nowMs);
+const write = (headers: Readonly<Record<string, string>>): string =>
+  evaluatePreconditions(headerGetter(headers), 'write', file, nowMs);
 /** Evaluates a write to a file that does not exist. */
-const writeNew = (headers: Readonly<Record<string, string>>): string => judge(has(headers), 'write', undefined, nowMs);
+const writeNew = (headers: Readonly<Record<string, string>>): string =>
+  evaluatePreconditions(headerGetter(headers), 'write', undefined, nowMs);
 
 test('If-Match accepts only a listed version, and uses strong comparison', () => {
   for (const list of ['"a,b"', '"x", "a,b"', ' * ']) assert.is(read({ 'if-match': list }), 'proceed', list);
@@ -73,7 +76,7 @@ test('the three HTTP date formats parse to the same time, and other formats are 
 
 test('If-Range matches only the current strong ETag', () => {
   assert.equal(
-    [undefined, '"a,b"', '"x"', 'W/"a,b"', date].map((ifRange) => isRangeOf(ifRange, file)),
+    [undefined, '"a,b"', '"x"', 'W/"a,b"', date].map((ifRange) => matchesIfRange(ifRange, file)),
     [true, true, false, false, false],
   );
 });
@@ -131,7 +134,7 @@ test('the length of a multipart response is known before its parts are read', ()
 test('partial and compressed uploads are rejected', () => {
   const verdict = (headers: Readonly<Record<string, string>>): string => {
     try {
-      mustSendFile(has(headers));
+      checkUploadHeaders(headerGetter(headers));
       return 'accepted';
     } catch (error) {
       return (error as { readonly code: string }).code;

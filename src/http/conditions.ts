@@ -3,7 +3,7 @@
 
 import { formatHttpDate, parseHttpDate } from './http-date.ts';
 
-export type Header = (name: string) => string | undefined;
+export type HeaderGetter = (name: string) => string | undefined;
 
 /** The current representation of a resource. */
 export interface Representation {
@@ -16,28 +16,28 @@ export interface Representation {
 }
 
 /** `unchanged`: respond with 304. `failed`: respond with 412 and change nothing. */
-export type Judgement = 'proceed' | 'unchanged' | 'failed';
+export type PreconditionResult = 'proceed' | 'unchanged' | 'failed';
 
 /**
- * Evaluates the preconditions in the order of section 13.2.2. `present` is undefined if the resource does not exist.
+ * Evaluates the preconditions in the order of section 13.2.2. `current` is undefined if the resource does not exist.
  */
-export function judge(
-  header: Header,
+export function evaluatePreconditions(
+  header: HeaderGetter,
   method: 'read' | 'write',
-  present: Representation | undefined,
+  current: Representation | undefined,
   nowMs: number,
-): Judgement {
+): PreconditionResult {
   const [ifMatch, ifNoneMatch] = [header('if-match'), header('if-none-match')];
   if (ifMatch !== undefined) {
-    if (!names(ifMatch, present, 'strong')) return 'failed';
-  } else if (isUnmodified(header('if-unmodified-since'), present, nowMs) === false) {
+    if (!matchesEtag(ifMatch, current, 'strong')) return 'failed';
+  } else if (isUnmodified(header('if-unmodified-since'), current, nowMs) === false) {
     return 'failed';
   }
   if (ifNoneMatch !== undefined) {
-    if (!names(ifNoneMatch, present, 'weak')) return 'proceed';
+    if (!matchesEtag(ifNoneMatch, current, 'weak')) return 'proceed';
     return method === 'read' ? 'unchanged' : 'failed';
   }
-  return method === 'read' && isUnmodified(header('if-modified-since'), present, nowMs) === true
+  return method === 'read' && isUnmodified(header('if-modified-since'), current, nowMs) === true
     ? 'unchanged'
     : 'proceed';
 }
@@ -51,27 +51,27 @@ export function lastModified({ modifiedMs }: Representation, nowMs: number): str
  * Evaluates `If-Range`. A date never matches: two versions may fall in the same second, and owners can set any
  * modification time.
  */
-export function isRangeOf(ifRange: string | undefined, { tag }: Representation): boolean {
+export function matchesIfRange(ifRange: string | undefined, { tag }: Representation): boolean {
   return ifRange === undefined || ifRange === tag;
 }
 
-function names(list: string, present: Representation | undefined, comparison: 'strong' | 'weak'): boolean {
-  if (present === undefined) return false;
+function matchesEtag(list: string, current: Representation | undefined, comparison: 'strong' | 'weak'): boolean {
+  if (current === undefined) return false;
   if (list.trim() === '*') return true;
   // A tag may contain a comma.
   const tags = list.match(/(?:W\/)?"[^"]*"/g) ?? [];
-  return tags.some((tag) => (comparison === 'weak' ? tag.replace(/^W\//, '') : tag) === present.tag);
+  return tags.some((tag) => (comparison === 'weak' ? tag.replace(/^W\//, '') : tag) === current.tag);
 }
 
 /** Undefined if there is nothing to compare, in which case the condition is ignored. */
 function isUnmodified(
   since: string | undefined,
-  present: Representation | undefined,
+  current: Representation | undefined,
   nowMs: number,
 ): boolean | undefined {
   const sinceMs = since === undefined ? undefined : parseHttpDate(since, nowMs);
-  if (sinceMs === undefined || present?.modifiedMs === undefined) return undefined;
+  if (sinceMs === undefined || current?.modifiedMs === undefined) return undefined;
   // The date must be exactly the `Last-Modified` that we sent, or later than every change to the file.
-  const told = Math.floor(Math.min(present.modifiedMs, nowMs) / 1000) * 1000;
-  return told === sinceMs || Math.max(present.modifiedMs, present.changedMs ?? 0) < sinceMs + 1000;
+  const lastModifiedMs = Math.floor(Math.min(current.modifiedMs, nowMs) / 1000) * 1000;
+  return lastModifiedMs === sinceMs || Math.max(current.modifiedMs, current.changedMs ?? 0) < sinceMs + 1000;
 }

@@ -9,7 +9,7 @@ import { encodeUtf8 } from '../base/utf8.ts';
 import type { RemoteFile } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import { headerNames } from '../protocol/headers.ts';
-import { isRangeOf, judge, lastModified, type Representation } from './conditions.ts';
+import { matchesIfRange, evaluatePreconditions, lastModified, type Representation } from './conditions.ts';
 import { disposition, mediaTypeOf } from './core/media-type.ts';
 import { type Multipart, multipartOf } from './core/multipart.ts';
 import { selectParts } from './core/ranges.ts';
@@ -25,20 +25,22 @@ export function download(
   file: Pick<RemoteFile, 'node' | 'read'>,
 ): Required<Pick<HttpReply, 'headers'>> & HttpReply {
   const { bytes } = file.node;
-  const present = representationOf(file.node);
-  const judgement = judge(request.header, 'read', present, request.atMs);
-  if (judgement === 'failed') throw new OffshoreError('precondition-failed');
-  const modified = lastModified(present, request.atMs);
+  const representation = representationOf(file.node);
+  const precondition = evaluatePreconditions(request.header, 'read', representation, request.atMs);
+  if (precondition === 'failed') throw new OffshoreError('precondition-failed');
+  const modified = lastModified(representation, request.atMs);
   const headers = {
-    etag: present.tag,
+    etag: representation.tag,
     'accept-ranges': 'bytes',
     ...(modified === undefined ? {} : { 'last-modified': modified }),
   };
-  if (judgement === 'unchanged')
+  if (precondition === 'unchanged')
     return { status: 304, headers: { ...headers, [headerNames.contentLength]: String(bytes) } };
   // Only GET has ranges (RFC 9110, 14.2).
   const range =
-    request.method === 'GET' && isRangeOf(request.header('if-range'), present) ? request.header('range') : undefined;
+    request.method === 'GET' && matchesIfRange(request.header('if-range'), representation)
+      ? request.header('range')
+      : undefined;
   const selection = selectParts(range, bytes, limits.gatewayRangesMax);
   if (selection.kind === 'unsatisfiable')
     return {
@@ -47,12 +49,12 @@ export function download(
     };
   const name = baseName(path);
   const { type, use } = mediaTypeOf(name);
-  const about = { ...headers, 'content-disposition': disposition(name, use) };
+  const fileHeaders = { ...headers, 'content-disposition': disposition(name, use) };
   const read = (part: ByteRange): AsyncIterable<Uint8Array> => request.read(file, part);
   if (selection.kind === 'whole')
     return {
       status: 200,
-      headers: { ...about, [headerNames.contentType]: type, [headerNames.contentLength]: String(bytes) },
+      headers: { ...fileHeaders, [headerNames.contentType]: type, [headerNames.contentLength]: String(bytes) },
       body: read({ start: 0, end: bytes }),
     };
   const { parts } = selection;
@@ -62,7 +64,7 @@ export function download(
     return {
       status: 206,
       headers: {
-        ...about,
+        ...fileHeaders,
         [headerNames.contentType]: type,
         [headerNames.contentLength]: length,
         [headerNames.contentRange]: formatContentRange(first, bytes),
@@ -70,24 +72,28 @@ export function download(
       body: read(first),
     };
   }
-  const frame = multipartOf(parts, { type, bytes, boundary: present.tag.slice(1, -1) });
+  const multipart = multipartOf(parts, { type, bytes, boundary: representation.tag.slice(1, -1) });
   return {
     status: 206,
-    headers: { ...about, [headerNames.contentType]: frame.type, [headerNames.contentLength]: String(frame.length) },
-    body: inParts(parts, frame, read),
+    headers: {
+      ...fileHeaders,
+      [headerNames.contentType]: multipart.type,
+      [headerNames.contentLength]: String(multipart.length),
+    },
+    body: multipartBody(parts, multipart, read),
   };
 }
 
-async function* inParts(
+async function* multipartBody(
   parts: readonly ByteRange[],
-  frame: Multipart,
+  multipart: Multipart,
   read: (part: ByteRange) => AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   for (const [at, part] of parts.entries()) {
-    yield frame.heads[at] ?? emptyBytes;
+    yield multipart.heads[at] ?? emptyBytes;
     yield* read(part);
   }
-  yield frame.end;
+  yield multipart.end;
 }
 
 /** The validators of a file, for conditional requests. */
@@ -96,7 +102,7 @@ export function representationOf({ contentId, version, mtimeMs, ctimeMs }: NodeI
 }
 
 /** Joins many short texts into a response body. */
-export async function* inPieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* batchText(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array, void, undefined> {
   let piece = '';
   for await (const text of texts) {
     piece += text;

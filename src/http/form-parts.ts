@@ -2,7 +2,7 @@
 // piece of the body at a time. A truncated form throws, because its last file is incomplete.
 
 import { limits } from '../base/limits.ts';
-import { BodyRefusal } from './sent-body.ts';
+import { InvalidBodyError } from './sent-body.ts';
 
 export interface FormPart {
   readonly name: string;
@@ -21,18 +21,18 @@ export function readForm(
     /^multipart\/form-data *;.*\bboundary=(?:"([^"]{1,70})"|([^\s;"]{1,70}))/i.exec(contentType ?? '') ?? [];
   const boundary = quoted ?? plain;
   if (boundary === undefined)
-    throw refusal('The request must be multipart/form-data. To upload a file, run: curl --upload-file FILE LINK');
+    throw badRequest('The request must be multipart/form-data. To upload a file, run: curl --upload-file FILE LINK');
   return partsOf(new FormBody(body, boundary));
 }
 
 async function* partsOf(body: FormBody): AsyncGenerator<FormPart, void, undefined> {
   // Skip the preamble.
-  await body.passOver();
-  while (!(await body.isOver())) {
-    const head = await body.head();
+  await body.skipContent();
+  while (!(await body.isAtEnd())) {
+    const head = await body.readHeaders();
     const [, quoted, plain] = /^content-disposition: *form-data *; *name=(?:"([^"]*)"|([^;\s]*))/im.exec(head) ?? [];
-    yield { name: quoted ?? plain ?? '', fileName: fileNameIn(head), content: body.content() };
-    await body.passOver();
+    yield { name: quoted ?? plain ?? '', fileName: parseFileName(head), content: body.content() };
+    await body.skipContent();
   }
 }
 
@@ -40,13 +40,13 @@ async function* partsOf(body: FormBody): AsyncGenerator<FormPart, void, undefine
  * Browsers percent-encode three characters and leave all others unchanged, including backslashes ("multipart/form-data
  * encoding algorithm").
  */
-function fileNameIn(head: string): string | undefined {
+function parseFileName(head: string): string | undefined {
   const [, name] = /^content-disposition: *form-data\b.*; *filename="([^"]*)"/im.exec(head) ?? [];
   return name?.replace(/%22/g, '"').replace(/%0D/gi, '\r').replace(/%0A/gi, '\n');
 }
 
-function refusal(message: string): BodyRefusal {
-  return new BodyRefusal('bad-request', {}, { message });
+function badRequest(message: string): InvalidBodyError {
+  return new InvalidBodyError('bad-request', {}, { message });
 }
 
 /** Splits a body at its boundaries. */
@@ -54,8 +54,8 @@ class FormBody {
   readonly #pieces: AsyncIterator<Uint8Array>;
   readonly #delimiter: Buffer;
   /** A delimiter begins with CRLF. The first one lacks it, so the buffer starts with one. */
-  #held: Buffer = Buffer.from('\r\n');
-  #place: 'content' | 'after-delimiter' = 'content';
+  #buffer: Buffer = Buffer.from('\r\n');
+  #state: 'content' | 'after-delimiter' = 'content';
 
   constructor(body: AsyncIterable<Uint8Array>, boundary: string) {
     this.#pieces = body[Symbol.asyncIterator]();
@@ -64,54 +64,57 @@ class FormBody {
 
   /** Yields the bytes up to the next delimiter. A second call resumes where the first stopped. */
   async *content(): AsyncGenerator<Uint8Array, void, undefined> {
-    while (this.#place === 'content') {
-      const end = this.#held.indexOf(this.#delimiter);
-      if (end >= 0) this.#place = 'after-delimiter';
+    while (this.#state === 'content') {
+      const end = this.#buffer.indexOf(this.#delimiter);
+      if (end >= 0) this.#state = 'after-delimiter';
       // The last bytes may be the beginning of a delimiter.
       const ready =
         end >= 0
           ? this.#take(end, this.#delimiter.length)
-          : this.#take(Math.max(0, this.#held.length - this.#delimiter.length + 1));
+          : this.#take(Math.max(0, this.#buffer.length - this.#delimiter.length + 1));
       if (ready.length > 0) yield ready;
-      if (end < 0) await this.#more();
+      if (end < 0) await this.#fill();
     }
   }
 
-  async passOver(): Promise<void> {
+  async skipContent(): Promise<void> {
     for await (const _ of this.content());
   }
 
   /** Whether the delimiter just read was the closing delimiter. */
-  async isOver(): Promise<boolean> {
-    while (this.#held.length < 2) await this.#more();
-    return this.#held.subarray(0, 2).toString('latin1') === '--';
+  async isAtEnd(): Promise<boolean> {
+    while (this.#buffer.length < 2) await this.#fill();
+    return this.#buffer.subarray(0, 2).toString('latin1') === '--';
   }
 
   /** Reads the headers of a part. */
-  async head(): Promise<string> {
+  async readHeaders(): Promise<string> {
     for (;;) {
-      const end = this.#held.indexOf('\r\n\r\n');
-      if (end > limits.gatewayFormHeadBytesMax || (end < 0 && this.#held.length > limits.gatewayFormHeadBytesMax + 4)) {
-        throw refusal('The file name is too long');
+      const end = this.#buffer.indexOf('\r\n\r\n');
+      if (
+        end > limits.gatewayFormHeadBytesMax ||
+        (end < 0 && this.#buffer.length > limits.gatewayFormHeadBytesMax + 4)
+      ) {
+        throw badRequest('The file name is too long');
       }
       if (end >= 0) {
-        this.#place = 'content';
+        this.#state = 'content';
         return this.#take(end, 4).toString('utf8');
       }
-      await this.#more();
+      await this.#fill();
     }
   }
 
   /** Removes and returns the first `bytes` of the buffer, and discards the `dropped` bytes after them. */
   #take(bytes: number, dropped = 0): Buffer {
-    const taken = this.#held.subarray(0, bytes);
-    this.#held = this.#held.subarray(bytes + dropped);
+    const taken = this.#buffer.subarray(0, bytes);
+    this.#buffer = this.#buffer.subarray(bytes + dropped);
     return taken;
   }
 
-  async #more(): Promise<void> {
+  async #fill(): Promise<void> {
     const next = await this.#pieces.next();
-    if (next.done === true) throw refusal('The upload was interrupted before the last file was complete');
-    this.#held = Buffer.concat([this.#held, next.value]);
+    if (next.done === true) throw badRequest('The upload was interrupted before the last file was complete');
+    this.#buffer = Buffer.concat([this.#buffer, next.value]);
   }
 }

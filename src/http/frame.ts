@@ -2,18 +2,18 @@
 // request held, metrics and the access log. One pipeline serves all interfaces of a process.
 
 import type { Clock } from '../base/clock.ts';
-import { withLastResultOf3 } from '../base/last-result.ts';
+import { memoizeLast3 } from '../base/last-result.ts';
 import { limits } from '../base/limits.ts';
 import type { Metrics } from '../observe/metrics.ts';
 import { accountsOf, FairPool } from '../async/fair-pool.ts';
 import { chargedBody, pacedRead } from './pacing.ts';
 import type { HttpReply } from './reply.ts';
 import type { HttpRequest } from './request.ts';
-import type { AccessLine, HttpExchange, HttpService, Peer } from './service.ts';
+import type { AccessLogEntry, HttpExchange, HttpService, HttpPeer } from './service.ts';
 
 /** Port: one request on a connection. Implementation: roles/http/socket-transport.ts. */
-export interface Transport extends Pick<HttpRequest, 'method' | 'target' | 'headers' | 'body' | 'signal'> {
-  readonly peer: Peer;
+export interface HttpTransport extends Pick<HttpRequest, 'method' | 'target' | 'headers' | 'body' | 'signal'> {
+  readonly peer: HttpPeer;
   readonly status: number;
   readonly bytesIn: number;
   readonly bytesOut: number;
@@ -24,10 +24,10 @@ export interface Transport extends Pick<HttpRequest, 'method' | 'target' | 'head
   send(reply: HttpReply): Promise<void>;
 }
 
-export interface FrameDeps {
+export interface HttpPipelineDeps {
   readonly clock: Clock;
   readonly metrics: Metrics;
-  readonly accessLog?: { write(line: AccessLine): void } | undefined;
+  readonly accessLog?: { write(line: AccessLogEntry): void } | undefined;
   readonly refusals: {
     note(
       error: unknown,
@@ -36,34 +36,38 @@ export interface FrameDeps {
   };
 }
 
-export class HttpFrame {
-  readonly #deps: FrameDeps;
+export class HttpPipeline {
+  readonly #deps: HttpPipelineDeps;
   readonly #memory = new FairPool({ resource: 'memory', size: limits.httpMemoryBytesMax });
   readonly #readAhead = new FairPool({ resource: 'read-ahead', size: limits.httpFastReadsMax });
 
-  constructor(deps: FrameDeps) {
+  constructor(deps: HttpPipelineDeps) {
     this.#deps = deps;
   }
 
   /** Rejects only for a bug. */
-  async serve(transport: Transport, service: HttpService): Promise<void> {
+  async serve(transport: HttpTransport, service: HttpService): Promise<void> {
     const beganMs = this.#deps.clock.monotonicMs();
     const releases: (() => void)[] = [];
-    let isOver = false;
+    let isFinished = false;
     // Work that the client has abandoned can still acquire a resource after the response has ended.
-    const exchange = this.#open(transport, service, (release) => void (isOver ? release() : releases.push(release)));
+    const exchange = this.#open(
+      transport,
+      service,
+      (release) => void (isFinished ? release() : releases.push(release)),
+    );
     try {
-      await transport.send(completed(await service.answer(exchange), exchange, service));
+      await transport.send(withDefaultHeaders(await service.handle(exchange), exchange, service));
     } catch (error) {
-      await transport.send(completed(service.refuse(error, exchange), exchange, service));
+      await transport.send(withDefaultHeaders(service.errorResponse(error, exchange), exchange, service));
     } finally {
-      isOver = true;
+      isFinished = true;
       for (const release of releases) release();
     }
     this.#record(transport, exchange, this.#deps.clock.monotonicMs() - beganMs);
   }
 
-  #open(transport: Transport, service: HttpService, atEnd: HttpRequest['atEnd']): HttpExchange {
+  #open(transport: HttpTransport, service: HttpService, atEnd: HttpRequest['atEnd']): HttpExchange {
     const { clock, refusals } = this.#deps;
     const { method, target, headers, signal, peer } = transport;
     const { address } = peer;
@@ -72,7 +76,7 @@ export class HttpFrame {
     const isSecure = peer.protocol === 'tls' || headers.get('x-forwarded-proto')?.startsWith('https') === true;
     let accounts = unauthenticated;
     const takeMemory = async (): Promise<void> => {
-      const bytes = Math.min(Number(headers.get('content-length')) || service.bodyBytesHeld, service.bodyBytesHeld);
+      const bytes = Math.min(Number(headers.get('content-length')) || service.bodyBufferBytes, service.bodyBufferBytes);
       atEnd(await this.#memory.take(accounts, bytes, signal));
     };
     const exchange: HttpExchange = {
@@ -99,16 +103,16 @@ export class HttpFrame {
       route: 'none',
       headers: {},
       admit: (requests, user, credential) => {
-        accounts = lastAccounts(user, credential, address);
+        accounts = cachedAccountsOf(user, credential, address);
         atEnd(requests.mustTake(accounts));
         peer.prove();
       },
-      noteRefusal: (error) => refusals.note(error, { route: exchange.route, address, user: exchange.record.user }),
+      logRefusal: (error) => refusals.note(error, { route: exchange.route, address, user: exchange.record.user }),
     };
     return exchange;
   }
 
-  #record({ status, bytesIn, bytesOut }: Transport, { request, route, record }: HttpExchange, ms: number): void {
+  #record({ status, bytesIn, bytesOut }: HttpTransport, { request, route, record }: HttpExchange, ms: number): void {
     const { metrics, accessLog } = this.#deps;
     metrics.count('offshore_requests_total', { route, status });
     metrics.observe('offshore_request_seconds', { route }, ms / 1000);
@@ -119,11 +123,11 @@ export class HttpFrame {
   }
 }
 
-const lastAccounts = withLastResultOf3(accountsOf);
+const cachedAccountsOf = memoizeLast3(accountsOf);
 const unauthenticated = accountsOf('', '', '');
 
 /** A 405 response must have `Allow` (RFC 9110, 15.5.6). */
-function completed(reply: HttpReply, exchange: HttpExchange, { methods }: HttpService): HttpReply {
+function withDefaultHeaders(reply: HttpReply, exchange: HttpExchange, { methods }: HttpService): HttpReply {
   const headers = { ...exchange.headers, ...reply.headers };
   if (reply.status === 405) headers['allow'] ??= methods.filter((each) => each !== exchange.request.method).join(', ');
   return { status: reply.status, headers, body: reply.body };

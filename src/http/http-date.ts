@@ -1,10 +1,10 @@
 // HTTP dates (RFC 9110, section 5.6.7): the preferred format, and the two obsolete formats that must still be accepted.
 
-import { withLastResult } from '../base/last-result.ts';
+import { memoizeLast } from '../base/last-result.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const time = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)`;
-const forms = [
+const formats = [
   // Sun, 06 Nov 1994 08:49:37 GMT
   new RegExp(String.raw`^[A-Z][a-z]{2}, (?<day>\d\d) (?<month>[A-Z][a-z]{2}) (?<year>\d{4}) ${time} GMT$`),
   // Sunday, 06-Nov-94 08:49:37 GMT
@@ -18,7 +18,7 @@ export function formatHttpDate(ms: number): string | undefined {
   return formatSecond(Math.floor(Math.trunc(ms) / 1000));
 }
 
-const formatSecond = withLastResult((second: number) => {
+const formatSecond = memoizeLast((second: number) => {
   const date = new Date(1000 * second);
   const year = date.getUTCFullYear();
   return year >= 0 && year <= 9999 ? date.toUTCString() : undefined;
@@ -26,12 +26,12 @@ const formatSecond = withLastResult((second: number) => {
 
 /** Returns milliseconds since 1970, or undefined for an invalid date, which is treated as a missing header. */
 export function parseHttpDate(text: string, nowMs: number): number | undefined {
-  const groups = forms.map((form) => form.exec(text)?.groups).find((found) => found !== undefined);
+  const groups = formats.map((format) => format.exec(text)?.groups).find((found) => found !== undefined);
   if (groups === undefined) return undefined;
   const { year = '', month = '', day, hour, minute, second } = groups;
   const at = new Date(0);
   at.setUTCFullYear(
-    year.length === 4 ? Number(year) : wholeYear(Number(year), nowMs),
+    year.length === 4 ? Number(year) : fullYear(Number(year), nowMs),
     months.indexOf(month),
     Number(day),
   );
@@ -40,7 +40,7 @@ export function parseHttpDate(text: string, nowMs: number): number | undefined {
 }
 
 /** A two-digit year means the latest matching year that is at most 50 years in the future. */
-function wholeYear(digits: number, nowMs: number): number {
+function fullYear(digits: number, nowMs: number): number {
   const latest = new Date(nowMs).getUTCFullYear() + 50;
   return latest - ((latest - digits) % 100);
 }

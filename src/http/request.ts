@@ -6,7 +6,7 @@ import { concatBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
 import type { RemoteFile } from '../client/remote-files.ts';
-import type { Header } from './conditions.ts';
+import type { HeaderGetter } from './conditions.ts';
 
 export interface HttpRequest {
   readonly method: string;
@@ -17,7 +17,7 @@ export interface HttpRequest {
   readonly query: URLSearchParams;
   /** By lower-case name; the values of a repeated header are joined with commas. */
   readonly headers: ReadonlyMap<string, string>;
-  readonly header: Header;
+  readonly header: HeaderGetter;
   /** Scheme and host as the client sees them, such as `https://example.org`. */
   readonly origin: string;
   /** The prefix that a proxy has removed from the path, such as `/files`; else empty. Every path in a response starts with it. */
@@ -39,7 +39,7 @@ export interface HttpRequest {
 }
 
 /** Throws `body-too-large`. */
-export async function wholeBody(
+export async function readWholeBody(
   { header, body }: Pick<HttpRequest, 'header' | 'body'>,
   bytesMax: number,
 ): Promise<Uint8Array> {

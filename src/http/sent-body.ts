@@ -1,19 +1,19 @@
 // Rejects uploads whose headers show that the body is not the whole, unencoded file.
 
 import { OffshoreError } from '../base/errors.ts';
-import type { Header } from './conditions.ts';
+import type { HeaderGetter } from './conditions.ts';
 
 /** Its message is safe to show to anonymous clients: it reveals nothing about the cluster. */
-export class BodyRefusal extends OffshoreError {}
+export class InvalidBodyError extends OffshoreError {}
 
 /**
  * Throws unless the body is the whole, unencoded file. An upload cannot be resumed as `curl -C` requests, because an
  * interrupted upload stores nothing: the path holds another file or an older version (RFC 9110, section 14.5).
  */
-export function mustSendFile(header: Header): void {
+export function checkUploadHeaders(header: HeaderGetter): void {
   const range = header('content-range');
   if (range !== undefined && !isWhole(range, header('content-length'))) {
-    throw new BodyRefusal(
+    throw new InvalidBodyError(
       'bad-request',
       {},
       {
@@ -22,7 +22,7 @@ export function mustSendFile(header: Header): void {
     );
   }
   const codings = `${header('content-encoding') ?? ''},${header('transfer-encoding') ?? ''}`.toLowerCase().split(',');
-  if (codings.some((coding) => !plainCodings.has(coding.trim()))) throw new BodyRefusal('coding-unsupported');
+  if (codings.some((coding) => !plainCodings.has(coding.trim()))) throw new InvalidBodyError('coding-unsupported');
 }
 
 /** Codings that leave the bytes of a file unchanged. */

@@ -8,19 +8,19 @@ export interface HttpService {
   /** For `Allow`, when a 405 response does not set it. */
   readonly methods: readonly string[];
   /** The maximum memory that one request body uses while it is received. */
-  readonly bodyBytesHeld: number;
+  readonly bodyBufferBytes: number;
   /** Authenticates the caller, calls `exchange.admit`, and does the work. */
-  answer(exchange: HttpExchange): Promise<HttpReply>;
-  /** The response to an error of `answer` or of a response body. Rethrows a failed assertion. */
-  refuse(error: unknown, exchange: HttpExchange): HttpReply;
+  handle(exchange: HttpExchange): Promise<HttpReply>;
+  /** The response to an error of `handle` or of a response body. Rethrows a failed assertion. */
+  errorResponse(error: unknown, exchange: HttpExchange): HttpReply;
 }
 
 /** One request in progress. */
 export interface HttpExchange {
   readonly request: HttpRequest;
-  readonly peer: Peer;
+  readonly peer: HttpPeer;
   /** The service's part of the line in the access log. */
-  readonly record: Pick<AccessLine, 'link' | 'user' | 'path'>;
+  readonly record: Pick<AccessLogEntry, 'link' | 'user' | 'path'>;
   /** The label in metrics and in the log of refusals. */
   route: string;
   /** Added to the response, and to an error response too. */
@@ -28,11 +28,11 @@ export interface HttpExchange {
   /** Takes a slot until the response ends, and charges all further resources to this caller. Throws `overloaded`. */
   admit(requests: FairPool, user: string, credential: string): void;
   /** Logs the error if it is a refused credential or permission. */
-  noteRefusal(error: unknown): void;
+  logRefusal(error: unknown): void;
 }
 
 /** The other end of the connection: the client, or a proxy. */
-export interface Peer {
+export interface HttpPeer {
   readonly address: string;
   readonly protocol: 'tls' | 'http';
   readonly httpVersion: string;
@@ -43,7 +43,7 @@ export interface Peer {
 }
 
 /** Contains neither a link's secret nor a query. */
-export interface AccessLine {
+export interface AccessLogEntry {
   time: string;
   address: string;
   method: string;

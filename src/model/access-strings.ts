@@ -6,11 +6,11 @@ import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
 import { count, hexOf, listOf, oneOf, type Shape, struct, text } from '../base/shape.ts';
 import { type Authority, nodeRoles } from './access.ts';
 
-export const guestRoles = ['user', ...nodeRoles] as const;
-export type GuestRole = (typeof guestRoles)[number];
+export const inviteeRoles = ['user', ...nodeRoles] as const;
+export type InviteeRole = (typeof inviteeRoles)[number];
 
 export interface Invitation {
-  readonly role: GuestRole;
+  readonly role: InviteeRole;
   readonly name: string;
   readonly trackers: readonly { readonly name: string; readonly url: string }[];
   readonly authority: Authority;
@@ -31,14 +31,14 @@ export interface Credential extends KeyPair {
   readonly authority: Authority;
 }
 
-export const keyIdForm = /^[A-Z2-7]{20}$/;
+export const keyIdPattern = /^[A-Z2-7]{20}$/;
 
-export interface StringForm<Value> {
+export interface AccessStringCodec<Value> {
   format(value: Value): string;
   /** Finds the string in a text such as an email. Undefined if the text contains none, or several different ones. */
-  parse(given: string): Value | undefined;
+  parse(input: string): Value | undefined;
   /** One entry for each occurrence of the prefix; undefined for a string that is incomplete or damaged. */
-  parseAll(given: string): readonly (Value | undefined)[];
+  parseAll(input: string): readonly (Value | undefined)[];
 }
 
 /**
@@ -52,12 +52,12 @@ const occurrencesMax = 64;
 export const authorityShape = struct<Authority>({ number: count(), key: hexOf(33) });
 
 /** The secret is 32 bytes, as hex digits. */
-export const secretString = stringForm('OFS1.', hexOf(32));
+export const secretString = accessStringCodec('OFS1.', hexOf(32));
 
-export const invitationString = stringForm(
+export const invitationString = accessStringCodec(
   'OFSJ1.',
   struct<Invitation>({
-    role: oneOf(guestRoles),
+    role: oneOf(inviteeRoles),
     name: text,
     trackers: listOf(struct<Invitation['trackers'][number]>({ name: text, url: text })),
     authority: authorityShape,
@@ -65,38 +65,38 @@ export const invitationString = stringForm(
   }),
 );
 
-export const keyString = stringForm(
+export const keyString = accessStringCodec(
   'OFSK1.',
   struct<Credential>({ id: text, secret: text, trackers: listOf(text), authority: authorityShape }),
 );
 
 /** Lines with one of these strings are kept out of the shell's history. */
-export function holdsSecret(line: string): boolean {
+export function containsSecret(line: string): boolean {
   return /\bOFS[JK]?1\.[\w-]{20}/.test(line);
 }
 
 /** Whether a text has a complete invitation, key or secret, so that no more lines need to be read. */
-export function hasAccessString(given: string): boolean {
-  return [invitationString, keyString, secretString].some((form) => form.parseAll(given).some(Boolean));
+export function hasAccessString(input: string): boolean {
+  return [invitationString, keyString, secretString].some((codec) => codec.parseAll(input).some(Boolean));
 }
 
-function stringForm<Value>(prefix: string, shape: Shape<Value>): StringForm<Value> {
+function accessStringCodec<Value>(prefix: string, shape: Shape<Value>): AccessStringCodec<Value> {
   const start = new RegExp([...prefix].map((letter) => `[${letter}]`).join(`${gap}?`), 'g');
   const format = (value: Value): string => {
     const writer = new ByteWriter();
     shape.write(writer, value);
     return prefix + toBase64Url(writer.finish());
   };
-  const parseAll = (given: string): readonly (Value | undefined)[] =>
-    given
+  const parseAll = (input: string): readonly (Value | undefined)[] =>
+    input
       .split(start)
       .slice(1, 1 + occurrencesMax)
       .map((rest) => readWrapped(rest, shape));
   return {
     format,
     parseAll,
-    parse: (given) => {
-      const found = parseAll(given).filter((value) => value !== undefined);
+    parse: (input) => {
+      const found = parseAll(input).filter((value) => value !== undefined);
       return new Set(found.map(format)).size === 1 ? found[0] : undefined;
     },
   };

@@ -13,7 +13,7 @@ export const nodeRoles = ['tracker', 'seeder', 'gateway', 's3'] as const;
 export type NodeRole = (typeof nodeRoles)[number];
 
 /** Gateways and S3 roles store nothing, and no other node connects to them, so they may have any address. */
-export function isFront(role: string): boolean {
+export function isFrontendRole(role: string): boolean {
   return role === 'gateway' || role === 's3';
 }
 
@@ -28,7 +28,7 @@ export interface Scope {
 }
 
 /** The credential of a request, as recorded in the log. `as`: root's key acts on behalf of the user with this uid. */
-export type Asker =
+export type Requester =
   | { readonly kind: 'key'; readonly id: string; readonly as?: number }
   | { readonly kind: 'link'; readonly id: string }
   /**
@@ -53,16 +53,16 @@ export interface Actor {
 }
 
 /** A time on both of the leader's clocks. A deadline expires as soon as either clock reaches it. */
-export interface Moment {
+export interface LeaderTime {
   readonly age: ClusterAge;
   readonly wallMs: WallMillis;
 }
 
-export function hasEnded(ends: Moment | undefined, now: Moment): boolean {
-  return ends !== undefined && (now.age >= ends.age || now.wallMs >= ends.wallMs);
+export function hasExpired(expiry: LeaderTime | undefined, now: LeaderTime): boolean {
+  return expiry !== undefined && (now.age >= expiry.age || now.wallMs >= expiry.wallMs);
 }
 
-export function later(now: Moment, ms: number): Moment {
+export function timeAfter(now: LeaderTime, ms: number): LeaderTime {
   return { age: (now.age + ms) as ClusterAge, wallMs: (now.wallMs + ms) as WallMillis };
 }
 
@@ -107,7 +107,7 @@ export const operators = { name: 'operators', gid: 19_999 } as const;
 /** Above the uids that Linux allocates, so that no new user owns files that were stored with a local uid. */
 export const firstUid = 20_000;
 
-export const userNameForm = /^[a-z_][a-z0-9_-]{0,31}$/;
+export const userNamePattern = /^[a-z_][a-z0-9_-]{0,31}$/;
 export const userNameRule = 'must be 1 to 32 characters (a-z, 0-9, "_", "-") and start with a letter';
 
 export function isLoopbackUrl(url: string): boolean {
@@ -115,7 +115,7 @@ export function isLoopbackUrl(url: string): boolean {
 }
 
 /** Identifies a credential in sessions and changes. */
-export function askerName(asker: Asker): string {
-  if (asker.kind === 'link') return `link-${asker.id}`;
-  return asker.kind === 's3' && asker.id === '' ? `s3-${asker.as}-${asker.bucket ?? 0}` : asker.id;
+export function requesterName(requester: Requester): string {
+  if (requester.kind === 'link') return `link-${requester.id}`;
+  return requester.kind === 's3' && requester.id === '' ? `s3-${requester.as}-${requester.bucket ?? 0}` : requester.id;
 }

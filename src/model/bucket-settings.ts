@@ -2,7 +2,7 @@
 // Attributes are user input, and `apply` must read them the same way in every release, so no schema of the protocol is involved.
 
 import { day } from '../base/limits.ts';
-import { attributeJson, type Labelled, type ObjectLock, s3Attributes } from './s3.ts';
+import { attributeJson, type WithAttributes, type ObjectLock, s3Attributes } from './s3.ts';
 
 /** Holds the version name of a file that another interface wrote into a bucket with object lock. Set by `apply`. */
 export const versionAttribute = 'offshore.version';
@@ -11,22 +11,22 @@ export const versionAttribute = 'offshore.version';
 export const keptDirectory = 'kept';
 
 /** A field of the JSON object in an attribute. */
-export function recordField(node: Labelled, attribute: string, field: string): unknown {
+export function recordField(node: WithAttributes, attribute: string, field: string): unknown {
   return (Object(attributeJson(node, attribute)) as Record<string, unknown>)[field];
 }
 
-export function blocksPublic(bucket: Labelled, block: 'BlockPublicAcls' | 'IgnorePublicAcls'): boolean {
+export function blocksPublic(bucket: WithAttributes, block: 'BlockPublicAcls' | 'IgnorePublicAcls'): boolean {
   return textIn(recordField(bucket, s3Attributes.bucket, 'publicBlock'), block)?.toLowerCase() === 'true';
 }
 
 /** Whether new files must be inaccessible to users outside the bucket's group. */
-export function isPrivate(bucket: Labelled & { readonly mode: number }): boolean {
+export function isPrivate(bucket: WithAttributes & { readonly mode: number }): boolean {
   const isPublic = (bucket.mode & 0o004) !== 0 || recordField(bucket, s3Attributes.bucket, 'open') === true;
   return !isPublic || blocksPublic(bucket, 'BlockPublicAcls');
 }
 
 /** The lock for an object created at `nowMs`; undefined if the bucket has no default retention. */
-export function defaultLock(bucket: Labelled, nowMs: number): ObjectLock | undefined {
+export function defaultLock(bucket: WithAttributes, nowMs: number): ObjectLock | undefined {
   const rule = childIn(childIn(recordField(bucket, s3Attributes.bucket, 'lock'), 'Rule'), 'DefaultRetention');
   const mode = textIn(rule, 'Mode');
   const days = Number(textIn(rule, 'Days') ?? Math.ceil(365.25 * Number(textIn(rule, 'Years'))));

@@ -8,7 +8,7 @@ export interface ChunkPart {
 }
 
 /** Parts of one chunk, in the requested order. */
-export interface PartedChunk {
+export interface ChunkWithParts {
   readonly chunk: ChunkId;
   /** The length of the whole chunk. */
   readonly bytes: number;

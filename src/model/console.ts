@@ -27,7 +27,7 @@ export function findLoginCode(pasted: string): string | undefined {
 }
 
 /** Metadata files that Finder and Explorer create next to their users' files. */
-export function isExtraFile(name: string): boolean {
+export function isOsMetadataFile(name: string): boolean {
   return /^(?:\._.*|\.DS_Store|\.Spotlight-V100|\.Trashes|\.fseventsd|\.TemporaryItems|Thumbs\.db|desktop\.ini)$/s.test(
     name,
   );

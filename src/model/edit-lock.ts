@@ -3,7 +3,7 @@
 
 import type { LockMode } from './lock.ts';
 
-export interface EditLockWish {
+export interface EditLockOptions {
   /** 32 hex digits. */
   readonly token: string;
   readonly mode: LockMode;
@@ -15,7 +15,7 @@ export interface EditLockWish {
 
 export type EditLockStep =
   /** Acquires or renews a lock. */
-  | ({ readonly kind: 'take' } & EditLockWish)
+  | ({ readonly kind: 'take' } & EditLockOptions)
   | { readonly kind: 'drop'; readonly token: string }
   /** Removes all locks on the path. Intended for the file's owner. */
   | { readonly kind: 'break' }
@@ -29,18 +29,18 @@ export type EditLockStep =
  * An expired lock (`leftMs` is 0) remains usable by its holder as long as no other client has locked or changed the
  * file.
  */
-export interface EditLock extends EditLockWish {
+export interface EditLock extends EditLockOptions {
   readonly path: string;
   readonly user: string;
   readonly leftMs: number;
 }
 
 /** The ancestors of a path, from the root down to its parent. */
-export function pathsAbove(path: string): readonly string[] {
+export function ancestorPaths(path: string): readonly string[] {
   const names = path.split('/').slice(1, -1);
   return path === '/' ? [] : ['/', ...names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)];
 }
 
-export function isBelow(path: string, top: string): boolean {
-  return path !== top && path.startsWith(top === '/' ? top : `${top}/`);
+export function isBelow(path: string, root: string): boolean {
+  return path !== root && path.startsWith(root === '/' ? root : `${root}/`);
 }

@@ -6,42 +6,42 @@ import { type Rng, randomInt } from '../base/rng.ts';
 import type { OperationId } from './operation.ts';
 
 /** `command`: one shell command. `program`: the changes that one program made on a mount without a long pause. */
-export type OperationMaker = 'command' | 'program';
+export type OperationSource = 'command' | 'program';
 
 export interface OperationOrigin {
   /** A user on a machine: 10 hex digits. */
   readonly machine: string;
-  readonly maker: OperationMaker;
+  readonly maker: OperationSource;
   /** One shell, or one mount: 7 hex digits. */
   readonly session: string;
 }
 
-const makerDigits: Readonly<Record<OperationMaker, string>> = { command: 'c', program: 'f' };
+const sourceDigits: Readonly<Record<OperationSource, string>> = { command: 'c', program: 'f' };
 const digits = { machine: 10, session: 7, random: 14 } as const;
 
-export function drawSession(rng: Rng): string {
+export function generateSessionTag(rng: Rng): string {
   return randomDigits(digits.session, rng);
 }
 
-export function drawOperation(origin: OperationOrigin, rng: Rng): OperationId {
+export function generateOperationId(origin: OperationOrigin, rng: Rng): OperationId {
   return `${prefixOf(origin)}${randomDigits(digits.random, rng)}` as OperationId;
 }
 
-export function isOfSession(operation: OperationId, origin: OperationOrigin): boolean {
+export function isFromSession(operation: OperationId, origin: OperationOrigin): boolean {
   return operation.startsWith(prefixOf(origin));
 }
 
-export function isOfMachine(operation: OperationId, { machine, maker }: Omit<OperationOrigin, 'session'>): boolean {
-  return operation.startsWith(`${machine}${makerDigits[maker]}`);
+export function isFromMachine(operation: OperationId, { machine, maker }: Omit<OperationOrigin, 'session'>): boolean {
+  return operation.startsWith(`${machine}${sourceDigits[maker]}`);
 }
 
 /** The caller must know that the id encodes an origin. */
-export function makerOf(operation: OperationId): OperationMaker {
-  return operation[digits.machine] === makerDigits.program ? 'program' : 'command';
+export function operationSourceOf(operation: OperationId): OperationSource {
+  return operation[digits.machine] === sourceDigits.program ? 'program' : 'command';
 }
 
 function prefixOf({ machine, maker, session }: OperationOrigin): string {
-  return `${machine}${makerDigits[maker]}${session}`;
+  return `${machine}${sourceDigits[maker]}${session}`;
 }
 
 function randomDigits(count: number, rng: Rng): string {

@@ -10,7 +10,7 @@ import type { LockMode } from './lock.ts';
 import type { ExtendedAttribute } from './extended-attribute.ts';
 import type { ManifestEntry } from './manifest.ts';
 import type { Retention } from './retention.ts';
-import type { DoneBefore, JournaledFile } from './tree-lease.ts';
+import type { WriteBackInfo, JournaledFile } from './tree-lease.ts';
 import type { TreeQuota } from './tree-quota.ts';
 import type { ChangeName } from './node-info.ts';
 import type { EditLockStep } from './edit-lock.ts';
@@ -199,7 +199,7 @@ export type Operation =
    * is the place in the list, from 0, of the operation that could not be done, and absent when a quota is too small for all of them. Format level 2.
    * `done`: the holder of a lease did them before, in its own memory; one for each. Format level 3.
    */
-  | { readonly kind: 'together'; readonly operations: readonly GroupedOperation[]; readonly done?: readonly DoneBefore[] };
+  | { readonly kind: 'together'; readonly operations: readonly GroupedOperation[]; readonly done?: readonly WriteBackInfo[] };
 
 export type OperationKind = Operation['kind'];
 

@@ -8,9 +8,9 @@ import { KiB, limits, MiB } from '../base/limits.ts';
  * possible, so that equal parts can be joined without a copy even if different processes received them.
  */
 export function chunkBytesOfPart(bytes: number): number {
-  const usual = limits.chunkBytesDefault;
-  if (bytes <= usual || (bytes % (64 * KiB) !== 0 && bytes % 1000 !== 0)) return usual;
-  for (let count = Math.ceil(bytes / usual); bytes / count >= MiB; count += 1)
+  const defaultBytes = limits.chunkBytesDefault;
+  if (bytes <= defaultBytes || (bytes % (64 * KiB) !== 0 && bytes % 1000 !== 0)) return defaultBytes;
+  for (let count = Math.ceil(bytes / defaultBytes); bytes / count >= MiB; count += 1)
     if (bytes % count === 0) return bytes / count;
-  return usual;
+  return defaultBytes;
 }

@@ -7,7 +7,7 @@ import { type Actor, operators } from './access.ts';
 import type { NodeKind } from './node-info.ts';
 import type { AttributeChange } from './operation.ts';
 
-export interface Owned {
+export interface OwnedNode {
   readonly kind: NodeKind;
   readonly mode: number;
   readonly uid: number;
@@ -16,27 +16,27 @@ export interface Owned {
 
 export type User = Pick<Actor, 'uid' | 'gid' | 'groups'>;
 
-const needs = { r: 4, w: 2, x: 1, rw: 6, rx: 5, wx: 3, rwx: 7 } as const;
-export type Need = keyof typeof needs;
+const accessBits = { r: 4, w: 2, x: 1, rw: 6, rx: 5, wx: 3, rwx: 7 } as const;
+export type AccessMode = keyof typeof accessBits;
 
 const setUidBit = 0o4000;
 const setGidBit = 0o2000;
 const stickyBit = 0o1000;
-const groupRunBit = 0o010;
+const groupExecuteBit = 0o010;
 
 /** Root may do anything. For other users, exactly one class of the mode applies: owner, else group, else others. */
-export function permits(user: User, node: Owned, need: Need): boolean {
+export function permits(user: User, node: OwnedNode, access: AccessMode): boolean {
   if (user.uid === 0) return true;
   const shift = node.uid === user.uid ? 6 : user.groups.includes(node.gid) ? 3 : 0;
-  return ((node.mode >> shift) & needs[need]) === needs[need];
+  return ((node.mode >> shift) & accessBits[access]) === accessBits[access];
 }
 
-export function owns(user: User, node: Pick<Owned, 'uid'>): boolean {
+export function owns(user: User, node: Pick<OwnedNode, 'uid'>): boolean {
   return user.uid === 0 || node.uid === user.uid;
 }
 
 /** In a directory with the sticky bit, only the owner of a node or of the directory may unlink or rename the node. */
-export function passesSticky(user: User, directory: Owned, node: Owned): boolean {
+export function passesSticky(user: User, directory: OwnedNode, node: OwnedNode): boolean {
   return (directory.mode & stickyBit) === 0 || owns(user, directory) || owns(user, node);
 }
 
@@ -44,7 +44,7 @@ export function passesSticky(user: User, directory: Owned, node: Owned): boolean
  * The rules of chmod(2), chown(2) and utimensat(2). A user with write permission may also set the time to the current
  * time, and clear a file's set-id bits as a write does.
  */
-export function mayChange(user: User, node: Owned, change: AttributeChange, nowMs: number): boolean {
+export function mayChange(user: User, node: OwnedNode, change: AttributeChange, nowMs: number): boolean {
   if (user.uid === 0) return true;
   const { mode, uid = node.uid, gid = node.gid, mtimeMs = nowMs } = change;
   if (uid !== node.uid) return false;
@@ -58,7 +58,7 @@ export function mayChange(user: User, node: Owned, change: AttributeChange, nowM
 /**
  * Like Linux with `fs.protected_hardlinks`: a user cannot pin another user's file without read and write access to it.
  */
-export function mayLink(user: User, node: Owned): boolean {
+export function mayLink(user: User, node: OwnedNode): boolean {
   return (
     owns(user, node) || (node.kind === 'file' && node.mode === withoutSetIds(node.mode) && permits(user, node, 'rw'))
   );
@@ -69,11 +69,11 @@ export function mayLink(user: User, node: Owned): boolean {
  * set-gid bit has another meaning and is kept.
  */
 export function withoutSetIds(mode: number): number {
-  return mode & ~setUidBit & ((mode & groupRunBit) === 0 ? ~0 : ~setGidBit);
+  return mode & ~setUidBit & ((mode & groupExecuteBit) === 0 ? ~0 : ~setGidBit);
 }
 
 /** Clears the set-gid bit unless the user is root or a member of the group. */
-export function modeGiven(user: User, mode: number, gid: number): number {
+export function permittedMode(user: User, mode: number, gid: number): number {
   return user.uid === 0 || user.groups.includes(gid) ? mode : mode & ~setGidBit;
 }
 
@@ -83,7 +83,7 @@ export function withoutWidening(mode: number, before: number): number {
 }
 
 /** Whether the change could grant rights to other users. */
-export function widensAccess(before: Owned, after: Pick<Owned, 'mode' | 'uid' | 'gid'>): boolean {
+export function widensAccess(before: OwnedNode, after: Pick<OwnedNode, 'mode' | 'uid' | 'gid'>): boolean {
   return (
     after.uid !== before.uid || after.gid !== before.gid || after.mode !== withoutWidening(after.mode, before.mode)
   );
@@ -95,7 +95,7 @@ export function widensAccess(before: Owned, after: Pick<Owned, 'mode' | 'uid' | 
  */
 export function mayFollow(
   uid: number,
-  { directory, link }: { readonly directory: Owned; readonly link: Owned },
+  { directory, link }: { readonly directory: OwnedNode; readonly link: OwnedNode },
 ): boolean {
   const isPublic = (directory.mode & (stickyBit | 0o002)) === (stickyBit | 0o002);
   return !isPublic || link.uid === uid || link.uid === directory.uid;
@@ -105,13 +105,13 @@ export function mayFollow(
  * The mode of a node created without an explicit mode: it inherits the group permissions of a group-writable set-gid
  * directory.
  */
-export function inheritedMode(node: Pick<Owned, 'kind' | 'mode'>, directoryMode: number): number {
+export function inheritedMode(node: Pick<OwnedNode, 'kind' | 'mode'>, directoryMode: number): number {
   const isShared = (directoryMode & (setGidBit | 0o020)) === (setGidBit | 0o020);
   return isShared ? node.mode | (directoryMode & (node.kind === 'directory' ? 0o070 : 0o060)) : node.mode;
 }
 
 /** Whether the actor is root with an unrestricted key. */
-export function isAlmighty({ uid, scopes, link }: Actor): boolean {
+export function isUnrestrictedRoot({ uid, scopes, link }: Actor): boolean {
   return uid === 0 && scopes.length === 0 && link === undefined;
 }
 

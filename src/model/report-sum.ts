@@ -10,11 +10,11 @@ export class ReportSum {
   /** Adds a report, or removes it if it is already included. */
   toggle(report: InventoryReport): void {
     const { classCode, partition, of, index, count, digest, others, deletionsPending, wanted } = report;
-    const named = [classCode, partition, of].join('/');
-    const held = `${index}/${count}/${digest}/${others}/${deletionsPending}`;
-    const text = `${named}/${held}/${wanted?.chunks ?? ''}/${wanted?.bytes ?? ''}/${wanted?.sum ?? ''}`;
-    this.#high ^= mixed(text, 0x9747b28c);
-    this.#low ^= mixed(text, 0x3c6ef372);
+    const identity = [classCode, partition, of].join('/');
+    const inventory = `${index}/${count}/${digest}/${others}/${deletionsPending}`;
+    const text = `${identity}/${inventory}/${wanted?.chunks ?? ''}/${wanted?.bytes ?? ''}/${wanted?.sum ?? ''}`;
+    this.#high ^= mixHash(text, 0x9747b28c);
+    this.#low ^= mixHash(text, 0x3c6ef372);
   }
 
   /** 16 hex digits. */
@@ -24,7 +24,7 @@ export class ReportSum {
 }
 
 /** Not a CRC, which is linear: identical changes in two reports would cancel out. */
-function mixed(text: string, seed: number): number {
+function mixHash(text: string, seed: number): number {
   let hash = seed;
   for (let at = 0; at < text.length; at += 1) {
     hash = Math.imul(hash ^ text.charCodeAt(at), 0x85ebca6b);

@@ -52,7 +52,7 @@ export type Pairs = readonly (readonly [string, string])[];
 export type Xml = readonly [name: string, content: string | readonly Xml[]];
 
 /** The metadata that the object's writer supplied. It is preserved when a program changes the file. */
-export interface ObjectLabels {
+export interface ObjectMetadata {
   /** Content type and the like, and `x-amz-meta-*`; names in lower case. */
   readonly headers?: Pairs | undefined;
   readonly tags?: Pairs | undefined;
@@ -60,7 +60,7 @@ export interface ObjectLabels {
 }
 
 /** The fields other than the labels are valid only while the file has the content that `content` identifies. */
-export interface ObjectRecord extends ObjectLabels {
+export interface ObjectRecord extends ObjectMetadata {
   readonly content?: string | undefined;
   /** Without quotes. */
   readonly etag?: string | undefined;
@@ -91,7 +91,7 @@ export function toStoredRecord(record: ObjectRecord): object {
 }
 
 /** The class is only a label. The directory's storage policy decides how the bytes are stored. */
-export function storageClassOf({ headers = [] }: ObjectLabels): string {
+export function storageClassOf({ headers = [] }: ObjectMetadata): string {
   return headers.find(([name]) => name === 'x-amz-storage-class')?.[1] ?? 'STANDARD';
 }
 
@@ -123,17 +123,17 @@ export interface ObjectLock {
 
 export const noLock: ObjectLock = { mode: 'NONE', untilMs: 0, hold: 'NONE' };
 
-export interface Labelled {
+export interface WithAttributes {
   readonly extended?: readonly ExtendedAttribute[];
 }
 
-export function attributeText({ extended }: Labelled, name: string): string | undefined {
+export function attributeText({ extended }: WithAttributes, name: string): string | undefined {
   const value = extended?.find((each) => each.name === name)?.value;
   return value === undefined ? undefined : textFromBase64(value);
 }
 
 /** Undefined if the attribute is missing or is not valid JSON. */
-export function attributeJson(node: Labelled, name: string): unknown {
+export function attributeJson(node: WithAttributes, name: string): unknown {
   const text = attributeText(node, name);
   try {
     return text === undefined ? undefined : JSON.parse(text);
@@ -142,7 +142,7 @@ export function attributeJson(node: Labelled, name: string): unknown {
   }
 }
 
-export function hasAttribute({ extended }: Labelled, name: string): boolean {
+export function hasAttribute({ extended }: WithAttributes, name: string): boolean {
   return extended?.some((each) => each.name === name) === true;
 }
 
@@ -160,7 +160,7 @@ export function formatLock({ mode, untilMs, hold }: ObjectLock): string {
   return `${mode} ${untilMs} ${hold}`;
 }
 
-export function lockOf(node: Labelled): ObjectLock {
+export function lockOf(node: WithAttributes): ObjectLock {
   return parseLock(attributeText(node, s3Attributes.lock));
 }
 

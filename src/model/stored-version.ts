@@ -4,7 +4,7 @@ import type { ManifestEntry } from './manifest.ts';
 import type { FileContent } from './operation.ts';
 
 /** The whole manifest of a version, which has at most one page. */
-export interface KnownManifest {
+export interface CachedManifest {
   readonly bytes: number;
   readonly chunkBytes: number;
   readonly storageClass: string;
@@ -18,5 +18,5 @@ export type StoredContent = Extract<FileContent, { kind: 'chunked' }>;
 /** A version whose chunks are durable, but that no path refers to yet. */
 export interface StoredVersion {
   readonly content: StoredContent;
-  readonly manifest: KnownManifest;
+  readonly manifest: CachedManifest;
 }

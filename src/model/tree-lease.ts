@@ -12,7 +12,7 @@ export const leasedInos = 65_536;
  * The time at which the lease holder performed an operation of a group, and the inode number that it assigned to the
  * new node.
  */
-export interface DoneBefore {
+export interface WriteBackInfo {
   readonly wallMs: WallMillis;
   readonly ino?: Ino;
 }

@@ -9,7 +9,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange, Operation } from '../model/operation.ts';
 import type { Sight } from './core/answer.ts';
 import type { KernelNode } from './core/node-table.ts';
-import { factsAfter, storedFacts, withFacts } from './core/posix-facts.ts';
+import { posixMetadataAfter, storedPosixMetadata, withPosixMetadata } from './core/posix-facts.ts';
 import { xattrFlags } from './core/protocol.ts';
 import type { AttributeWish } from './core/request.ts';
 import { withoutSetIds } from '../model/permission.ts';
@@ -32,21 +32,21 @@ export class AttributeCalls {
 
   async set(
     node: KernelNode,
-    wish: AttributeWish,
+    request: AttributeWish,
     caller: { readonly thread: number },
   ): Promise<Pick<Sight, 'info' | 'attributesMs'>> {
-    if (wish.bytes !== undefined) await this.#files.resize(node, wish.bytes);
+    if (request.bytes !== undefined) await this.#files.resize(node, request.bytes);
     const info = this.infoOf(node);
     const { nowMs } = this.#context;
-    const change = this.#changeOf(wish, info, nowMs);
-    const extended = this.#extendedAfter(wish, info, nowMs);
-    const isNews = Object.keys(change).length > 0 || extended !== undefined;
-    const held = { ...change, ...(extended === undefined ? {} : { extended }) };
-    if (isNews && this.#files.of(node)?.hold(held, caller.thread) !== true) {
+    const change = this.#changeOf(request, info, nowMs);
+    const extended = this.#extendedAfter(request, info, nowMs);
+    const hasChanges = Object.keys(change).length > 0 || extended !== undefined;
+    const pending = { ...change, ...(extended === undefined ? {} : { extended }) };
+    if (hasChanges && this.#files.of(node)?.hold(pending, caller.thread) !== true) {
       // A later publish would overwrite the time that is set here.
       await this.#files.of(node)?.publishSynced();
       const version = await this.#store(node, change, extended);
-      node.info = { ...node.info, ...held, version: version ?? node.info.version };
+      node.info = { ...node.info, ...pending, version: version ?? node.info.version };
     }
     return { info: this.infoOf(node), attributesMs: 0 };
   }
@@ -59,22 +59,22 @@ export class AttributeCalls {
   }
 
   async extendedNames(node: KernelNode, signal: AbortSignal): Promise<Uint8Array> {
-    const names = (await this.#extendedOf(node, signal)).map(({ name }) => name).filter(isUsersAttribute);
+    const names = (await this.#extendedOf(node, signal)).map(({ name }) => name).filter(isUserAttribute);
     return encodeUtf8(names.map((name) => `${name}\0`).join(''));
   }
 
   async setExtended(
     node: KernelNode,
-    wish: { readonly name: string; readonly value: Uint8Array | undefined; readonly flags: number },
+    request: { readonly name: string; readonly value: Uint8Array | undefined; readonly flags: number },
     signal: AbortSignal,
   ): Promise<void> {
-    const { name, value, flags } = wish;
-    const isThere = flags === 0 || (await this.#extendedOf(node, signal)).some((each) => each.name === name);
-    if ((flags & xattrFlags.create) !== 0 && isThere) throw new OffshoreError('exists', { name });
-    if ((flags & xattrFlags.replace) !== 0 && !isThere) throw new OffshoreError('no-attribute', { name });
+    const { name, value, flags } = request;
+    const exists = flags === 0 || (await this.#extendedOf(node, signal)).some((each) => each.name === name);
+    if ((flags & xattrFlags.create) !== 0 && exists) throw new OffshoreError('exists', { name });
+    if ((flags & xattrFlags.replace) !== 0 && !exists) throw new OffshoreError('no-attribute', { name });
     const path = this.#context.pathOf(node);
-    const given = value === undefined ? {} : { value: toBase64(value) };
-    await this.#context.run({ kind: 'set-extended', path, name, follow: 'never', ...given });
+    const valueField = value === undefined ? {} : { value: toBase64(value) };
+    await this.#context.run({ kind: 'set-extended', path, name, follow: 'never', ...valueField });
   }
 
   async #extendedOf(node: KernelNode, signal: AbortSignal): Promise<NonNullable<NodeInfo['extended']>> {
@@ -91,10 +91,10 @@ export class AttributeCalls {
     if (path === undefined) return undefined;
     const plain: Operation[] =
       Object.keys(change).length === 0 ? [] : [{ kind: 'set-attributes', path, change, follow: 'never' }];
-    const fine: Operation[] =
-      extended === undefined ? [] : [{ kind: 'set-extended', path, follow: 'never', ...storedFacts(extended) }];
+    const posixMetadata: Operation[] =
+      extended === undefined ? [] : [{ kind: 'set-extended', path, follow: 'never', ...storedPosixMetadata(extended) }];
     try {
-      return (await this.#context.run(...plain, ...fine)).version;
+      return (await this.#context.run(...plain, ...posixMetadata)).version;
     } catch (error) {
       // The user's own attributes use all the space, so times fall back to millisecond precision.
       if (!isOffshoreError(error, 'attributes-full')) throw error;
@@ -103,28 +103,28 @@ export class AttributeCalls {
   }
 
   /** Omits values that are unchanged: programs that copy files set every attribute they know. */
-  #changeOf(wish: AttributeWish, info: NodeInfo, nowMs: WallMillis): AttributeChange {
-    const { uid, gid, mtime } = wish;
-    const mode = wish.mode ?? (wish.privileges === 'killed' ? withoutSetIds(info.mode) : undefined);
-    const isNews = (wished: number | undefined, there: number): wished is number =>
-      wished !== undefined && (wished !== there || this.#context.cacheMs === 0);
+  #changeOf(request: AttributeWish, info: NodeInfo, nowMs: WallMillis): AttributeChange {
+    const { uid, gid, mtime } = request;
+    const mode = request.mode ?? (request.privileges === 'killed' ? withoutSetIds(info.mode) : undefined);
+    const differs = (requested: number | undefined, current: number): requested is number =>
+      requested !== undefined && (requested !== current || this.#context.cacheMs === 0);
     return {
-      ...(isNews(mode, info.mode) ? { mode } : {}),
-      ...(isNews(uid, info.uid) ? { uid } : {}),
-      ...(isNews(gid, info.gid) ? { gid } : {}),
+      ...(differs(mode, info.mode) ? { mode } : {}),
+      ...(differs(uid, info.uid) ? { uid } : {}),
+      ...(differs(gid, info.gid) ? { gid } : {}),
       ...(mtime === undefined ? {} : { mtimeMs: mtime === 'now' ? nowMs : (mtime.ms as WallMillis) }),
     };
   }
 
   /** Undefined when nothing changes. */
-  #extendedAfter(wish: AttributeWish, info: NodeInfo, nowMs: number): NodeInfo['extended'] {
-    if (wish.atime === undefined && wish.mtime === undefined) return undefined;
-    const extended = withFacts(info.extended, factsAfter(info, wish, nowMs));
-    return storedFacts(extended).value === storedFacts(info.extended).value ? undefined : extended;
+  #extendedAfter(request: AttributeWish, info: NodeInfo, nowMs: number): NodeInfo['extended'] {
+    if (request.atime === undefined && request.mtime === undefined) return undefined;
+    const extended = withPosixMetadata(info.extended, posixMetadataAfter(info, request, nowMs));
+    return storedPosixMetadata(extended).value === storedPosixMetadata(info.extended).value ? undefined : extended;
   }
 }
 
 /** Attributes in other namespaces belong to the kernel and have no meaning here. */
-export function isUsersAttribute(name: string): boolean {
+export function isUserAttribute(name: string): boolean {
   return name.startsWith('user.') || name.startsWith('trusted.');
 }

@@ -6,20 +6,20 @@ import { type FakeWorld, fakeWorld } from '../../test/support/fake-client.ts';
 import { limits } from '../base/limits.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import type { LockMode } from '../model/lock.ts';
-import { ClusterLease } from './cluster-lease.ts';
-import { Refused } from './refused.ts';
+import { CachedLock } from './cluster-lease.ts';
+import { ErrnoError } from './refused.ts';
 
 const neverAborted = new AbortController().signal;
 
 /** One machine: the lock mode that its programs hold, and the callbacks that its lease has made. */
 class Machine {
   readonly events: string[] = [];
-  readonly lease: ClusterLease;
+  readonly lease: CachedLock;
   needed: LockMode | undefined;
 
   constructor(remote: RemoteFiles, world: FakeWorld) {
     const record = (text: string) => async () => void this.events.push(text);
-    this.lease = new ClusterLease(
+    this.lease = new CachedLock(
       '/f',
       {
         needed: () => this.needed,
@@ -34,7 +34,7 @@ class Machine {
 
   /** Acquires the lock as a program would, after waiting for the lease. */
   async lock(mode: LockMode, conflict: 'refuse' | 'wait' = 'wait'): Promise<void> {
-    while (!this.lease.covers(mode)) await this.lease.gain(mode, conflict, neverAborted);
+    while (!this.lease.covers(mode)) await this.lease.acquire(mode, conflict, neverAborted);
     this.needed = mode;
   }
 
@@ -78,7 +78,7 @@ test('a lock held on another machine fails a non-blocking request with EAGAIN, a
       (error: unknown) => error,
     ),
   );
-  assert.is(refused instanceof Refused && refused.errno, 'EAGAIN');
+  assert.is(refused instanceof ErrnoError && refused.errno, 'EAGAIN');
   const waiting = b.lock('shared');
   await world.drive(world.clock.advance(10_000));
   assert.is(b.needed, undefined);
@@ -92,9 +92,9 @@ test('repeated attempts at a contended lock fail faster than the first', async (
   await world.drive(a.lock('exclusive'));
   const took: number[] = [];
   for (let times = 0; times < 3; times += 1) {
-    const beganMs = world.clock.monotonicMs();
+    const startedMs = world.clock.monotonicMs();
     await world.drive(b.lock('exclusive', 'refuse').catch(() => undefined));
-    took.push(world.clock.monotonicMs() - beganMs);
+    took.push(world.clock.monotonicMs() - startedMs);
     if (times > 0) await world.drive(world.clock.advance(limits.mountLockRefusedMs));
   }
   assert.ok((took[0] ?? 0) >= limits.mountLockPatienceMs, String(took));
@@ -105,17 +105,17 @@ test('repeated attempts at a contended lock fail faster than the first', async (
 
 test('two machines that lock and unlock continuously both make progress', async () => {
   const { world, a, b } = twoMachines();
-  const turns: string[] = [];
+  const order: string[] = [];
   const work = async (name: string, machine: Machine): Promise<void> => {
     for (let times = 0; times < 100; times += 1) {
       await machine.lock('exclusive');
-      turns.push(name);
+      order.push(name);
       await new Promise<void>((done) => void world.clock.schedule(10, done));
       machine.unlock();
     }
   };
   await world.drive(Promise.all([work('a', a), work('b', b)]));
-  const changes = turns.filter((name, at) => at > 0 && name !== turns[at - 1]).length;
+  const changes = order.filter((name, at) => at > 0 && name !== order[at - 1]).length;
   assert.ok(changes >= 4 && changes <= 60, `the lock changed hands ${changes} times`);
 });
 
@@ -124,10 +124,10 @@ test('when two machines upgrade a shared lock, the later request fails immediate
   await world.drive(Promise.all([a.lock('shared'), b.lock('shared')]));
   const first = a.lock('exclusive');
   await world.drive(world.clock.advance(200));
-  const beganMs = world.clock.monotonicMs();
+  const startedMs = world.clock.monotonicMs();
   const second = await world.drive(b.lock('exclusive', 'refuse').catch((error: unknown) => error));
-  assert.ok(second instanceof Refused);
-  assert.ok(world.clock.monotonicMs() - beganMs < limits.mountLockPatienceMs, 'at once');
+  assert.ok(second instanceof ErrnoError);
+  assert.ok(world.clock.monotonicMs() - startedMs < limits.mountLockPatienceMs, 'at once');
   b.unlock();
   await world.drive(first);
 });
@@ -136,7 +136,8 @@ test('a machine that cannot renew its lock is notified of the loss when the leas
   const { world, a } = twoMachines();
   await world.drive(a.lock('exclusive'));
   for (const name of ['tracker-1', 'tracker-2', 'tracker-3']) world.cluster.hang(name);
-  for (let passed = 0; passed <= limits.lockLeaseMs; passed += 500) await world.drive(world.clock.advance(500));
+  for (let elapsedMs = 0; elapsedMs <= limits.lockLeaseMs; elapsedMs += 500)
+    await world.drive(world.clock.advance(500));
   assert.equal([a.events, a.lease.covers('shared')], [['begin', 'lose'], false]);
 });
 

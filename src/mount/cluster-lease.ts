@@ -11,16 +11,16 @@ import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { HeldLock, Locks } from '../client/locks.ts';
 import type { LockHolder, LockMode } from '../model/lock.ts';
-import { Refused } from './refused.ts';
+import { ErrnoError } from './refused.ts';
 
-export interface LeaseDeps {
+export interface CachedLockDeps {
   readonly locks: Locks;
   readonly clock: Clock;
   readonly warn: (text: string) => void;
 }
 
 /** How local programs use the lock. */
-export interface LeaseUse {
+export interface LockCallbacks {
   /** The strongest mode that a local program currently holds. */
   needed(): LockMode | undefined;
   /** Called on acquisition: other machines may have held the lock, so cached data may be stale. */
@@ -33,69 +33,69 @@ export interface LeaseUse {
   ended(): void;
 }
 
-export class ClusterLease {
+export class CachedLock {
   readonly #name: string;
-  readonly #use: LeaseUse;
-  readonly #deps: LeaseDeps;
+  readonly #callbacks: LockCallbacks;
+  readonly #deps: CachedLockDeps;
   /** Serializes the requests for this lock. */
-  readonly #turns = new Mutex({ waitersMax: limits.mountWaitersMax });
-  readonly #ending = new AbortController();
+  readonly #mutex = new Mutex({ waitersMax: limits.mountWaitersMax });
+  readonly #lifetime = new AbortController();
   /** This mount's positions in the wait queue. */
   readonly #tickets = new Set<LogIndex>();
   #held: { readonly lock: HeldLock; readonly mode: LockMode } | undefined;
-  #isWanted = false;
-  #looking: Promise<void> | undefined;
+  #shouldYield = false;
+  #polling: Promise<void> | undefined;
   #usedMs = 0;
-  #lookedMs = 0;
+  #polledMs = 0;
   #yieldedMs = Number.NEGATIVE_INFINITY;
   #refusedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(name: string, use: LeaseUse, deps: LeaseDeps) {
+  constructor(name: string, callbacks: LockCallbacks, deps: CachedLockDeps) {
     this.#name = name;
-    this.#use = use;
+    this.#callbacks = callbacks;
     this.#deps = deps;
   }
 
   /** Whether the lock is neither held, nor being acquired, nor known to be held elsewhere. */
-  get isOver(): boolean {
-    const isKnown = this.#deps.clock.monotonicMs() < this.#refusedMs + limits.mountLockIdleMs;
-    return this.#held === undefined && !this.#turns.locked && !isKnown;
+  get isUnused(): boolean {
+    const wasRecentlyRefused = this.#deps.clock.monotonicMs() < this.#refusedMs + limits.mountLockIdleMs;
+    return this.#held === undefined && !this.#mutex.locked && !wasRecentlyRefused;
   }
 
   /** Whether local programs may lock the file in this mode without a request to the cluster. */
   covers(mode: LockMode): boolean {
     // While another mount waits, a program may only join a lock that a local program still holds.
-    const isLeaving = this.#isWanted && this.#use.needed() === undefined;
-    return !isLeaving && this.#held !== undefined && covers(this.#held.mode, mode);
+    const isYielding = this.#shouldYield && this.#callbacks.needed() === undefined;
+    return !isYielding && this.#held !== undefined && covers(this.#held.mode, mode);
   }
 
   /**
    * On return the lock covers `mode`, at least briefly. With `refuse`, it waits only as long as an idle mount needs to
    * release the lock; EAGAIN means that a program on another machine holds it.
    */
-  async gain(mode: LockMode, conflict: 'refuse' | 'wait', signal: AbortSignal): Promise<void> {
+  async acquire(mode: LockMode, conflict: 'refuse' | 'wait', signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
-    const beganMs = clock.monotonicMs();
-    const refusedAgoMs = beganMs - this.#refusedMs;
-    if (conflict === 'refuse' && refusedAgoMs < limits.mountLockRefusedMs) throw new Refused('EAGAIN');
+    const startedMs = clock.monotonicMs();
+    const refusedAgoMs = startedMs - this.#refusedMs;
+    if (conflict === 'refuse' && refusedAgoMs < limits.mountLockRefusedMs) throw new ErrnoError('EAGAIN');
     // Programs retry in a loop. Once another machine is known to need the lock, fail sooner.
-    const isKnown = refusedAgoMs < limits.mountLockIdleMs;
-    const patienceMs = isKnown ? 2 * limits.mountLockRefusedMs : limits.mountLockPatienceMs;
-    if (this.#isWanted) await this.#yield();
-    if (beganMs >= this.#yieldedMs + limits.mountLockCourtesyMs && (await this.#take(mode, signal))) return;
-    const ticket = await this.#queue(signal);
+    const wasRecentlyRefused = refusedAgoMs < limits.mountLockIdleMs;
+    const timeoutMs = wasRecentlyRefused ? 2 * limits.mountLockRefusedMs : limits.mountLockPatienceMs;
+    if (this.#shouldYield) await this.#yield();
+    if (startedMs >= this.#yieldedMs + limits.mountLockCourtesyMs && (await this.#tryAcquire(mode, signal))) return;
+    const ticket = await this.#enqueue(signal);
     try {
       for (let freeMs = 0; ; freeMs += limits.mountLockPollMs) {
-        const { isFree, isFirst } = await this.#look(ticket, mode, signal);
+        const { isFree, isFirst } = await this.#readLockState(ticket, mode, signal);
         if (!isFree) freeMs = 0;
-        const isTurn = isFirst || this.#use.needed() !== undefined || freeMs >= limits.mountLockCourtesyMs;
-        if (isFree && isTurn && (await this.#take(mode, signal))) return;
+        const mayAcquire = isFirst || this.#callbacks.needed() !== undefined || freeMs >= limits.mountLockCourtesyMs;
+        if (isFree && mayAcquire && (await this.#tryAcquire(mode, signal))) return;
         // Two mounts that both upgrade a shared lock would deadlock, so the later one backs off.
-        const isStuck = !isFree && !isFirst && this.#use.needed() !== undefined;
-        const isOver = isStuck || clock.monotonicMs() >= beganMs + patienceMs;
-        if (conflict === 'refuse' && isOver) {
+        const wouldDeadlock = !isFree && !isFirst && this.#callbacks.needed() !== undefined;
+        const shouldFail = wouldDeadlock || clock.monotonicMs() >= startedMs + timeoutMs;
+        if (conflict === 'refuse' && shouldFail) {
           this.#refusedMs = clock.monotonicMs();
-          throw new Refused('EAGAIN');
+          throw new ErrnoError('EAGAIN');
         }
         // Other mounts may be waiting for the mode that this mount holds.
         if (!isFree) await this.#yield();
@@ -110,30 +110,30 @@ export class ClusterLease {
   free(when: 'later' | 'now'): void {
     if (this.#held === undefined) return;
     this.#usedMs = this.#deps.clock.monotonicMs();
-    if (when === 'now') this.#isWanted = true;
-    if (this.#isWanted) void this.#yield();
-    this.#looking ??= this.#lookOften().finally(() => {
-      this.#looking = undefined;
+    if (when === 'now') this.#shouldYield = true;
+    if (this.#shouldYield) void this.#yield();
+    this.#polling ??= this.#pollForWaiters().finally(() => {
+      this.#polling = undefined;
     });
   }
 
   /** Releases the lock without publishing: the caller has already published everything. */
-  async end(): Promise<void> {
-    this.#ending.abort(new OffshoreError('aborted'));
+  async close(): Promise<void> {
+    this.#lifetime.abort(new OffshoreError('aborted'));
     const held = this.#held;
     this.#held = undefined;
     await held?.lock.release();
   }
 
-  async #queue(signal: AbortSignal): Promise<HeldLock> {
+  async #enqueue(signal: AbortSignal): Promise<HeldLock> {
     const name = `${this.#name}/wanted`;
-    const taking = this.#deps.locks.take(name, { mode: 'shared', waitMs: 0, signal: this.#ending.signal });
+    const acquiring = this.#deps.locks.take(name, { mode: 'shared', waitMs: 0, signal: this.#lifetime.signal });
     try {
-      const ticket = await orAborted(taking, signal);
+      const ticket = await orAborted(acquiring, signal);
       this.#tickets.add(ticket.taken);
       return ticket;
     } catch (error) {
-      void taking.then((ticket) => ticket.release()).catch(() => undefined);
+      void acquiring.then((ticket) => ticket.release()).catch(() => undefined);
       throw error;
     }
   }
@@ -142,13 +142,13 @@ export class ClusterLease {
    * Acquires or upgrades the lock. Returns false if another machine holds it. If the program is interrupted, the
    * request continues and this machine keeps the lock, because the cluster may already have granted it.
    */
-  #take(mode: LockMode, interrupted: AbortSignal): Promise<boolean> {
-    const { signal } = this.#ending;
-    const taking = this.#turns.run(signal, async () => {
+  #tryAcquire(mode: LockMode, interrupted: AbortSignal): Promise<boolean> {
+    const { signal } = this.#lifetime;
+    const acquiring = this.#mutex.run(signal, async () => {
       if (this.covers(mode)) return true;
       const held = this.#held;
       try {
-        if (held === undefined) await this.#begin(mode, signal);
+        if (held === undefined) await this.#acquireNew(mode, signal);
         else {
           await held.lock.change(mode, signal);
           if (this.#held === held) this.#held = { lock: held.lock, mode };
@@ -157,30 +157,30 @@ export class ClusterLease {
       } catch (error) {
         if (isOffshoreError(error, 'locked')) return false;
         // The cluster has reached its limit on locks.
-        if (isOffshoreError(error, 'overloaded')) throw new Refused('ENOLCK');
+        if (isOffshoreError(error, 'overloaded')) throw new ErrnoError('ENOLCK');
         throw error;
       }
     });
-    return orAborted(taking, interrupted);
+    return orAborted(acquiring, interrupted);
   }
 
-  async #begin(mode: LockMode, signal: AbortSignal): Promise<void> {
+  async #acquireNew(mode: LockMode, signal: AbortSignal): Promise<void> {
     const lock = await this.#deps.locks.take(this.#name, { mode, waitMs: 0, signal });
     try {
-      await this.#use.begin(signal);
+      await this.#callbacks.begin(signal);
     } catch (error) {
       await lock.release();
       throw error;
     }
-    if (this.#ending.signal.aborted) return lock.release();
+    if (this.#lifetime.signal.aborted) return lock.release();
     this.#held = { lock, mode };
-    this.#isWanted = false;
+    this.#shouldYield = false;
     onAbort(lock.lost, () => {
       if (this.#held?.lock === lock) this.#held = undefined;
-      this.#use.lose();
+      this.#callbacks.lose();
     });
     // Let local programs make progress before checking for waiters.
-    this.#lookedMs = this.#deps.clock.monotonicMs();
+    this.#polledMs = this.#deps.clock.monotonicMs();
     this.free('later');
   }
 
@@ -189,26 +189,26 @@ export class ClusterLease {
    * failed.
    */
   #yield(): Promise<boolean> {
-    return this.#turns
-      .run(this.#ending.signal, async () => {
+    return this.#mutex
+      .run(this.#lifetime.signal, async () => {
         const held = this.#held;
-        const needed = this.#use.needed();
+        const needed = this.#callbacks.needed();
         if (held === undefined || (needed !== undefined && covers(needed, held.mode))) return true;
         // From here on, programs that lock the file must acquire the cluster lock again.
         this.#held = needed === undefined ? undefined : { lock: held.lock, mode: needed };
         try {
-          await this.#use.publish();
+          await this.#callbacks.publish();
         } catch (error) {
           this.#deps.warn(`cannot release a lock until its file is saved: ${messageOf(error)}`);
-          this.#isWanted = false;
+          this.#shouldYield = false;
           this.#held = held.lock.lost.aborted ? undefined : held;
           return false;
         }
-        this.#isWanted = false;
+        this.#shouldYield = false;
         this.#yieldedMs = this.#deps.clock.monotonicMs();
         if (needed === undefined) await held.lock.release();
-        else await held.lock.change(needed, this.#ending.signal);
-        if (this.#held === undefined) this.#use.ended();
+        else await held.lock.change(needed, this.#lifetime.signal);
+        if (this.#held === undefined) this.#callbacks.ended();
         return true;
       })
       .catch((error: unknown) => {
@@ -218,27 +218,27 @@ export class ClusterLease {
   }
 
   /** While the lock is cached, polls for other mounts that wait for it. */
-  async #lookOften(): Promise<void> {
+  async #pollForWaiters(): Promise<void> {
     const { clock } = this.#deps;
-    const { signal } = this.#ending;
+    const { signal } = this.#lifetime;
     for (;;) {
-      const restMs = this.#lookedMs + limits.mountLockLookMs - clock.monotonicMs();
-      if (restMs > 0) await sleep(restMs, clock, signal).catch(() => undefined);
+      const delayMs = this.#polledMs + limits.mountLockLookMs - clock.monotonicMs();
+      if (delayMs > 0) await sleep(delayMs, clock, signal).catch(() => undefined);
       if (signal.aborted || this.#held === undefined) return;
-      this.#lookedMs = clock.monotonicMs();
+      this.#polledMs = clock.monotonicMs();
       const isIdle = clock.monotonicMs() >= this.#usedMs + limits.mountLockIdleMs;
-      if (isIdle || (await this.#isWantedElsewhere(signal))) this.#isWanted = true;
+      if (isIdle || (await this.#hasRemoteWaiters(signal))) this.#shouldYield = true;
       // A mode that is still in use is released when its holder unlocks.
-      if (this.#isWanted && (await this.#yield())) return;
+      if (this.#shouldYield && (await this.#yield())) return;
     }
   }
 
-  async #isWantedElsewhere(signal: AbortSignal): Promise<boolean> {
+  async #hasRemoteWaiters(signal: AbortSignal): Promise<boolean> {
     const waiting = await this.#deps.locks.list(`${this.#name}/wanted`, signal).catch(() => []);
     return waiting.some(({ taken }) => !this.#tickets.has(taken));
   }
 
-  async #look(
+  async #readLockState(
     ticket: HeldLock,
     mode: LockMode,
     signal: AbortSignal,
@@ -256,8 +256,8 @@ export class ClusterLease {
   }
 }
 
-function covers(held: LockMode, wish: LockMode): boolean {
-  return held === 'exclusive' || wish === 'shared';
+function covers(held: LockMode, requested: LockMode): boolean {
+  return held === 'exclusive' || requested === 'shared';
 }
 
 function without(holders: readonly LockHolder[], own: HeldLock | undefined): readonly LockHolder[] {

@@ -7,7 +7,7 @@ import { AssertionError, unreachable } from '../base/assert.ts';
 import { isOffshoreError, messageOf, OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import { AttributeCalls, isUsersAttribute } from './attribute-calls.ts';
+import { AttributeCalls, isUserAttribute } from './attribute-calls.ts';
 import { followChanges } from './change-follower.ts';
 import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, type Sight, sightAnswer, spaceAnswer } from './core/answer.ts';
 import { errnoOfCode } from './core/errno.ts';
@@ -21,10 +21,10 @@ import { LockCalls } from './lock-calls.ts';
 import { MountContext, type MountDeps, type MountOptions } from './mount-context.ts';
 import { NameCalls } from './name-calls.ts';
 import { ReadBlocks } from './read-blocks.ts';
-import { Refused } from './refused.ts';
-import { SyncRuns } from './sync-runs.ts';
+import { ErrnoError } from './refused.ts';
+import { SyncBatcher } from './sync-runs.ts';
 import { mayChange, owns, permits } from '../model/permission.ts';
-import { wishedOfCluster } from './core/own-ids.ts';
+import { toClusterIds } from './core/own-ids.ts';
 import type { WallMillis } from '../base/ids.ts';
 
 type Parts = readonly Uint8Array[];
@@ -38,7 +38,7 @@ export class ClusterMount {
   readonly #attributes: AttributeCalls;
   readonly #names: NameCalls;
   readonly #locks: LockCalls;
-  readonly #syncRuns: SyncRuns;
+  readonly #syncRuns: SyncBatcher;
   readonly #immediate: ImmediateCalls;
   readonly #ending = new AbortController();
   /** Requests that can be given up, by their id. */
@@ -53,7 +53,7 @@ export class ClusterMount {
     this.#attributes = new AttributeCalls(this.#context, this.#files);
     this.#names = new NameCalls(this.#context, this.#files, this.#attributes);
     this.#locks = new LockCalls(this.#context, this.#files);
-    this.#syncRuns = new SyncRuns({ files: () => this.#files.all, isLocked: ({ node }) => this.#locks.isLocked(node.id) });
+    this.#syncRuns = new SyncBatcher({ files: () => this.#files.all, isLocked: ({ node }) => this.#locks.isLocked(node.id) });
     this.#immediate = new ImmediateCalls({ context: this.#context, files: this.#files, names: this.#names, locks: this.#locks });
   }
 
@@ -62,7 +62,7 @@ export class ClusterMount {
     const following = followChanges(this.#context, this.#ending.signal);
     await this.#serveAll();
     await this.save();
-    await this.#locks.end();
+    await this.#locks.close();
     this.#ending.abort(new OffshoreError('aborted', { reason: 'unmounted' }));
     await following;
   }
@@ -70,7 +70,7 @@ export class ClusterMount {
   /** Publishes what is written and still open. Afterwards everything is durable, or lost. */
   async save(): Promise<void> {
     await this.#files.save();
-    await this.#context.held?.end();
+    await this.#context.held?.close();
   }
 
   /** Until the directory is unmounted and every request has its answer. */
@@ -87,8 +87,8 @@ export class ClusterMount {
         for (const { node, lookups } of request.call.nodes) this.#context.table.forget(node, lookups);
         return message.release();
       }
-      if (request.call.kind === 'write') this.#syncRuns.noteWrite(request.thread);
-      const answer = this.#immediate.maybeAnswer(request);
+      if (request.call.kind === 'write') this.#syncRuns.recordWrite(request.thread);
+      const answer = this.#immediate.maybeHandle(request);
       if (answer === undefined) return void this.#serveLater(request, message);
       this.#context.deps.device.answer(typeof answer === 'string' ? [refusal(request.id, answer)] : [answerHead(request.id, answer), ...answer]);
     } catch (error) {
@@ -115,10 +115,10 @@ export class ClusterMount {
 
   #refuse(request: KernelRequest, error: unknown): void {
     const { device, warn } = this.#context.deps;
-    device.answer([refusal(request.id, error instanceof Refused ? error.errno : isOffshoreError(error) ? errnoOfCode(error.code) : 'EIO')]);
+    device.answer([refusal(request.id, error instanceof ErrnoError ? error.errno : isOffshoreError(error) ? errnoOfCode(error.code) : 'EIO')]);
     // A bug ends the mount before it damages data.
     if (error instanceof AssertionError) throw error;
-    if (!isOffshoreError(error) && !(error instanceof Refused)) warn(`${request.call.kind} failed: ${messageOf(error)}`);
+    if (!isOffshoreError(error) && !(error instanceof ErrnoError)) warn(`${request.call.kind} failed: ${messageOf(error)}`);
     else if (isOffshoreError(error) && errnoOfCode(error.code) === 'EIO') this.#explain(request, error);
   }
 
@@ -160,7 +160,7 @@ export class ClusterMount {
     const files = this.#files;
     switch (call.kind) {
       case 'init':
-        if (call.major !== version.major || call.minor < version.minorMin) throw new Refused('EIO');
+        if (call.major !== version.major || call.minor < version.minorMin) throw new ErrnoError('EIO');
         this.#context.kernelMinor = call.minor;
         return [initAnswer(call, { writeBytesMax: limits.mountRequestBytesMax, backgroundMax: limits.mountBackgroundMax, locks: this.#context.locks })];
       case 'forget': return undefined; // `#serve` takes it first.
@@ -168,8 +168,8 @@ export class ClusterMount {
         await this.#giveUpIfKilled(call.request);
         return undefined;
       case 'destroy': return [];
-      case 'bad-name': throw new Refused(call.wish === 'find' ? 'ENOENT' : 'EILSEQ');
-      case 'unknown': throw new Refused('ENOSYS');
+      case 'bad-name': throw new ErrnoError(call.wish === 'find' ? 'ENOENT' : 'EILSEQ');
+      case 'unknown': throw new ErrnoError('ENOSYS');
       case 'space': return [spaceAnswer(await names.space(signal))];
       case 'read': return await files.read(call.handle, { start: call.offset, end: call.offset + call.bytes }, signal);
       case 'write': await files.write(call.handle, call, request.thread); return [countAnswer(call.data.length)];
@@ -180,7 +180,7 @@ export class ClusterMount {
       case 'set-lock': await this.#locks.set(request.node, call, signal); return [];
       case 'unlock': this.#locks.unlock(request.node, call.lock); return [];
       case 'allocate':
-        if ((call.mode & ~allocateKeepsSize) !== 0) throw new Refused('EOPNOTSUPP');
+        if ((call.mode & ~allocateKeepsSize) !== 0) throw new ErrnoError('EOPNOTSUPP');
         if (call.mode === 0) await files.extend(call.handle, call.offset + call.bytes);
         return [];
       case 'sync-directory': await this.#context.held?.sync(this.#context.nodeOf(request.node).ino); return [];
@@ -212,7 +212,7 @@ export class ClusterMount {
       case 'get-extended': return [sized(await this.#attributes.extended(node, call.name, signal), call.bytes)];
       case 'list-extended': return [sized(await this.#attributes.extendedNames(node, signal), call.bytes)];
       case 'set-extended':
-        if (!isUsersAttribute(call.name)) throw new Refused('EOPNOTSUPP');
+        if (!isUserAttribute(call.name)) throw new ErrnoError('EOPNOTSUPP');
         await this.#attributes.setExtended(node, call, signal);
         return [];
       case 'remove-extended': await this.#attributes.setExtended(node, { name: call.name, value: undefined, flags: 0 }, signal); return [];
@@ -241,14 +241,14 @@ export class ClusterMount {
       if (!isOffshoreError(error, 'exists') || call.open.existing === 'refused') throw error;
       const sight = await this.#names.lookup(parent, call.name, signal);
       // Only files are opened here: the kernel looks again, and does what belongs to the others.
-      if (programKindOf(sight.info) !== 'file') throw new Refused('ESTALE');
+      if (programKindOf(sight.info) !== 'file') throw new ErrnoError('ESTALE');
       return [this.#sightAnswer(sight), await this.#open(this.#context.nodeOf(sight.node), call, signal)];
     }
   }
 
   async #open(node: KernelNode, { open, privileges }: Pick<Extract<KernelCall, { kind: 'open' }>, 'open' | 'privileges'>, signal: AbortSignal): Promise<Uint8Array> {
     const user = this.#context.own?.user;
-    if (user !== undefined && open.access === 'write' && !permits(user, this.#attributes.infoOf(node), 'w')) throw new Refused('EACCES');
+    if (user !== undefined && open.access === 'write' && !permits(user, this.#attributes.infoOf(node), 'w')) throw new ErrnoError('EACCES');
     const opened = await this.#files.open(node, open, signal);
     if (privileges === 'killed') await this.#files.of(node)?.killPrivileges();
     return openAnswer(opened);
@@ -266,12 +266,12 @@ export class ClusterMount {
   #allowed(node: KernelNode, asked: AttributeWish): AttributeWish {
     const { own, nowMs } = this.#context;
     if (own === undefined) return asked;
-    const wish = wishedOfCluster(asked, own);
+    const wish = toClusterIds(asked, own);
     const info = this.#attributes.infoOf(node);
-    if (wish.bytes !== undefined && !owns(own.user, info) && !permits(own.user, info, 'w')) throw new Refused('EACCES');
+    if (wish.bytes !== undefined && !owns(own.user, info) && !permits(own.user, info, 'w')) throw new ErrnoError('EACCES');
     const { mode, uid, gid, mtime } = wish;
     const change = { ...(mode === undefined ? {} : { mode }), ...(uid === undefined ? {} : { uid }), ...(gid === undefined ? {} : { gid }), ...(typeof mtime === 'object' ? { mtimeMs: mtime.ms as WallMillis } : {}) };
-    if (!mayChange(own.user, info, change, nowMs)) throw new Refused('EPERM');
+    if (!mayChange(own.user, info, change, nowMs)) throw new ErrnoError('EPERM');
     return wish;
   }
 }
@@ -281,6 +281,6 @@ type NodeCall = Exclude<KernelCall, { kind: 'init' | 'forget' | 'interrupt' | 'd
 /** With a size of 0 only the length is asked for. */
 function sized(value: Uint8Array, bytes: number): Uint8Array {
   if (bytes === 0) return countAnswer(value.length);
-  if (value.length > bytes) throw new Refused('ERANGE');
+  if (value.length > bytes) throw new ErrnoError('ERANGE');
   return value;
 }

@@ -177,13 +177,13 @@ export class FileCalls {
 
   async flush(handle: number, caller: number): Promise<void> {
     const { file } = this.#handle(handle);
-    this.#context.held?.mustBeKept(file.node.ino);
+    this.#context.held?.throwIfLost(file.node.ino);
     await file.flush(caller);
   }
 
   async sync(handle: number): Promise<void> {
     const { file } = this.#handle(handle);
-    this.#context.held?.mustBeKept(file.node.ino);
+    this.#context.held?.throwIfLost(file.node.ino);
     if (file.isAhead) this.#context.deps.onSync?.();
     await file.sync();
     await this.#context.held?.sync(file.node.ino);

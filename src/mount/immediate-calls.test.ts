@@ -20,7 +20,7 @@ import { ReadBlocks } from './read-blocks.ts';
 
 type Parts = readonly Uint8Array[];
 type Write = Extract<KernelCall, { kind: 'write' }>;
-type Handle = { readonly handle: number; readonly wish: OpenWish };
+type Handle = { readonly handle: number; readonly options: OpenWish };
 
 const { signal } = new AbortController();
 const caller = { uid: 0, gid: 0, thread: 1 };
@@ -55,7 +55,7 @@ async function mountedFile(mode = 0o644, cacheMs = 0) {
   const folder = context.nodeOf((await names.lookup(table.root, 'w', signal)).node);
   const node = context.nodeOf((await names.makeFile(folder, { name: 'f', mode }, caller)).node);
   const tryFastPath = (call: KernelCall, thread = 1) =>
-    immediate.maybeAnswer({ ...caller, id: 1, node: ('name' in call ? folder : node).id, thread, call });
+    immediate.maybeHandle({ ...caller, id: 1, node: ('name' in call ? folder : node).id, thread, call });
   return {
     remote,
     clock,
@@ -83,20 +83,20 @@ async function play(seed: number, withFastPaths: boolean) {
   const handles: Handle[] = [];
   const dispatch = async (call: KernelCall, slowPath: (thread: number) => Promise<unknown>) => {
     const thread = pick([1, 1, 2]);
-    const answer = withFastPaths ? tryFastPath(call, thread) : undefined;
-    if (answer === undefined) return (await slowPath(thread)) as Parts;
+    const response = withFastPaths ? tryFastPath(call, thread) : undefined;
+    if (response === undefined) return (await slowPath(thread)) as Parts;
     taken.add(call.kind);
-    return answer as Parts;
+    return response as Parts;
   };
   const open = async () => {
-    const wish = pick<OpenWish>([toWrite, { ...toWrite, writes: 'appended' }, { ...toWrite, access: 'read' }]);
-    const call: KernelCall = { kind: 'open', open: wish, privileges: 'kept' };
-    const answer = await dispatch(call, async () => [openAnswer(await files.open(node, wish, signal))]);
-    handles.push({ handle: Buffer.concat(answer).readUInt32LE(0), wish });
-    seen.push(hex(answer));
+    const options = pick<OpenWish>([toWrite, { ...toWrite, writes: 'appended' }, { ...toWrite, access: 'read' }]);
+    const call: KernelCall = { kind: 'open', open: options, privileges: 'kept' };
+    const response = await dispatch(call, async () => [openAnswer(await files.open(node, options, signal))]);
+    handles.push({ handle: Buffer.concat(response).readUInt32LE(0), options });
+    seen.push(hex(response));
   };
-  const write = async ({ handle, wish }: Handle) => {
-    if (wish.access === 'read') return;
+  const write = async ({ handle, options }: Handle) => {
+    if (options.access === 'read') return;
     const { bytes } = files.fileOf(handle).info;
     const data = new Uint8Array(randomInt(rng, 1, 20)).fill(randomInt(rng, 0, 255));
     const call = writeOf(handle, pick([bytes, randomInt(rng, 0, 60)]), data);
@@ -119,9 +119,9 @@ async function play(seed: number, withFastPaths: boolean) {
   const create = async () => {
     const call = { ...createFile, name: `new-${seen.length}`, mode: pick([0o600, 0o755]), isWriteOnly: rng() < 0.5 };
     const slowPath = async () => {
-      const sight = await names.makeFile(folder, call, caller);
-      const opened = files.openNew(context.nodeOf(sight.node), toWrite, call.isWriteOnly ? 'direct' : 'cached');
-      return [sightAnswer(sight), openAnswer(opened)];
+      const entry = await names.makeFile(folder, call, caller);
+      const opened = files.openNew(context.nodeOf(entry.node), toWrite, call.isWriteOnly ? 'direct' : 'cached');
+      return [sightAnswer(entry), openAnswer(opened)];
     };
     await names.lookup(folder, call.name, signal).catch(() => undefined);
     seen.push(hex(await dispatch(call, slowPath)));
@@ -136,7 +136,7 @@ async function play(seed: number, withFastPaths: boolean) {
     await settle();
   }
   for (const each of handles) await release(each);
-  await context.held?.end();
+  await context.held?.close();
   return { seen, stored: hex([await readAll(remote, '/w/f')]), taken };
 }
 
@@ -153,14 +153,14 @@ test('the fast paths change neither the replies to the kernel nor the stored con
 test('no call is served from a lease while the trackers are unreachable, or after the lease is lost', async () => {
   const { tryFastPath, lease } = await mountedFile();
   const calls: KernelCall[] = [{ kind: 'get-attributes' }, { kind: 'open', open: toWrite, privileges: 'kept' }];
-  const answered = () => calls.map((call) => tryFastPath(call) !== undefined);
-  assert.equal(answered(), [true, true]);
+  const handled = () => calls.map((call) => tryFastPath(call) !== undefined);
+  assert.equal(handled(), [true, true]);
   const reconnect = lease.silence();
-  assert.equal(answered(), [false, false]);
+  assert.equal(handled(), [false, false]);
   reconnect();
-  assert.equal(answered(), [true, true]);
+  assert.equal(handled(), [true, true]);
   lease.lose();
-  assert.equal(answered(), [false, false]);
+  assert.equal(handled(), [false, false]);
 });
 
 test('the kernel may cache a negative lookup only while the lease is held, and never with `cache=0`', async () => {
@@ -168,8 +168,8 @@ test('the kernel may cache a negative lookup only while the lease is held, and n
     const { context, names, folder, tryFastPath, lease } = await mountedFile(0o644, cacheMs);
     context.hearing = 'well';
     await names.lookup(folder, 'g', signal).catch(() => undefined);
-    const answer = tryFastPath({ kind: 'lookup', name: 'g' });
-    assert.equal(answer, cacheMs === 0 ? 'ENOENT' : [absentAnswer(limits.mountAbsentMs)]);
+    const response = tryFastPath({ kind: 'lookup', name: 'g' });
+    assert.equal(response, cacheMs === 0 ? 'ENOENT' : [absentAnswer(limits.mountAbsentMs)]);
     assert.is(lease.keptMs, cacheMs === 0 ? 0 : 2 * limits.mountAbsentMs);
     lease.silence();
     assert.is(tryFastPath({ kind: 'lookup', name: 'g' }), undefined);
@@ -183,7 +183,7 @@ test('a fast-path creation reaches the cluster, and needs a free name and a vali
   assert.is(tryFastPath(createFile), undefined);
   reconnect();
   assert.ok(tryFastPath(createFile));
-  await context.held?.settle();
+  await context.held?.flush();
   lease.lose();
   assert.is(tryFastPath({ ...createFile, name: 'h' }), undefined);
   const modeOf = async (path: string) => (await remote.stat(path, 'never', signal)).mode;
@@ -194,11 +194,11 @@ const removeFile: KernelCall = { kind: 'remove', name: 'f', what: 'file' };
 
 test('a fast-path removal reaches the cluster and clears the path of the node', async () => {
   const { remote, context, node, tryFastPath } = await mountedFile();
-  await context.held?.settle();
+  await context.held?.flush();
   assert.is(context.table.pathOf(node), '/w/f');
   assert.equal(tryFastPath(removeFile), []);
   assert.equal([context.table.pathOf(node), node.info.links], [undefined, 0]);
-  await context.held?.end();
+  await context.held?.close();
   assert.is(await remote.stat('/w/f', 'never', signal).catch((error) => error.code), 'not-found');
 });
 
@@ -239,16 +239,16 @@ test('a write that must clear the set-id bits takes the slow path', async () => 
 test('fsync takes the slow path until every change on the mount is durable', async () => {
   const { files, names, folder, node, tryFastPath } = await mountedFile();
   const { handle } = await files.open(node, toWrite, signal);
-  const isAnswered = () => tryFastPath({ kind: 'sync', handle }) !== undefined;
+  const isHandled = () => tryFastPath({ kind: 'sync', handle }) !== undefined;
   const changes = [
     () => files.write(handle, writeOf(handle, 0, Uint8Array.of(1)), 1),
     () => names.makeFile(folder, { name: 'other', mode: 0o644 }, caller),
   ];
   for (const change of changes) {
     await change();
-    assert.not.ok(isAnswered());
+    assert.not.ok(isHandled());
     await files.sync(handle);
-    assert.ok(isAnswered());
+    assert.ok(isHandled());
   }
 });
 
@@ -259,7 +259,7 @@ test('a fast-path flush publishes what was written so far, and only while the le
   assert.ok(tryFastPath(writeOf(handle, 0, Uint8Array.of(1))));
   assert.equal(tryFastPath(flush), []);
   assert.ok(tryFastPath(writeOf(handle, 0, Uint8Array.of(2))));
-  await context.held?.settle();
+  await context.held?.flush();
   assert.is(hex([await readAll(remote, '/w/f')]), '01');
   lease.silence();
   assert.is(tryFastPath(flush), undefined);

@@ -3,7 +3,7 @@
 // asynchronous path: when in doubt, it declines the request.
 
 import { limits } from '../base/limits.ts';
-import { isUsersAttribute } from './attribute-calls.ts';
+import { isUserAttribute } from './attribute-calls.ts';
 import { absentAnswer, attributesAnswer, countAnswer, openAnswer, sightAnswer } from './core/answer.ts';
 import type { Errno } from './core/errno.ts';
 import type { KernelCall, KernelRequest } from './core/request.ts';
@@ -19,8 +19,8 @@ export interface ImmediateCallsDeps {
   readonly locks: LockCalls;
 }
 
-type Answer = readonly Uint8Array[] | Errno;
-type Call<Kind extends KernelCall['kind']> = Extract<KernelCall, { kind: Kind }>;
+type KernelResponse = readonly Uint8Array[] | Errno;
+type KernelCallOf<Kind extends KernelCall['kind']> = Extract<KernelCall, { kind: Kind }>;
 
 export class ImmediateCalls {
   readonly #deps: ImmediateCallsDeps;
@@ -30,13 +30,13 @@ export class ImmediateCalls {
   }
 
   /** Undefined if the request must take the asynchronous path. */
-  maybeAnswer(request: KernelRequest): Answer | undefined {
+  maybeHandle(request: KernelRequest): KernelResponse | undefined {
     const { node, thread, call } = request;
     const { context, files, names } = this.#deps;
     switch (call.kind) {
       // `ls` requests security labels and ACLs, and stops doing so for other files after this error.
       case 'get-extended':
-        return isUsersAttribute(call.name) ? undefined : 'EOPNOTSUPP';
+        return isUserAttribute(call.name) ? undefined : 'EOPNOTSUPP';
       case 'lookup':
         return this.#maybeLookup(node, call);
       case 'get-attributes':
@@ -46,8 +46,8 @@ export class ImmediateCalls {
       case 'create':
         return this.#maybeCreate(request, call);
       case 'remove': {
-        const place = { parent: context.nodeOf(node), name: call.name };
-        return names.removeAtOnce(place, call.what, context.asUser(request)) ? [] : undefined;
+        const location = { parent: context.nodeOf(node), name: call.name };
+        return names.removeAtOnce(location, call.what, context.asUser(request)) ? [] : undefined;
       }
       case 'write':
         return files.writeAtOnce(call.handle, call, thread) ? [countAnswer(call.data.length)] : undefined;
@@ -62,23 +62,23 @@ export class ImmediateCalls {
     }
   }
 
-  #maybeLookup(parent: number, { name }: Call<'lookup'>): Answer | undefined {
+  #maybeLookup(parent: number, { name }: KernelCallOf<'lookup'>): KernelResponse | undefined {
     const { context, names } = this.#deps;
-    const place = { parent: context.nodeOf(parent), name };
+    const location = { parent: context.nodeOf(parent), name };
     const absentMs = Math.min(context.cacheMs, limits.mountAbsentMs);
     // The kernel's timeout starts only when the program runs again, and is rounded up.
-    if (names.isKnownAbsent(place, 2 * absentMs)) return absentMs === 0 ? 'ENOENT' : [absentAnswer(absentMs)];
-    const sight = names.maybeLookupAtOnce(place);
-    return sight === undefined ? undefined : [sightAnswer(context.shown(sight))];
+    if (names.isKnownAbsent(location, 2 * absentMs)) return absentMs === 0 ? 'ENOENT' : [absentAnswer(absentMs)];
+    const entry = names.maybeLookupAtOnce(location);
+    return entry === undefined ? undefined : [sightAnswer(context.shown(entry))];
   }
 
-  #maybeAttributes(node: number): Answer | undefined {
+  #maybeAttributes(node: number): KernelResponse | undefined {
     const { context, names } = this.#deps;
-    const sight = names.maybeAttributesAtOnce(context.nodeOf(node));
-    return sight === undefined ? undefined : [attributesAnswer(context.shown(sight))];
+    const entry = names.maybeAttributesAtOnce(context.nodeOf(node));
+    return entry === undefined ? undefined : [attributesAnswer(context.shown(entry))];
   }
 
-  #maybeOpen(node: number, { open, privileges }: Call<'open'>): Answer | undefined {
+  #maybeOpen(node: number, { open, privileges }: KernelCallOf<'open'>): KernelResponse | undefined {
     const { context, files } = this.#deps;
     // The asynchronous path checks whether the user of the mount's key has write permission.
     if (privileges === 'killed' || (open.access === 'write' && context.own !== undefined)) return undefined;
@@ -86,19 +86,22 @@ export class ImmediateCalls {
     return opened === undefined ? undefined : [openAnswer(opened)];
   }
 
-  #maybeCreate(request: KernelRequest, { name, mode, open, isWriteOnly }: Call<'create'>): Answer | undefined {
+  #maybeCreate(
+    request: KernelRequest,
+    { name, mode, open, isWriteOnly }: KernelCallOf<'create'>,
+  ): KernelResponse | undefined {
     const { context, files, names } = this.#deps;
-    const sight = names.maybeMakeFileAtOnce(
+    const entry = names.maybeMakeFileAtOnce(
       { parent: context.nodeOf(request.node), name },
       mode,
       context.asUser(request),
     );
-    if (sight === undefined) return undefined;
-    const opened = files.openNew(context.nodeOf(sight.node), open, isWriteOnly ? 'direct' : 'cached');
-    return [sightAnswer(context.shown(sight)), openAnswer(opened)];
+    if (entry === undefined) return undefined;
+    const opened = files.openNew(context.nodeOf(entry.node), open, isWriteOnly ? 'direct' : 'cached');
+    return [sightAnswer(context.shown(entry)), openAnswer(opened)];
   }
 
-  #maybeFlush({ handle, owner }: Call<'flush'>, thread: number): Answer | undefined {
+  #maybeFlush({ handle, owner }: KernelCallOf<'flush'>, thread: number): KernelResponse | undefined {
     const { context, files, locks } = this.#deps;
     const file = files.fileOf(handle);
     if (context.held?.hasLost(file.node.ino) === true) return undefined;
@@ -107,15 +110,15 @@ export class ImmediateCalls {
     return [];
   }
 
-  #maybeSync({ handle }: Call<'sync'>): Answer | undefined {
+  #maybeSync({ handle }: KernelCallOf<'sync'>): KernelResponse | undefined {
     const { context, files } = this.#deps;
     const file = files.fileOf(handle);
     if (file.isAhead || file.isBusy || context.held?.isDurable === false) return undefined;
-    context.held?.mustBeKept(file.node.ino);
+    context.held?.throwIfLost(file.node.ino);
     return [];
   }
 
-  #maybeRelease({ handle }: Call<'release'>): Answer | undefined {
+  #maybeRelease({ handle }: KernelCallOf<'release'>): KernelResponse | undefined {
     const { files, names, locks } = this.#deps;
     const file = files.fileOf(handle);
     if (!files.releaseAtOnce(handle)) return undefined;

@@ -10,7 +10,7 @@ import { MemoryRemoteFiles } from '../../test/support/memory-remote-files.ts';
 import type { FileCalls } from './file-calls.ts';
 import { LockCalls } from './lock-calls.ts';
 import type { MountContext } from './mount-context.ts';
-import { Refused } from './refused.ts';
+import { ErrnoError } from './refused.ts';
 
 const time = 0 as WallMillis;
 const info = (ino: number): NodeInfo => ({
@@ -55,14 +55,14 @@ function whole(owner: number, mode: LockRequest['mode'] = 'exclusive'): LockRequ
 const isErrno =
   (errno: string) =>
   (error: unknown): boolean =>
-    error instanceof Refused && error.errno === errno;
+    error instanceof ErrnoError && error.errno === errno;
 
-async function mustFail(promise: Promise<void>, isRight: (error: unknown) => boolean): Promise<void> {
+async function mustFail(promise: Promise<void>, isExpected: (error: unknown) => boolean): Promise<void> {
   const error = await promise.then(
     () => undefined,
     (reason: unknown) => reason,
   );
-  assert.ok(isRight(error), String(error));
+  assert.ok(isExpected(error), String(error));
 }
 
 test('a released lock is granted to exactly one waiter', async () => {

@@ -6,13 +6,13 @@ import { OffshoreError } from '../base/errors.ts';
 import type { Ino } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { KernelNode } from './core/node-table.ts';
-import { isDeadlock, type LockOwner, type LockPlace, type LockRequest, RangeLocks } from './core/range-locks.ts';
+import { isDeadlock, type LockOwner, type LockRange, type LockRequest, RangeLocks } from './core/range-locks.ts';
 import type { KernelCall, KernelRequest } from './core/request.ts';
-import { ClusterLease } from './cluster-lease.ts';
+import { CachedLock } from './cluster-lease.ts';
 import type { FileCalls } from './file-calls.ts';
-import { LockSight } from './lock-sight.ts';
+import { LockCoherence } from './lock-sight.ts';
 import type { MountContext } from './mount-context.ts';
-import { Refused } from './refused.ts';
+import { ErrnoError } from './refused.ts';
 import { mountLockFolder } from '../model/lock.ts';
 
 type SetLock = Pick<Extract<KernelCall, { kind: 'set-lock' }>, 'lock' | 'conflict'>;
@@ -23,9 +23,9 @@ interface LockedFile {
   /** Locks that programs believe they hold, but that another machine may have acquired. */
   lost: RangeLocks;
   /** Processes that have not yet received an error for their lost writes. */
-  readonly untold: Set<number>;
-  readonly lease: ClusterLease;
-  readonly waits: Set<Wait>;
+  readonly unnotified: Set<number>;
+  readonly lease: CachedLock;
+  readonly waiters: Set<LockWaiter>;
   /**
    * The nodes through which the file was locked since the cluster granted the lock. There are several if its content
    * was replaced while it was being read.
@@ -37,38 +37,39 @@ interface LockedFile {
   callers: number;
 }
 
-interface Wait {
-  readonly wish: LockRequest;
+interface LockWaiter {
+  readonly request: LockRequest;
   readonly file: LockedFile;
   /** Called after an unlock, so that the waiter checks again. */
   readonly wake: () => void;
 }
 
 /** Calls that change a file's content or promise that it is stored. */
-const writing: ReadonlySet<KernelCall['kind']> = new Set(['write', 'sync', 'flush', 'allocate']);
+const writeCalls: ReadonlySet<KernelCall['kind']> = new Set(['write', 'sync', 'flush', 'allocate']);
 
 export class LockCalls {
   readonly #context: MountContext;
-  readonly #sight: LockSight;
-  readonly #opened: FileCalls;
+  readonly #coherence: LockCoherence;
+  readonly #openFiles: FileCalls;
   readonly #files = new Map<Ino, LockedFile>();
 
-  constructor(context: MountContext, opened: FileCalls) {
+  constructor(context: MountContext, openFiles: FileCalls) {
     this.#context = context;
-    this.#opened = opened;
-    this.#sight = new LockSight(context, opened);
+    this.#openFiles = openFiles;
+    this.#coherence = new LockCoherence(context, openFiles);
   }
 
   /** Returns the first conflicting lock. For a lock on another machine, only its existence is known. */
-  async test(node: number, wish: LockRequest, signal: AbortSignal): Promise<LockRequest | undefined> {
-    return this.#while(node, async (file) => {
-      const [first] = file.locks.conflicts(wish);
+  async test(node: number, request: LockRequest, signal: AbortSignal): Promise<LockRequest | undefined> {
+    return this.#withFile(node, async (file) => {
+      const [first] = file.locks.conflicts(request);
       if (first !== undefined || file.lease.covers('shared')) return first;
       try {
-        await file.lease.gain('shared', 'refuse', signal);
+        await file.lease.acquire('shared', 'refuse', signal);
         return undefined;
       } catch (error) {
-        if (error instanceof Refused && error.errno === 'EAGAIN') return { ...wish, mode: 'exclusive', process: 0 };
+        if (error instanceof ErrnoError && error.errno === 'EAGAIN')
+          return { ...request, mode: 'exclusive', process: 0 };
         throw error;
       }
     });
@@ -76,18 +77,18 @@ export class LockCalls {
 
   /** The signal interrupts a wait for the lock. */
   async set(node: number, call: SetLock, signal: AbortSignal): Promise<void> {
-    await this.#while(node, async (file, at) => {
-      const isNew = !file.nodes.has(at);
-      file.nodes.add(at);
-      await this.#take(file, call, signal);
+    await this.#withFile(node, async (file, kernelNode) => {
+      const isNew = !file.nodes.has(kernelNode);
+      file.nodes.add(kernelNode);
+      await this.#acquire(file, call, signal);
       // An exclusive lock may have been downgraded to shared.
-      this.#changed(file);
-      if (isNew && file.nodes.size > 1) await this.#meet(file, at, signal);
+      this.#onLocksChanged(file);
+      if (isNew && file.nodes.size > 1) await this.#syncNodes(file, kernelNode, signal);
     });
   }
 
-  unlock(node: number, place: LockPlace): void {
-    this.#change(node, (locks) => locks.clear(place));
+  unlock(node: number, range: LockRange): void {
+    this.#change(node, (locks) => locks.clear(range));
   }
 
   /** The owner closed a descriptor of the file. */
@@ -106,23 +107,23 @@ export class LockCalls {
 
   /** A program that lost its lock gets EIO at least once, and until it unlocks or closes the file. */
   mustNotBeLost({ node, thread, call }: Pick<KernelRequest, 'node' | 'thread' | 'call'>): void {
-    if (!writing.has(call.kind)) return;
+    if (!writeCalls.has(call.kind)) return;
     const file = this.#fileOf(node);
-    if (file === undefined || (file.lost.mode === undefined && file.untold.size === 0)) return;
+    if (file === undefined || (file.lost.mode === undefined && file.unnotified.size === 0)) return;
     const process = this.#context.deps.device.processOf(thread);
-    const isLost = file.untold.delete(process) || (call.kind !== 'flush' && file.lost.processes.has(process));
+    const isLost = file.unnotified.delete(process) || (call.kind !== 'flush' && file.lost.processes.has(process));
     if (!isLost) return;
     // The descriptor is closed regardless of the response.
     if (call.kind === 'flush') this.closed(node, call.owner);
-    throw new Refused('EIO');
+    throw new ErrnoError('EIO');
   }
 
   /** Releases all cluster locks, so that other mounts need not wait for them to expire. */
-  async end(): Promise<void> {
-    await Promise.all([...this.#files.values()].map(({ lease }) => lease.end()));
+  async close(): Promise<void> {
+    await Promise.all([...this.#files.values()].map(({ lease }) => lease.close()));
   }
 
-  async #take(file: LockedFile, { lock, conflict }: SetLock, signal: AbortSignal): Promise<void> {
+  async #acquire(file: LockedFile, { lock, conflict }: SetLock, signal: AbortSignal): Promise<void> {
     for (;;) {
       mustNotBeAborted(signal);
       const blockers = file.locks.conflicts(lock);
@@ -134,19 +135,19 @@ export class LockCalls {
       // flock(2) releases the old lock before it waits for the new one.
       if (lock.family === 'flock') this.#clear(file, (locks) => locks.clear(lock));
       if (blockers.length === 0) {
-        await file.lease.gain(lock.mode, conflict, signal);
+        await file.lease.acquire(lock.mode, conflict, signal);
         continue;
       }
-      if (conflict === 'refuse') throw new Refused('EAGAIN');
-      if (lock.family === 'record' && this.#wouldWaitForItself(lock, blockers)) throw new Refused('EDEADLK');
-      await unlocked(file, lock, signal);
+      if (conflict === 'refuse') throw new ErrnoError('EAGAIN');
+      if (lock.family === 'record' && this.#wouldDeadlock(lock, blockers)) throw new ErrnoError('EDEADLK');
+      await waitForUnlock(file, lock, signal);
     }
   }
 
   /** The file has several kernel nodes, and each may have unpublished writes. */
-  async #meet(file: LockedFile, node: KernelNode, signal: AbortSignal): Promise<void> {
-    for (const other of file.nodes) if (other !== node) await this.#opened.of(other)?.publish();
-    await this.#sight.renew(node, signal);
+  async #syncNodes(file: LockedFile, node: KernelNode, signal: AbortSignal): Promise<void> {
+    for (const other of file.nodes) if (other !== node) await this.#openFiles.of(other)?.publish();
+    await this.#coherence.refresh(node, signal);
   }
 
   #change(node: number, change: (locks: RangeLocks) => void): void {
@@ -157,18 +158,18 @@ export class LockCalls {
   #clear(file: LockedFile, change: (locks: RangeLocks) => void): void {
     change(file.lost);
     if (file.locks.mode === undefined) {
-      this.#settle(file);
+      this.#maybeEvict(file);
       return;
     }
     change(file.locks);
-    this.#changed(file);
+    this.#onLocksChanged(file);
   }
 
-  #changed(file: LockedFile): void {
-    for (const wait of [...file.waits]) wait.wake();
+  #onLocksChanged(file: LockedFile): void {
+    for (const waiter of [...file.waiters]) waiter.wake();
     const unneeded = [...this.#files.values()].filter(({ locks }) => locks.mode === undefined);
     file.lease.free(unneeded.length > limits.mountLocksIdleMax ? 'now' : 'later');
-    this.#settle(file);
+    this.#maybeEvict(file);
   }
 
   #fileOf(node: number): LockedFile | undefined {
@@ -176,7 +177,7 @@ export class LockCalls {
     return ino === undefined ? undefined : this.#files.get(ino);
   }
 
-  async #while<T>(id: number, work: (file: LockedFile, node: KernelNode) => Promise<T>): Promise<T> {
+  async #withFile<T>(id: number, work: (file: LockedFile, node: KernelNode) => Promise<T>): Promise<T> {
     const node = this.#context.table.get(id);
     if (node === undefined) throw new OffshoreError('changed', { node: id });
     const file = this.#files.get(node.ino) ?? this.#newFile(node.ino);
@@ -186,27 +187,27 @@ export class LockCalls {
       return await work(file, node);
     } finally {
       file.callers -= 1;
-      this.#settle(file);
+      this.#maybeEvict(file);
     }
   }
 
   #newFile(ino: Ino): LockedFile {
     const { remote, clock, warn } = this.#context.deps;
     // Drop the entries that were kept only to remember a recent refusal.
-    for (const other of this.#files.values()) this.#settle(other);
-    const lease = new ClusterLease(
+    for (const other of this.#files.values()) this.#maybeEvict(other);
+    const lease = new CachedLock(
       `${mountLockFolder}/${ino}`,
       {
         needed: () => file.locks.mode,
-        begin: (signal) => this.#sight.catchUp(file.nodes, signal),
+        begin: (signal) => this.#coherence.catchUp(file.nodes, signal),
         publish: async () => {
-          await this.#sight.publish(file.nodes, file.processes);
+          await this.#coherence.publish(file.nodes, file.processes);
           // The next holder waits only for changes that the cluster knows of.
-          await this.#context.held?.settle();
+          await this.#context.held?.flush();
           file.processes.clear();
         },
-        lose: () => this.#lose(file),
-        ended: () => this.#settle(file),
+        lose: () => this.#onLockLost(file),
+        ended: () => this.#maybeEvict(file),
       },
       { locks: remote.locks, clock, warn },
     );
@@ -214,9 +215,9 @@ export class LockCalls {
       ino,
       locks: new RangeLocks(),
       lost: new RangeLocks(),
-      untold: new Set(),
+      unnotified: new Set(),
       lease,
-      waits: new Set(),
+      waiters: new Set(),
       nodes: new Set(),
       processes: new Set(),
       callers: 0,
@@ -225,17 +226,17 @@ export class LockCalls {
   }
 
   /** Unpublished writes made under the lock must not overwrite what other clients have written since. */
-  #lose(file: LockedFile): void {
+  #onLockLost(file: LockedFile): void {
     this.#context.deps.warn(`lost the locks on ${this.#pathOf(file)}: they could not be renewed in time`);
     file.lost = file.locks;
     file.locks = new RangeLocks();
     for (const node of file.nodes) {
-      const open = this.#opened.of(node);
-      if (open?.isAhead === true && open.writer !== undefined) file.untold.add(open.writer);
+      const open = this.#openFiles.of(node);
+      if (open?.isAhead === true && open.writer !== undefined) file.unnotified.add(open.writer);
       open?.close();
       void this.#context.forgetPages(node, 0);
     }
-    this.#settle(file);
+    this.#maybeEvict(file);
   }
 
   #pathOf({ nodes, ino }: LockedFile): string {
@@ -243,34 +244,35 @@ export class LockCalls {
     return (node === undefined ? undefined : this.#context.table.pathOf(node)) ?? `file ${ino}`;
   }
 
-  #settle(file: LockedFile): void {
+  #maybeEvict(file: LockedFile): void {
     const isLocked = file.locks.mode !== undefined || file.lost.mode !== undefined;
-    if (!isLocked && file.callers === 0 && file.untold.size === 0 && file.lease.isOver) this.#files.delete(file.ino);
+    if (!isLocked && file.callers === 0 && file.unnotified.size === 0 && file.lease.isUnused)
+      this.#files.delete(file.ino);
   }
 
-  #wouldWaitForItself(wish: LockRequest, blockers: readonly LockRequest[]): boolean {
-    const waits = [...this.#files.values()].flatMap((file) => [...file.waits]);
+  #wouldDeadlock(request: LockRequest, blockers: readonly LockRequest[]): boolean {
+    const waiters = [...this.#files.values()].flatMap((file) => [...file.waiters]);
     return isDeadlock(
-      wish.owner,
+      request.owner,
       blockers.map(({ owner }) => owner),
       (owner) =>
-        waits
-          .filter((wait) => wait.wish.owner === owner)
-          .flatMap((wait) => wait.file.locks.conflicts(wait.wish).map((each) => each.owner)),
+        waiters
+          .filter((waiter) => waiter.request.owner === owner)
+          .flatMap((waiter) => waiter.file.locks.conflicts(waiter.request).map((each) => each.owner)),
     );
   }
 }
 
 /** Resolves when a lock on the file is released, or the signal aborts. */
-function unlocked(file: LockedFile, wish: LockRequest, signal: AbortSignal): Promise<void> {
-  return new Promise((settle) => {
-    const end = (): void => {
-      off();
-      file.waits.delete(wait);
-      settle();
+function waitForUnlock(file: LockedFile, request: LockRequest, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      stopListening();
+      file.waiters.delete(waiter);
+      resolve();
     };
-    const wait: Wait = { wish, file, wake: end };
-    const off = onAbort(signal, end);
-    file.waits.add(wait);
+    const waiter: LockWaiter = { request, file, wake: finish };
+    const stopListening = onAbort(signal, finish);
+    file.waiters.add(waiter);
   });
 }

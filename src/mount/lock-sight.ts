@@ -8,7 +8,7 @@ import type { KernelNode } from './core/node-table.ts';
 import type { FileCalls } from './file-calls.ts';
 import type { MountContext } from './mount-context.ts';
 
-export class LockSight {
+export class LockCoherence {
   readonly #context: MountContext;
   readonly #files: FileCalls;
 
@@ -20,18 +20,18 @@ export class LockSight {
   /** Refreshes names, attributes, the locked file and every file that is open for writing. */
   async catchUp(locked: ReadonlySet<KernelNode>, signal: AbortSignal): Promise<void> {
     // If the last holder has died, this read makes the leader replay its journal.
-    await Promise.all([...locked].map((node) => this.#reach(node, signal)));
-    await this.#hear(signal);
+    await Promise.all([...locked].map((node) => this.#triggerReplay(node, signal)));
+    await this.#waitForInvalidations(signal);
     // A file that a program is writing without a lock keeps its local state until the write is complete.
     const written = [...this.#files.all].filter(({ writers, isAhead }) => writers > 0 && !isAhead);
     await Promise.all(
-      [...new Set([...locked, ...written.map(({ node }) => node)])].map((node) => this.renew(node, signal)),
+      [...new Set([...locked, ...written.map(({ node }) => node)])].map((node) => this.refresh(node, signal)),
     );
     await this.#context.told;
   }
 
   /** Switches the node's readers to the newest version. */
-  async renew(node: KernelNode, signal: AbortSignal): Promise<void> {
+  async refresh(node: KernelNode, signal: AbortSignal): Promise<void> {
     const { table, deps } = this.#context;
     const file = this.#files.of(node);
     if (file === undefined) return;
@@ -54,10 +54,10 @@ export class LockSight {
       for (const process of processes) await file.flush(process);
     }
     // Other clients see the changes only once they are committed.
-    await this.#context.held?.settle();
+    await this.#context.held?.flush();
   }
 
-  async #reach(node: KernelNode, signal: AbortSignal): Promise<void> {
+  async #triggerReplay(node: KernelNode, signal: AbortSignal): Promise<void> {
     const path = this.#context.table.pathOf(node);
     if (path === undefined) return;
     await this.#context.deps.remote.stat(path, 'never', signal).catch((error: unknown) => {
@@ -66,16 +66,17 @@ export class LockSight {
   }
 
   /** Waits until the kernel has been notified of every change committed so far. */
-  async #hear(signal: AbortSignal): Promise<void> {
+  async #waitForInvalidations(signal: AbortSignal): Promise<void> {
     const { remote, clock } = this.#context.deps;
     let newest = 0;
     for await (const { index } of remote.history.log({ each: 'change' }, signal)) {
       newest = index;
       break;
     }
-    const endMs = clock.monotonicMs() + limits.mountHearMsMax;
+    const deadlineMs = clock.monotonicMs() + limits.mountHearMsMax;
     while (this.#context.heardTo < newest) {
-      if (clock.monotonicMs() >= endMs) throw new OffshoreError('timeout', { heardTo: this.#context.heardTo, newest });
+      if (clock.monotonicMs() >= deadlineMs)
+        throw new OffshoreError('timeout', { heardTo: this.#context.heardTo, newest });
       await sleep(limits.watchPollMs, clock, signal);
     }
   }

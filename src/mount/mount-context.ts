@@ -13,11 +13,11 @@ import { invalidateInode, invalidateName } from './core/answer.ts';
 import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
 import type { KernelRequest } from './core/request.ts';
 import type { KernelDevice } from './device.ts';
-import type { Of } from './held/core/judge.ts';
-import { HeldFiles, type MountFiles } from './held/held-files.ts';
-import type { ToldChange } from './held/leased-tree.ts';
+import type { OperationOfKind } from './held/core/judge.ts';
+import { LeasedFiles, type MountFiles } from './held/held-files.ts';
+import type { CommittedChange } from './held/leased-tree.ts';
 import { ProgramRuns } from './program-runs.ts';
-import { type MountUser, shownToKernel } from './core/own-ids.ts';
+import { type MountUser, toLocalIds } from './core/own-ids.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 
 export interface MountOptions {
@@ -62,7 +62,7 @@ export class MountContext {
   readonly attributes: AttributeCache;
   readonly deps: Omit<MountDeps, 'remote'> & { readonly remote: MountFiles };
   /** Absent: the trackers know every change. */
-  readonly held: HeldFiles | undefined;
+  readonly held: LeasedFiles | undefined;
   readonly #options: MountOptions;
   /** `index/ino` of changes that were made here. */
   readonly #own = new Set<string>();
@@ -102,7 +102,7 @@ export class MountContext {
 
   /** With the ids that the kernel is told. */
   shown<Seen extends { readonly info: NodeInfo }>(seen: Seen): Seen {
-    return this.own === undefined ? seen : { ...seen, info: shownToKernel(seen.info, this.own) };
+    return this.own === undefined ? seen : { ...seen, info: toLocalIds(seen.info, this.own) };
   }
 
   /** With the ids of the mount's key. */
@@ -143,7 +143,7 @@ export class MountContext {
   }
 
   /** A shortcut of `runFor`. False: nothing was changed. */
-  removeAtOnce(caller: { readonly thread: number; readonly uid: number }, removal: Of<'remove'>): boolean {
+  removeAtOnce(caller: { readonly thread: number; readonly uid: number }, removal: OperationOfKind<'remove'>): boolean {
     const outcome = this.held?.maybeRemoveAtOnce(removal, this.#runs.operationOf(caller));
     if (outcome === undefined) return false;
     if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);
@@ -191,16 +191,16 @@ export class MountContext {
     return this.#notices;
   }
 
-  #hold({ remote, clock, warn }: MountDeps): HeldFiles {
+  #hold({ remote, clock, warn }: MountDeps): LeasedFiles {
     const { trees: leases, contents } = remote;
     const pathOf = (ino: Ino): string | undefined => {
       const node = this.table.ofIno(ino);
       return node === undefined ? undefined : this.table.pathOf(node);
     };
-    return new HeldFiles({ user: this.own?.user, remote, leases, contents, clock, warn, pathOf, told: (changes, index) => this.#told(changes, index), lost: (paths, inos) => this.#lose(paths, inos) });
+    return new LeasedFiles({ user: this.own?.user, remote, leases, contents, clock, warn, pathOf, onCommitted: (changes, index) => this.#told(changes, index), lost: (paths, inos) => this.#lose(paths, inos) });
   }
 
-  #told(changes: readonly ToldChange[], index: LogIndex): void {
+  #told(changes: readonly CommittedChange[], index: LogIndex): void {
     for (const { ino, before } of changes) {
       const node = this.table.ofIno(ino);
       if (node?.info.version === before) node.info = { ...node.info, version: index };

@@ -12,7 +12,7 @@ import { FileCalls } from './file-calls.ts';
 import { MountContext } from './mount-context.ts';
 import { NameCalls } from './name-calls.ts';
 import { ReadBlocks } from './read-blocks.ts';
-import { Refused } from './refused.ts';
+import { ErrnoError } from './refused.ts';
 
 const { signal } = new AbortController();
 
@@ -55,7 +55,7 @@ test('RENAME_EXCHANGE fails with EINVAL if the cluster does not support it yet',
     await names.rename(from, to, renameFlags.exchange, { uid: 0, gid: 0, thread: 1 });
     assert.unreachable();
   } catch (error) {
-    assert.is(error instanceof Refused && error.errno, 'EINVAL');
+    assert.is(error instanceof ErrnoError && error.errno, 'EINVAL');
   }
 });
 

@@ -15,7 +15,7 @@ import { defaultClass, parseStorageClass } from '../model/storage-class.ts';
 import type { AttributeCalls } from './attribute-calls.ts';
 import { listed, listedBytes, programKindOf, type Sight, type Space } from './core/answer.ts';
 import type { KernelNode, Place } from './core/node-table.ts';
-import { type SpecialFile, storedFacts, withFacts } from './core/posix-facts.ts';
+import { type SpecialFile, storedPosixMetadata, withPosixMetadata } from './core/posix-facts.ts';
 import { renameFlags, version } from './core/protocol.ts';
 import { setGidBit } from './core/set-ids.ts';
 import { DirectoryListing } from './directory-listing.ts';
@@ -23,7 +23,7 @@ import type { Entries } from './held/held-files.ts';
 import type { FileCalls } from './file-calls.ts';
 import type { MountContext } from './mount-context.ts';
 import type { OpenFile } from './open-file.ts';
-import { Refused } from './refused.ts';
+import { ErrnoError } from './refused.ts';
 
 /** Who asks. */
 export interface Caller {
@@ -122,8 +122,8 @@ export class NameCalls {
     const publish = this.#emptyFile({ parent, name }, mode, caller);
     const { path, attributes } = publish;
     if (special === undefined) return this.#created({ parent, name }, publish, await this.#context.run(publish));
-    const extended = withFacts([], { special });
-    const done = await this.#context.run(publish, { kind: 'set-extended', path, follow: 'never', ...storedFacts(extended) });
+    const extended = withPosixMetadata([], { special });
+    const done = await this.#context.run(publish, { kind: 'set-extended', path, follow: 'never', ...storedPosixMetadata(extended) });
     return this.#fresh({ parent, name }, 'file', { ...attributes, extended }, done);
   }
 
@@ -153,7 +153,7 @@ export class NameCalls {
 
   async rename(from: Place, to: Place, flags: number, caller: Caller): Promise<void> {
     if (flags === renameFlags.exchange) return this.#exchange(from, to, caller);
-    if ((flags & ~renameFlags.never) !== 0) throw new Refused('EINVAL');
+    if ((flags & ~renameFlags.never) !== 0) throw new ErrnoError('EINVAL');
     const paths = { from: this.#pathIn(from), to: this.#pathIn(to) };
     const replaced = to.parent.children.get(to.name);
     const moved = from.parent.children.get(from.name);
@@ -182,7 +182,7 @@ export class NameCalls {
   async #exchange(from: Place, to: Place, caller: Caller): Promise<void> {
     const operation = { kind: 'rename', from: this.#pathIn(from), to: this.#pathIn(to), replace: 'exchange' } as const;
     await this.#context.runFor(caller, operation).catch((error: unknown) => {
-      throw isOffshoreError(error, 'version-unsupported') ? new Refused('EINVAL') : error;
+      throw isOffshoreError(error, 'version-unsupported') ? new ErrnoError('EINVAL') : error;
     });
     this.#context.table.swap(from, to);
   }
@@ -331,7 +331,7 @@ export class NameCalls {
   }
 
   #pathIn({ parent, name }: Place): string {
-    if (exceedsUtf8(name, limits.nameBytesMax)) throw new Refused('ENAMETOOLONG');
+    if (exceedsUtf8(name, limits.nameBytesMax)) throw new ErrnoError('ENAMETOOLONG');
     return joinPath(this.#context.pathOf(parent), name);
   }
 }

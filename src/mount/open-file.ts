@@ -9,7 +9,7 @@ import type { DraftStart, Receipt, RemoteFile } from '../client/remote-files.ts'
 import type { NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange } from '../model/operation.ts';
 import type { KernelNode } from './core/node-table.ts';
-import { storedFacts } from './core/posix-facts.ts';
+import { storedPosixMetadata } from './core/posix-facts.ts';
 import { withoutSetIds } from '../model/permission.ts';
 import type { DraftOwner, MountDraft } from './held/mount-draft.ts';
 import type { MountContext } from './mount-context.ts';
@@ -307,7 +307,7 @@ export class OpenFile implements DraftOwner {
     const before = this.info;
     const taken = this.#held;
     const { extended: held, ...attributes } = { mtimeMs: this.#changedMs, ...this.#held };
-    const { name, value } = storedFacts(held);
+    const { name, value } = storedPosixMetadata(held);
     const receipt = await draft.publish(path, { signal: this.#context.forever, doneMs: this.#touchedMs, attributes, ...(value === undefined ? {} : { extended: [{ name, value }] }) });
     this.#notePublished(before, receipt);
     if (draft.merges !== merges) {

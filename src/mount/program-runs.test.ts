@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { ManualClock } from '../../test/support/manual-clock.ts';
 import { limits } from '../base/limits.ts';
 import { seededRng } from '../base/rng.ts';
-import { isOfMachine } from '../model/operation-origin.ts';
+import { isFromMachine } from '../model/operation-origin.ts';
 import { ProgramRuns } from './program-runs.ts';
 
 test('all threads of a process share one operation id until the process pauses', async () => {
@@ -16,7 +16,7 @@ test('all threads of a process share one operation id until the process pauses',
   await clock.advance(limits.mountRunPauseMs);
   assert.is(runs.operationOf({ thread: 52, uid: 7 }), first);
   assert.is.not(runs.operationOf({ thread: 60, uid: 7 }), first, 'another program');
-  assert.ok(isOfMachine(first, { machine: machineOf(7), maker: 'program' }));
+  assert.ok(isFromMachine(first, { machine: machineOf(7), maker: 'program' }));
 
   await clock.advance(limits.mountRunPauseMs + 1);
   assert.is.not(runs.operationOf({ thread: 51, uid: 7 }), first);

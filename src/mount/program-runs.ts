@@ -6,7 +6,7 @@ import { limits } from '../base/limits.ts';
 import { LruCache } from '../base/lru-cache.ts';
 import type { Rng } from '../base/rng.ts';
 import type { OperationId } from '../model/operation.ts';
-import { drawOperation, drawSession } from '../model/operation-origin.ts';
+import { generateOperationId, generateSessionTag } from '../model/operation-origin.ts';
 import type { KernelDevice } from './device.ts';
 
 export interface ProgramRunsDeps {
@@ -17,7 +17,7 @@ export interface ProgramRunsDeps {
   readonly machineOf: (uid: number) => string;
 }
 
-interface Run {
+interface ProgramRun {
   readonly operation: OperationId;
   lastMs: number;
 }
@@ -26,11 +26,11 @@ export class ProgramRuns {
   readonly #deps: ProgramRunsDeps;
   readonly #session: string;
   /** Keyed by process. */
-  readonly #runs = new LruCache<number, Run>(limits.mountRunsMax);
+  readonly #runs = new LruCache<number, ProgramRun>(limits.mountRunsMax);
 
   constructor(deps: ProgramRunsDeps) {
     this.#deps = deps;
-    this.#session = drawSession(deps.rng);
+    this.#session = generateSessionTag(deps.rng);
   }
 
   /** The operation that a change of this thread belongs to. */
@@ -38,16 +38,16 @@ export class ProgramRuns {
     const { device, clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     const process = device.processOf(thread);
-    const known = this.#runs.get(process);
-    const isOver = known === undefined || nowMs - known.lastMs > limits.mountRunPauseMs;
-    const run = isOver ? { operation: this.#draw(uid), lastMs: nowMs } : known;
+    const previous = this.#runs.get(process);
+    const isExpired = previous === undefined || nowMs - previous.lastMs > limits.mountRunPauseMs;
+    const run = isExpired ? { operation: this.#generateId(uid), lastMs: nowMs } : previous;
     run.lastMs = nowMs;
     this.#runs.set(process, run);
     return run.operation;
   }
 
-  #draw(uid: number): OperationId {
-    return drawOperation(
+  #generateId(uid: number): OperationId {
+    return generateOperationId(
       { machine: this.#deps.machineOf(uid), maker: 'program', session: this.#session },
       this.#deps.rng,
     );

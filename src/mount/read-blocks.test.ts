@@ -71,16 +71,16 @@ test('a failed read is retried by the next reader', async () => {
 
 test('blocks that miss the cache are fetched and added to it', async () => {
   const { drive, files } = fakeWorld();
-  const kept: number[] = [];
+  const cached: number[] = [];
   const cache = {
     read: async () => undefined,
-    keep: (_id: string, start: number, found: Uint8Array) => void kept.push(start, found.length),
+    keep: (_id: string, start: number, found: Uint8Array) => void cached.push(start, found.length),
   };
   await drive(files.upload(fileOf(bytes.slice(0, 5000)), '/g', { signal }));
   const file = await drive(files.open('/g', signal));
   const parts = await drive(new ReadBlocks(signal, cache).read(file, { start: 10, end: 4000 }, signal));
   assert.equal(Buffer.concat(parts), Buffer.from(bytes.slice(10, 4000)));
-  assert.equal(kept, [0, 2048, 0, 2048, 0, 904]);
+  assert.equal(cached, [0, 2048, 0, 2048, 0, 904]);
 });
 
 test.run();

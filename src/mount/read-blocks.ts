@@ -8,7 +8,7 @@ import { limits } from '../base/limits.ts';
 import { LruCache } from '../base/lru-cache.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
 import type { RemoteFile } from '../client/remote-files.ts';
-import { afterRead, type BlockRange, fetchTo, missingRanges, type Run } from './blocks/core/read-ahead.ts';
+import { afterRead, type BlockRange, readAheadEnd, missingRanges, type SequentialRun } from './blocks/core/read-ahead.ts';
 
 const { blockBytes } = limits;
 
@@ -23,7 +23,7 @@ interface HeldVersion {
   readonly key: string;
   /** By the number of each of their blocks. */
   readonly pieces: Map<number, Piece>;
-  runs: readonly Run[];
+  runs: readonly SequentialRun[];
 }
 
 export class ReadBlocks {
@@ -78,7 +78,7 @@ export class ReadBlocks {
     const version = this.#versionOf(file);
     const runs = afterRead(version.runs, read);
     version.runs = runs;
-    const wanted = { first: read.first, next: Math.max(read.next, fetchTo(runs[0], Math.ceil(file.node.bytes / blockBytes))) };
+    const wanted = { first: read.first, next: Math.max(read.next, readAheadEnd(runs[0], Math.ceil(file.node.bytes / blockBytes))) };
     const coming = missingRanges(wanted, (block) => version.pieces.has(block)).map((range) => this.#fetch(file, version, range));
     const pieces = new Set<Piece>();
     for (let block = read.first; block < read.next; block += 1) {

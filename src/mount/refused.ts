@@ -2,7 +2,7 @@
 
 import type { Errno } from './core/errno.ts';
 
-export class Refused extends Error {
+export class ErrnoError extends Error {
   readonly errno: Errno;
 
   constructor(errno: Errno) {

@@ -10,7 +10,7 @@ import { NodeTable } from './core/node-table.ts';
 import { FileCalls } from './file-calls.ts';
 import { MountContext } from './mount-context.ts';
 import { ReadBlocks } from './read-blocks.ts';
-import { SyncRuns } from './sync-runs.ts';
+import { SyncBatcher } from './sync-runs.ts';
 
 const { signal } = new AbortController();
 
@@ -26,7 +26,7 @@ async function newMount() {
     warn: () => {},
   };
   const files = new FileCalls(new MountContext({ cacheMs: 0 }, table, deps), new ReadBlocks(signal));
-  const runs = new SyncRuns({ files: () => files.all, isLocked: ({ node }) => table.pathOf(node) === '/locked' });
+  const batcher = new SyncBatcher({ files: () => files.all, isLocked: ({ node }) => table.pathOf(node) === '/locked' });
   const handles = new Map<string, number>();
   return {
     /** Creates a file that contains `before`, then opens it and writes `new`. */
@@ -35,15 +35,15 @@ async function newMount() {
       const old = { kind: 'inline', bytes: encodeUtf8(before) } as const;
       await remote.run([{ kind: 'publish', path, content: old, attributes: {}, parents: 'must-exist' }], { signal });
       const node = table.enter({ parent: table.root, name }, await remote.stat(path, 'never', signal));
-      const wish = { access: 'write', writes: 'placed', content, existing: 'taken' } as const;
-      const { handle } = await files.open(node, wish, signal);
+      const options = { access: 'write', writes: 'placed', content, existing: 'taken' } as const;
+      const { handle } = await files.open(node, options, signal);
       handles.set(name, handle);
-      runs.noteWrite(thread);
+      batcher.recordWrite(thread);
       await files.write(handle, { offset: 0, data: encodeUtf8('new'), origin: 'program', privileges: 'kept' }, thread);
     },
     async sync(name: string) {
       const handle = handles.get(name) as number;
-      await runs.maybeSyncOthers(files.fileOf(handle), 1);
+      await batcher.maybeSyncOthers(files.fileOf(handle), 1);
       await files.sync(handle);
     },
     texts: (...names: string[]) =>

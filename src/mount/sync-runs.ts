@@ -5,22 +5,22 @@ import { ignoreOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { OpenFile } from './open-file.ts';
 
-export interface SyncRunsDeps {
+export interface SyncBatcherDeps {
   readonly files: () => Iterable<OpenFile>;
   /** The lock logic decides when a locked file is published. */
   readonly isLocked: (file: OpenFile) => boolean;
 }
 
-export class SyncRuns {
-  readonly #deps: SyncRunsDeps;
+export class SyncBatcher {
+  readonly #deps: SyncBatcherDeps;
   /** Threads that have not written since they synced an edited file. */
   readonly #syncing = new Set<number>();
 
-  constructor(deps: SyncRunsDeps) {
+  constructor(deps: SyncBatcherDeps) {
     this.#deps = deps;
   }
 
-  noteWrite(thread: number): void {
+  recordWrite(thread: number): void {
     this.#syncing.delete(thread);
   }
 

@@ -5,7 +5,7 @@ import type { Clock } from '../base/clock.ts';
 import { day, minute } from '../base/limits.ts';
 import type { OpenMetrics } from './metrics.ts';
 
-export interface Minute {
+export interface MinuteMetrics {
   readonly minute: number;
   requests: number;
   /** The total duration of the requests, excluding long polls. */
@@ -16,11 +16,11 @@ export interface Minute {
   freeBytes?: number;
 }
 
-const waiting: ReadonlySet<unknown> = new Set(['watch', 'feed', 'lease', 'live']);
+const longPollRoutes: ReadonlySet<unknown> = new Set(['watch', 'feed', 'lease', 'live']);
 
 export function withLastDay(metrics: OpenMetrics, clock: Clock): OpenMetrics {
-  const minutes: Minute[] = [];
-  const now = (): Minute => {
+  const minutes: MinuteMetrics[] = [];
+  const currentRow = (): MinuteMetrics => {
     const number = Math.max(0, Math.floor(clock.wallMs() / minute));
     const last = minutes.at(-1);
     if (last?.minute === number) return last;
@@ -33,18 +33,18 @@ export function withLastDay(metrics: OpenMetrics, clock: Clock): OpenMetrics {
     lastDay: () => minutes,
     count: (name, labels, by = 1) => {
       metrics.count(name, labels, by);
-      if (name === 'offshore_chunks_repaired_total') now().repaired += by;
+      if (name === 'offshore_chunks_repaired_total') currentRow().repaired += by;
       if (name === 'offshore_body_bytes_total')
-        now()['direction' in labels && labels.direction === 'in' ? 'bytesIn' : 'bytesOut'] += by;
+        currentRow()['direction' in labels && labels.direction === 'in' ? 'bytesIn' : 'bytesOut'] += by;
     },
     set: (name, labels, value) => {
       metrics.set(name, labels, value);
-      if (name === 'offshore_store_free_bytes') now().freeBytes = value;
+      if (name === 'offshore_store_free_bytes') currentRow().freeBytes = value;
     },
     observe: (name, labels, value) => {
       metrics.observe(name, labels, value);
-      if (name !== 'offshore_request_seconds' || ('route' in labels && waiting.has(labels.route))) return;
-      const row = now();
+      if (name !== 'offshore_request_seconds' || ('route' in labels && longPollRoutes.has(labels.route))) return;
+      const row = currentRow();
       row.requests += 1;
       row.seconds += value;
     },

@@ -6,7 +6,7 @@ import { unreachable } from '../base/assert.ts';
 import { limits } from '../base/limits.ts';
 import { metricRows, type MetricName, type MetricRow } from './catalogue.ts';
 import type { DelaySummary, TimerDelays } from './timer-delays.ts';
-import type { Minute } from './last-day.ts';
+import type { MinuteMetrics } from './last-day.ts';
 
 type NamesOf<Kind extends string> = { [Name in MetricName]: (typeof metricRows)[Name]['kind'] extends Kind ? Name : never }[MetricName];
 type Labels<Name extends MetricName> = { readonly [Label in (typeof metricRows)[Name]['labels'][number]]: string | number };
@@ -22,7 +22,7 @@ export interface OpenMetrics extends Metrics {
   /** Prometheus text format, the process's own metrics included. */
   text(): Promise<string>;
   readonly contentType: string;
-  readonly lastDay?: () => readonly Minute[];
+  readonly lastDay?: () => readonly MinuteMetrics[];
 }
 
 interface Sample {

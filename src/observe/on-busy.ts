@@ -12,8 +12,8 @@ export function countSyncs(clock: Pick<Clock, 'monotonicMs'>, onBusy: () => void
     if (isBusy) return;
     const nowMs = clock.monotonicMs();
     timesMs.push(nowMs);
-    const burstBeganMs = timesMs.at(-limits.busyBurstSyncs) ?? Number.NEGATIVE_INFINITY;
-    isBusy = timesMs.length === limits.busySyncs || nowMs - burstBeganMs <= limits.busyBurstMs;
+    const burstStartMs = timesMs.at(-limits.busyBurstSyncs) ?? Number.NEGATIVE_INFINITY;
+    isBusy = timesMs.length === limits.busySyncs || nowMs - burstStartMs <= limits.busyBurstMs;
     if (isBusy) onBusy();
   };
 }

@@ -11,8 +11,8 @@ function setUp(): { readonly delays: TimerDelays; fire(lateMs: number): void } {
   const clock: Clock = {
     monotonicMs: () => nowMs,
     wallMs: () => 0,
-    schedule: (_delayMs, given) => {
-      call = given;
+    schedule: (_delayMs, callback) => {
+      call = callback;
       return () => undefined;
     },
   };

@@ -25,11 +25,11 @@ export class TimerDelays {
     this.clock = {
       monotonicMs: () => clock.monotonicMs(),
       wallMs: () => clock.wallMs(),
-      schedule: (delayMs, call) => {
+      schedule: (delayMs, callback) => {
         const dueMs = clock.monotonicMs() + delayMs;
         return clock.schedule(delayMs, () => {
-          this.#note(clock.monotonicMs() - dueMs);
-          call();
+          this.#record(clock.monotonicMs() - dueMs);
+          callback();
         });
       },
     };
@@ -38,15 +38,23 @@ export class TimerDelays {
   /** Statistics of the latest delays, in seconds. All are 0 until a timer has fired. */
   summary(): DelaySummary {
     const sorted = [...this.#delaysMs].sort((a, b) => a - b);
-    const at = (share: number): number =>
+    const quantile = (share: number): number =>
       (sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? 0) / 1000;
     const mean = sorted.reduce((sum, each) => sum + each, 0) / Math.max(1, sorted.length);
     const variance = sorted.reduce((sum, each) => sum + (each - mean) ** 2, 0) / Math.max(1, sorted.length);
     const stddev = Math.sqrt(variance) / 1000;
-    return { min: at(0), max: at(1), mean: mean / 1000, stddev, p50: at(0.5), p90: at(0.9), p99: at(0.99) };
+    return {
+      min: quantile(0),
+      max: quantile(1),
+      mean: mean / 1000,
+      stddev,
+      p50: quantile(0.5),
+      p90: quantile(0.9),
+      p99: quantile(0.99),
+    };
   }
 
-  #note(delayMs: number): void {
+  #record(delayMs: number): void {
     this.#delaysMs[this.#next] = Math.max(0, delayMs);
     this.#next = (this.#next + 1) % limits.timerDelaysKept;
   }

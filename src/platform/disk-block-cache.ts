@@ -24,7 +24,7 @@ export interface DiskCacheOptions {
 
 type CachedId = ChunkId | ContentId;
 
-interface KeptFile {
+interface CacheFile {
   readonly path: string;
   /** The disk space that it occupies. */
   readonly bytes: number;
@@ -33,22 +33,23 @@ interface KeptFile {
 }
 
 /** A different file format must use a different directory name. */
-const ownFolder = 'offshore-blocks-1';
+const cacheDirectoryName = 'offshore-blocks-1';
 /** The header of each block: its length, then its checksum. */
-const headBytes = 8;
+const headerBytes = 8;
 /** The usual allocation unit of a file system. */
 const pageBytes = 4096;
 
 /** Throws if the directory cannot be used. */
 export async function openDiskCache({ folder, bytesMax }: DiskCacheOptions): Promise<BlockCache> {
-  const own = join(folder, ownFolder);
-  const probe = join(own, `probe-${process.pid}`);
+  const cacheDirectory = join(folder, cacheDirectoryName);
+  const probe = join(cacheDirectory, `probe-${process.pid}`);
   try {
-    await makeFolder(folder);
-    await makeFolder(own);
-    const { uid, mode } = await fs.lstat(own);
+    await ensureDirectory(folder);
+    await ensureDirectory(cacheDirectory);
+    const { uid, mode } = await fs.lstat(cacheDirectory);
     // Programs receive these bytes as cluster data, so no other user may be able to write them.
-    if (uid !== process.getuid?.() || (mode & 0o022) !== 0) throw new Error(`${own} is writable by other users`);
+    if (uid !== process.getuid?.() || (mode & 0o022) !== 0)
+      throw new Error(`${cacheDirectory} is writable by other users`);
     await fs.writeFile(probe, '');
     await fs.rm(probe);
   } catch (error) {
@@ -58,32 +59,32 @@ export async function openDiskCache({ folder, bytesMax }: DiskCacheOptions): Pro
       { message: `${folder} cannot be used as a cache: ${reasonOf(error)}` },
     );
   }
-  return new DiskBlockCache(own, bytesMax);
+  return new DiskBlockCache(cacheDirectory, bytesMax);
 }
 
 class DiskBlockCache implements BlockCache {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #bytesMax: number;
   /** Bytes written since the last scan of the directory. Starts as infinity to force a first scan. */
   #newBytes = Number.POSITIVE_INFINITY;
-  #lookedMs = Number.NEGATIVE_INFINITY;
-  #waitingBytes = 0;
+  #scannedMs = Number.NEGATIVE_INFINITY;
+  #queuedBytes = 0;
   #writing: Promise<void> = Promise.resolve();
 
-  constructor(folder: string, bytesMax: number) {
-    this.#folder = folder;
+  constructor(directory: string, bytesMax: number) {
+    this.#directory = directory;
     this.#bytesMax = bytesMax;
   }
 
   async read(id: CachedId, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
     const first = range.start / limits.blockBytes;
     const bytes = new Uint8Array(range.end - range.start);
-    const heads = new Uint8Array(Math.ceil(bytes.length / limits.blockBytes) * headBytes);
+    const headers = new Uint8Array(Math.ceil(bytes.length / limits.blockBytes) * headerBytes);
     try {
       const file = await fs.open(this.#pathOf(id), constants.O_RDONLY);
       try {
-        await file.readv(placesOf(heads, bytes), offsetOf(first));
-        if (!equalBytes(heads, headsOf(id, first, bytes))) return undefined;
+        await file.readv(interleave(headers, bytes), offsetOf(first));
+        if (!equalBytes(headers, headersOf(id, first, bytes))) return undefined;
         const now = new Date(nodeClock.wallMs());
         await file.utimes(now, now);
         return bytes;
@@ -96,22 +97,22 @@ class DiskBlockCache implements BlockCache {
   }
 
   keep(id: CachedId, start: number, bytes: Uint8Array): void {
-    if (this.#waitingBytes + bytes.length > limits.diskCacheWaitingBytesMax) return;
-    this.#waitingBytes += bytes.length;
+    if (this.#queuedBytes + bytes.length > limits.diskCacheWaitingBytesMax) return;
+    this.#queuedBytes += bytes.length;
     this.#writing = this.#writing.then(async () => {
       // If the disk is full or broken, the block is not cached, and reads are unaffected.
       await this.#write(id, start / limits.blockBytes, bytes).catch(() => undefined);
-      this.#waitingBytes -= bytes.length;
+      this.#queuedBytes -= bytes.length;
     });
   }
 
   async #write(id: CachedId, first: number, bytes: Uint8Array): Promise<void> {
-    if (!(await this.#hasRoom())) return;
+    if (!(await this.#ensureFreeSpace())) return;
     const path = this.#pathOf(id);
-    await makeFolder(dirname(path));
+    await ensureDirectory(dirname(path));
     const file = await fs.open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
     try {
-      await file.writev(placesOf(headsOf(id, first, bytes), bytes), offsetOf(first));
+      await file.writev(interleave(headersOf(id, first, bytes), bytes), offsetOf(first));
     } finally {
       await file.close();
     }
@@ -120,32 +121,32 @@ class DiskBlockCache implements BlockCache {
   }
 
   /** Whether the disk has enough free space for other users. Periodically scans the directory and evicts files. */
-  async #hasRoom(): Promise<boolean> {
-    const { bsize, blocks, bavail } = await fs.statfs(this.#folder);
+  async #ensureFreeSpace(): Promise<boolean> {
+    const { bsize, blocks, bavail } = await fs.statfs(this.#directory);
     // A tracker or seeder on this disk stops accepting writes at half this much free space.
     const left = 2 * Math.min(limits.diskLowBytes, limits.diskLowShare * blocks * bsize);
-    const lacking = left - bavail * bsize;
-    const isLongAgo = nodeClock.monotonicMs() - this.#lookedMs >= limits.diskCacheLookMs;
-    if (this.#newBytes >= limits.diskCacheStepShare * this.#bytesMax || (lacking > 0 && isLongAgo)) {
-      await this.#giveUp(lacking);
+    const shortfallBytes = left - bavail * bsize;
+    const isScanDue = nodeClock.monotonicMs() - this.#scannedMs >= limits.diskCacheLookMs;
+    if (this.#newBytes >= limits.diskCacheStepShare * this.#bytesMax || (shortfallBytes > 0 && isScanDue)) {
+      await this.#evict(shortfallBytes);
       this.#newBytes = 0;
-      this.#lookedMs = nodeClock.monotonicMs();
+      this.#scannedMs = nodeClock.monotonicMs();
     }
-    return lacking <= 0;
+    return shortfallBytes <= 0;
   }
 
   /**
-   * Evicts the least recently used files, until `lacking` bytes are freed and two processes can both write for a while
+   * Evicts the least recently used files, until `shortfallBytes` bytes are freed and two processes can both write for a while
    * within the limit.
    */
-  async #giveUp(lacking: number): Promise<void> {
+  async #evict(shortfallBytes: number): Promise<void> {
     let sum = 0;
     const bySecond = new Map<number, number>();
     for await (const { bytes, second } of this.#files()) {
       sum += bytes;
       bySecond.set(second, (bySecond.get(second) ?? 0) + bytes);
     }
-    let excess = Math.max(lacking, sum - (1 - 2 * limits.diskCacheStepShare) * this.#bytesMax);
+    let excess = Math.max(shortfallBytes, sum - (1 - 2 * limits.diskCacheStepShare) * this.#bytesMax);
     if (excess <= 0) return;
     // Evict all files last used before this second, and as many as necessary of those last used during it.
     let last = Number.POSITIVE_INFINITY;
@@ -163,53 +164,53 @@ class DiskBlockCache implements BlockCache {
     }
   }
 
-  async *#files(): AsyncGenerator<KeptFile, void, undefined> {
-    for (const folder of await fs.readdir(this.#folder, { withFileTypes: true })) {
-      if (!folder.isDirectory()) continue;
-      for await (const { name } of await fs.opendir(join(this.#folder, folder.name))) {
-        const path = join(this.#folder, folder.name, name);
+  async *#files(): AsyncGenerator<CacheFile, void, undefined> {
+    for (const directory of await fs.readdir(this.#directory, { withFileTypes: true })) {
+      if (!directory.isDirectory()) continue;
+      for await (const { name } of await fs.opendir(join(this.#directory, directory.name))) {
+        const path = join(this.#directory, directory.name, name);
         // Another process may have removed it.
-        const found = await fs.lstat(path).catch(() => undefined);
-        if (found !== undefined) yield { path, bytes: found.blocks * 512, second: Math.floor(found.mtimeMs / 1000) };
+        const stats = await fs.lstat(path).catch(() => undefined);
+        if (stats !== undefined) yield { path, bytes: stats.blocks * 512, second: Math.floor(stats.mtimeMs / 1000) };
       }
     }
   }
 
   #pathOf(id: CachedId): string {
-    return join(this.#folder, id.slice(0, 2), id);
+    return join(this.#directory, id.slice(0, 2), id);
   }
 }
 
 /** An existing path is accepted. If it is unusable, the first write into it fails. */
-async function makeFolder(path: string): Promise<void> {
+async function ensureDirectory(path: string): Promise<void> {
   await fs.mkdir(path, { mode: 0o700 }).catch((error: unknown) => {
     if (errnoCodeOf(error) !== 'EEXIST') throw error;
   });
 }
 
 function offsetOf(block: number): number {
-  return block * (headBytes + limits.blockBytes);
+  return block * (headerBytes + limits.blockBytes);
 }
 
 /** Interleaves headers and blocks in their on-disk order. */
-function placesOf(heads: Uint8Array, bytes: Uint8Array): Uint8Array[] {
+function interleave(headers: Uint8Array, bytes: Uint8Array): Uint8Array[] {
   const parts: Uint8Array[] = [];
-  for (let at = 0, head = 0; at < bytes.length; at += limits.blockBytes, head += headBytes) {
-    parts.push(heads.subarray(head, head + headBytes), bytes.subarray(at, at + limits.blockBytes));
+  for (let at = 0, head = 0; at < bytes.length; at += limits.blockBytes, head += headerBytes) {
+    parts.push(headers.subarray(head, head + headerBytes), bytes.subarray(at, at + limits.blockBytes));
   }
   return parts;
 }
 
 /** The checksum also covers the id and the block number. */
-function headsOf(id: CachedId, first: number, bytes: Uint8Array): Uint8Array {
+function headersOf(id: CachedId, first: number, bytes: Uint8Array): Uint8Array {
   const count = Math.ceil(bytes.length / limits.blockBytes);
-  const heads = new DataView(new ArrayBuffer(count * headBytes));
+  const headers = new DataView(new ArrayBuffer(count * headerBytes));
   for (let i = 0; i < count; i += 1) {
     const block = bytes.subarray(i * limits.blockBytes, (i + 1) * limits.blockBytes);
-    heads.setUint32(i * headBytes, block.length);
-    heads.setUint32(i * headBytes + 4, crc32(block, crc32(`${id}/${first + i}`)));
+    headers.setUint32(i * headerBytes, block.length);
+    headers.setUint32(i * headerBytes + 4, crc32(block, crc32(`${id}/${first + i}`)));
   }
-  return new Uint8Array(heads.buffer);
+  return new Uint8Array(headers.buffer);
 }
 
 function reasonOf(error: unknown): string {

@@ -34,7 +34,7 @@ test('a pooled buffer is hashed without a copy and stays in the pool; other memo
 
   assert.equal([moved.chunk, kept.chunk], Array(2).fill(hashInline(sent).chunk));
   assert.equal([pooled.length, sent.equals(moved.bytes), kept.bytes === sent], [0, true, true]);
-  chunkBuffers.giveBack(moved.bytes);
+  chunkBuffers.release(moved.bytes);
   assert.is(chunkBuffers.take(700_001)?.buffer, moved.bytes.buffer);
   await pool.close();
 });

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { chunkBuffers } from '../async/chunk-buffers.ts';
-import { registerSpareMemory } from '../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../async/spare-memory.ts';
 import { mustExist } from '../base/assert.ts';
 import { OffshoreError } from '../base/errors.ts';
 import type { ChunkId } from '../base/ids.ts';
@@ -90,7 +90,7 @@ class ThreadPool implements HashPool {
   constructor(threads: number, unthreadedBytesMax: number) {
     this.#unthreadedBytesMax = unthreadedBytesMax;
     this.#threadsMax = threads;
-    registerSpareMemory(this);
+    registerReclaimableMemory(this);
   }
 
   /** Ends the threads that have no job; the next job starts another. */
@@ -106,7 +106,7 @@ class ThreadPool implements HashPool {
 
   async nameOwned(owned: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly bytes: Uint8Array }> {
     // Other memory may be part of something larger.
-    if (!chunkBuffers.isLent(owned)) return { chunk: await this.name(owned), bytes: owned };
+    if (!chunkBuffers.isCheckedOut(owned)) return { chunk: await this.name(owned), bytes: owned };
     const { chunk, bytes = owned } = await this.#enqueue(owned, 'name', 'transferred');
     chunkBuffers.adopt(bytes);
     return { chunk, bytes };

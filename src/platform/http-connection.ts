@@ -11,8 +11,8 @@ import type { Answer, Headers, Message } from '../protocol/send.ts';
 import { callsProtocol, encodeRequest } from '../protocol/call-frame.ts';
 import { pagesProtocol } from '../protocol/page-frame.ts';
 import { routes } from '../protocol/routes.ts';
-import { FrameAnswerReader } from './calls/frame-answer.ts';
-import { SocketPageLine } from './calls/socket-page-line.ts';
+import { FrameResponseReader } from './calls/frame-answer.ts';
+import { SocketPageConnection } from './calls/socket-page-line.ts';
 import { writeParts } from './calls/write-parts.ts';
 import { AnswerReader, type WholeAnswer } from './http-answer.ts';
 import type { PeerCertificate } from '../security/peers.ts';
@@ -46,9 +46,9 @@ export class HttpConnection {
   readonly #socket: Socket;
   readonly #http = new AnswerReader();
   /** Set once the connection carries frames. */
-  #frames: FrameAnswerReader | undefined;
+  #frames: FrameResponseReader | undefined;
   /** Set once the connection carries page frames, and no more messages. */
-  #line: SocketPageLine | undefined;
+  #line: SocketPageConnection | undefined;
   #wantsLine = false;
   /** Responses that offered frames; negative once the node has refused the switch. */
   #offers = 0;
@@ -157,7 +157,7 @@ export class HttpConnection {
     this.#isAsked = false;
     if (next !== undefined) {
       this.#next = undefined;
-      if (answer.status === 101) this.#frames = new FrameAnswerReader(this.#http.buffer);
+      if (answer.status === 101) this.#frames = new FrameResponseReader(this.#http.buffer);
       else this.#offers = Number.NEGATIVE_INFINITY;
       return connection === 'ends' ? this.#fail('unreachable', 'connection closed during the protocol upgrade') : this.#send(next);
     }
@@ -167,7 +167,7 @@ export class HttpConnection {
     if (connection === 'ends' || this.#unsent > 0) this.#socket.destroy();
     // What is kept for later must not keep the process.
     else this.#socket.unref();
-    if (this.#wantsLine && answer.status === 101) this.#line = new SocketPageLine(this.#socket, this.#clock);
+    if (this.#wantsLine && answer.status === 101) this.#line = new SocketPageConnection(this.#socket, this.#clock);
     pending?.(this.#line === undefined ? answer : { ...answer, line: this.#line });
   }
 

@@ -12,9 +12,9 @@ import { callsProtocol } from '../protocol/call-frame.ts';
 import { routes } from '../protocol/routes.ts';
 import { FramedConnection, type FramedRequest } from './calls/framed-connection.ts';
 import { evictIdleConnections } from './idle-connections.ts';
-import { answerUnparsable, type Exchanges } from './http-unparsable.ts';
+import { rejectUnparsable, type ConnectionHistory } from './http-unparsable.ts';
 import { confirmUpgrade, UpgradableMessage } from './http-upgrades.ts';
-import { type ServerTls, serveBothProtocols } from './tls/both-protocols.ts';
+import { type ServerTls, serveTlsAndHttp } from './tls/both-protocols.ts';
 
 /** What a handler finds in `c.env` when the request came over a socket. */
 export interface SocketBindings {
@@ -83,11 +83,11 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
   });
   server.maxConnections = options.connectionsMax ?? limits.connectionsMax;
   server.setTimeout(limits.socketIdleMsMax);
-  server.on('clientError', (error, stream) => answerUnparsable(error, stream as Socket, traffic.on(stream as Socket)));
+  server.on('clientError', (error, stream) => rejectUnparsable(error, stream as Socket, traffic.on(stream as Socket)));
   const serveFrames = (socket: Socket): FramedConnection =>
     new FramedConnection(socket, { handle: (framed) => void handleFrame(options.app, framed), onIdle: (isIdle) => noteIdle(socket, isIdle) });
   if (options.onUpgrade !== undefined) handUpgrades(server, traffic, { onUpgrade: options.onUpgrade, serveFrames });
-  const endEarly = options.tls === undefined ? undefined : serveBothProtocols(server, options.tls, deps);
+  const endEarly = options.tls === undefined ? undefined : serveTlsAndHttp(server, options.tls, deps);
   const noteIdle = evictIdleConnections(server);
   // Any user may hold connections for page frames, and a reader does without one that is evicted.
   if (options.onUpgrade !== undefined) server.on('upgrade', ({ url, socket }: IncomingMessage) => {
@@ -131,9 +131,9 @@ class Traffic {
   readonly framed = new Map<Socket, FramedConnection>();
   #closing = false;
 
-  on(socket: Socket): Exchanges {
+  on(socket: Socket): ConnectionHistory {
     const { last, active = [] } = this.#connections.get(socket) ?? {};
-    return { last, owed: active.filter((each) => !each.writableFinished) };
+    return { last, pending: active.filter((each) => !each.writableFinished) };
   }
 
   watch(server: Server): void {

@@ -7,17 +7,17 @@ import { OffshoreError } from '../base/errors.ts';
 import { toProblemAnswer } from '../protocol/problem.ts';
 
 /** The earlier requests and responses on the connection. */
-export interface Exchanges {
+export interface ConnectionHistory {
   /** The last request that could be parsed. */
   readonly last: IncomingMessage | undefined;
   /** Responses that have not been sent completely. */
-  readonly owed: readonly ServerResponse[];
+  readonly pending: readonly ServerResponse[];
 }
 
 /** Sends an error response if the peer will match it to the malformed request; otherwise only closes the connection. */
-export function answerUnparsable(error: Error, socket: Socket, exchanges: Exchanges): void {
+export function rejectUnparsable(error: Error, socket: Socket, history: ConnectionHistory): void {
   const code = 'code' in error ? error.code : undefined;
-  if (socket.destroyed || !socket.writable || code === 'ECONNRESET' || !isNextAnswer(exchanges)) {
+  if (socket.destroyed || !socket.writable || code === 'ECONNRESET' || !canRespond(history)) {
     socket.destroy();
     return;
   }
@@ -39,7 +39,7 @@ export function answerUnparsable(error: Error, socket: Socket, exchanges: Exchan
  * would mistake this one for it, or find it in the middle of a file. A request whose body fails after it got its
  * response must not get a second one.
  */
-function isNextAnswer({ last, owed }: Exchanges): boolean {
-  if (last === undefined || last.complete) return owed.length === 0;
-  return owed.length === 1 && owed[0]?.headersSent === false;
+function canRespond({ last, pending }: ConnectionHistory): boolean {
+  if (last === undefined || last.complete) return pending.length === 0;
+  return pending.length === 1 && pending[0]?.headersSent === false;
 }

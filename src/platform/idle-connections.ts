@@ -16,7 +16,7 @@ export function evictIdleConnections(server: Server): (socket: Socket, isIdle: b
     socket.once('close', () => {
       open -= 1;
     });
-    const [oldest] = open > server.maxConnections - limits.connectionsSpare ? idle : [];
+    const [oldest] = open > server.maxConnections - limits.connectionsHeadroom ? idle : [];
     if (oldest !== undefined && idle.delete(oldest)) oldest.destroy();
   });
   server.on('request', ({ socket }: IncomingMessage, outgoing: ServerResponse) => {

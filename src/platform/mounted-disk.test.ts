@@ -10,8 +10,8 @@ test('mount points are accepted, including the root', () => {
 });
 
 test('a plain or missing directory is rejected with a hint', async () => {
-  await withTempFolder(async (folder) => {
-    for (const path of [folder, `${folder}/missing`]) {
+  await withTempFolder(async (directory) => {
+    for (const path of [directory, `${directory}/missing`]) {
       try {
         mustBeMounted(path);
         assert.unreachable();

@@ -22,10 +22,12 @@ export function mustBeMounted(folder: string): void {
  * Compares devices instead of reading the kernel's mount table, because systemd bind-mounts every directory that a
  * sandboxed service may write to. A bind mount (`mount --bind`) from the same disk therefore does not count.
  */
-function isMounted(folder: string): boolean {
-  const here = statOf(folder);
-  const above = statOf(join(folder, '..'));
-  return here !== undefined && above !== undefined && (here.dev !== above.dev || here.ino === above.ino);
+function isMounted(directory: string): boolean {
+  const stats = statOf(directory);
+  const parentStats = statOf(join(directory, '..'));
+  return (
+    stats !== undefined && parentStats !== undefined && (stats.dev !== parentStats.dev || stats.ino === parentStats.ino)
+  );
 }
 
 function statOf(path: string): Stats | undefined {

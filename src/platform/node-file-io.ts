@@ -121,7 +121,7 @@ class NodeFileHandle implements FileHandle {
   }
 
   readNow(offset: number, length: number): Uint8Array | undefined {
-    return this.#direct().readNow(offset, length);
+    return this.#direct().maybeReadSync(offset, length);
   }
 
   async write(offset: number, parts: readonly Uint8Array[], caching: Caching = 'cache'): Promise<void> {

@@ -38,21 +38,21 @@ export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any')
   });
 }
 
-export function listPrivate(folder: string): readonly string[] {
-  return orLocalError(folder, () => readdirSync(folder)) ?? [];
+export function listPrivate(directory: string): readonly string[] {
+  return orLocalError(directory, () => readdirSync(directory)) ?? [];
 }
 
 export function writePrivate(path: string, content: string): void {
-  const folder = dirname(path);
+  const directory = dirname(path);
   const temporary = `${path}.${process.pid}.tmp`;
   try {
-    mkdirSync(dirname(folder), { recursive: true });
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    mkdirSync(dirname(directory), { recursive: true });
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
     rmSync(temporary, { force: true });
     writeFileSync(temporary, content, { mode: 0o600, flag: 'wx', flush: true });
     renameSync(temporary, path);
-    syncFolder(folder);
-    syncFolder(dirname(folder));
+    syncDirectory(directory);
+    syncDirectory(dirname(directory));
   } catch (cause) {
     throw localError(path, cause);
   }
@@ -73,7 +73,7 @@ export function makePrivate(path: string): void {
 export function removePrivate(path: string): void {
   orLocalError(path, () => {
     rmSync(path);
-    syncFolder(dirname(path));
+    syncDirectory(dirname(path));
   });
 }
 
@@ -82,8 +82,8 @@ function textOf(bytes: Buffer): string {
   return decodeTextFile(bytes) ?? normalizeText(bytes.toString('utf8'));
 }
 
-function syncFolder(folder: string): void {
-  const file = openSync(folder, 'r');
+function syncDirectory(directory: string): void {
+  const file = openSync(directory, 'r');
   try {
     fsyncSync(file);
   } finally {

@@ -15,7 +15,7 @@ import type { DialResult, Hello, Lane, RaftDial, RaftStream, RaftStreamOwner, St
 import { rejections } from '../raft/driver/transport/stream.ts';
 import { writeParts } from './calls/write-parts.ts';
 import { confirmUpgrade } from './http-upgrades.ts';
-import { streamPulse } from './stream-pulse.ts';
+import { streamTicker } from './stream-pulse.ts';
 
 const upgradeToken = 'offshore-raft/1';
 const streamPath = '/raft/v1/stream';
@@ -102,7 +102,7 @@ export class RaftStreamServer implements AsyncDisposable {
     const take = (bytes: Uint8Array): void => {
       if (reader.received(bytes) === 'corrupt') socket.destroy();
     };
-    const stopShowingLife = streamPulse(this.#clock).join(() => socket.write(aliveByte));
+    const stopShowingLife = streamTicker(this.#clock).subscribe(() => socket.write(aliveByte));
     socket.on('data', take);
     socket.on('end', () => socket.destroy());
     socket.on('close', () => {
@@ -125,8 +125,8 @@ class OutgoingStream implements RaftStream {
     socket.on('data', () => { heardMs = clock.monotonicMs(); });
     socket.on('error', () => socket.destroy());
     socket.on('end', () => socket.destroy());
-    const stopListening = streamPulse(clock).join(() => {
-      if (streamPulse(clock).silentMs(heardMs) > limits.streamSilenceMsMax) socket.destroy();
+    const stopListening = streamTicker(clock).subscribe(() => {
+      if (streamTicker(clock).silentMs(heardMs) > limits.streamSilenceMsMax) socket.destroy();
     });
     this.lost = new Promise((resolve) => socket.on('close', () => {
       stopListening();

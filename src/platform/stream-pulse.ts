@@ -4,9 +4,9 @@
 import type { CancelTimer, Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 
-class StreamPulse {
+class StreamTicker {
   readonly #clock: Clock;
-  readonly #calls = new Set<() => void>();
+  readonly #listeners = new Set<() => void>();
   #cancel: CancelTimer = () => undefined;
   /** Undefined while it is paused. */
   #sinceMs: number | undefined = 0;
@@ -16,14 +16,14 @@ class StreamPulse {
   }
 
   /** Calls the listener on every tick, starting with the next, until the returned function is called. */
-  join(call: () => void): () => void {
+  subscribe(listener: () => void): () => void {
     // The same function may join for several streams.
-    const own = (): void => call();
-    this.#calls.add(own);
-    if (this.#calls.size === 1 && this.#sinceMs !== undefined) this.#next();
+    const wrapper = (): void => listener();
+    this.#listeners.add(wrapper);
+    if (this.#listeners.size === 1 && this.#sinceMs !== undefined) this.#scheduleNext();
     return () => {
-      this.#calls.delete(own);
-      if (this.#calls.size === 0) this.#cancel();
+      this.#listeners.delete(wrapper);
+      if (this.#listeners.size === 0) this.#cancel();
     };
   }
 
@@ -36,27 +36,27 @@ class StreamPulse {
   resume(): void {
     if (this.#sinceMs !== undefined) return;
     this.#sinceMs = this.#clock.monotonicMs();
-    if (this.#calls.size > 0) this.#next();
+    if (this.#listeners.size > 0) this.#scheduleNext();
   }
 
   /** How long a stream has been silent, not counting a pause. */
-  silentMs(heardMs: number): number {
-    return this.#clock.monotonicMs() - Math.max(heardMs, this.#sinceMs ?? Infinity);
+  silentMs(receivedMs: number): number {
+    return this.#clock.monotonicMs() - Math.max(receivedMs, this.#sinceMs ?? Infinity);
   }
 
-  #next(): void {
+  #scheduleNext(): void {
     this.#cancel = this.#clock.schedule(limits.streamAliveMs, () => {
-      this.#next();
-      for (const call of [...this.#calls]) call();
+      this.#scheduleNext();
+      for (const listener of [...this.#listeners]) listener();
     });
   }
 }
 
-const pulses = new WeakMap<Clock, StreamPulse>();
+const tickers = new WeakMap<Clock, StreamTicker>();
 
 /** The ticker of the process that has this clock. */
-export function streamPulse(clock: Clock): StreamPulse {
-  const pulse = pulses.get(clock) ?? new StreamPulse(clock);
-  pulses.set(clock, pulse);
-  return pulse;
+export function streamTicker(clock: Clock): StreamTicker {
+  const ticker = tickers.get(clock) ?? new StreamTicker(clock);
+  tickers.set(clock, ticker);
+  return ticker;
 }

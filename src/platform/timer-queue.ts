@@ -16,7 +16,7 @@ export class TimerQueue {
   }
 
   add(timer: Timer): void {
-    this.#settle(timer, this.#heap.push(timer) - 1);
+    this.#sift(timer, this.#heap.push(timer) - 1);
   }
 
   /** Does nothing for a timer that is not in the queue. */
@@ -25,11 +25,11 @@ export class TimerQueue {
     if (at < 0) return;
     timer.at = -1;
     const last = this.#heap.pop() as Timer;
-    if (last !== timer) this.#settle(last, at);
+    if (last !== timer) this.#sift(last, at);
   }
 
   /** Sifts the hole at `from` up or down until the timer fits in it. */
-  #settle(timer: Timer, from: number): void {
+  #sift(timer: Timer, from: number): void {
     const heap = this.#heap;
     let at = from;
     while (at > 0 && (heap[(at - 1) >> 1] as Timer).dueMs > timer.dueMs) at = this.#move((at - 1) >> 1, at);

@@ -3,24 +3,24 @@
 
 import { setFlagsFromString } from 'node:v8';
 
-const inlineLittle = '--max-inlined-bytecode-size-cumulative=150';
+const limitInlining = '--max-inlined-bytecode-size-cumulative=150';
 
 /** V8 optimizes a function after some ticks, and counts one each time the function has run its budget of bytecode. */
 const flags = {
   // For a process that spends its time in JavaScript. It is permanent.
   early: [
-    inlineLittle,
+    limitInlining,
     '--interrupt-budget=2500',
     '--ticks-before-optimization=3',
     '--bytecode-size-allowance-per-tick=150',
     '--max-bytecode-size-for-early-opt=81',
   ],
   // For a process that spends its time in hashes and system calls.
-  late: [inlineLittle, '--interrupt-budget=500000'],
+  late: [limitInlining, '--interrupt-budget=500000'],
   // Like `late`, for a process that may switch to `early`. A new budget applies only from a function's next tick, so
   // ticks are frequent.
   'late-for-now': [
-    inlineLittle,
+    limitInlining,
     '--interrupt-budget=50000',
     '--ticks-before-optimization=20',
     '--bytecode-size-allowance-per-tick=12',
@@ -39,11 +39,11 @@ export type Tuning = keyof typeof flags;
 
 let isEarly = false;
 
-export function tuneCompiler(optimizes: Tuning): void {
+export function tuneCompiler(tuning: Tuning): void {
   // Later versions have a quick compiler between the two tiers, and lack some of these flags.
   if (isEarly || !process.versions.v8.startsWith('11.3.')) return;
-  isEarly = optimizes === 'early';
-  for (const flag of flags[optimizes]) setFlagsFromString(flag);
+  isEarly = tuning === 'early';
+  for (const flag of flags[tuning]) setFlagsFromString(flag);
   // Code that is optimized late at least skips the interpreter.
   if (!isEarly) setFlagsFromString('--always-sparkplug');
 }

@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as api from './access-api.ts';
-import { fits } from './schema/fits.ts';
+import { matchesSchema } from './schema/fits.ts';
 
-// `fits` supports fewer constraints than valibot, and an unsupported constraint would only be noticed on the first
+// `matchesSchema` supports fewer constraints than valibot, and an unsupported constraint would only be noticed on the first
 // response.
 for (const [name, schema] of Object.entries(api).filter(([each]) => each.endsWith('Answer'))) {
   test(`a client can validate ${name}`, () => {
-    assert.is(fits('text', schema), false);
+    assert.is(matchesSchema('text', schema), false);
   });
 }
 

@@ -9,27 +9,27 @@ import {
   rights,
   type Trust,
   type TrustedNode,
-  userNameForm,
+  userNamePattern,
   userNameRule,
 } from '../model/access.ts';
-import { guestRoles, keyIdForm } from '../model/access-strings.ts';
+import { inviteeRoles, keyIdPattern } from '../model/access-strings.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { baseUrl, clusterAge, flag, hex, logIndex, newName, path, text, wallMs, whole } from './schema/values.ts';
 
-const userName = v.pipe(v.string(), v.regex(userNameForm, userNameRule));
+const userName = v.pipe(v.string(), v.regex(userNamePattern, userNameRule));
 /** The leader stores it in lower case. */
-const typedName = v.pipe(v.string(), v.regex(/^[A-Za-z_][\w-]{0,31}$/, userNameRule));
-const groupNames = v.pipe(v.array(typedName), v.maxLength(limits.groupsPerUserMax));
-const keyId = v.pipe(v.string(), v.regex(keyIdForm, 'must be 20 upper-case letters and digits'));
+const mixedCaseName = v.pipe(v.string(), v.regex(/^[A-Za-z_][\w-]{0,31}$/, userNameRule));
+const groupNames = v.pipe(v.array(mixedCaseName), v.maxLength(limits.groupsPerUserMax));
+const keyId = v.pipe(v.string(), v.regex(keyIdPattern, 'must be 20 upper-case letters and digits'));
 const keyLabel = v.pipe(text, v.regex(/^[^\p{C}]{1,64}$/u, 'must be 1 to 64 printable characters'));
 const hashedKey = v.object({ id: keyId, hash: hex(64) });
-const lasting = (msMax: number) => v.pipe(whole, v.minValue(1), v.maxValue(msMax));
+const durationUpTo = (msMax: number) => v.pipe(whole, v.minValue(1), v.maxValue(msMax));
 const accessState = v.picklist(['open', 'closed']);
 const chunkTransport = v.picklist(['tls', 'local']);
 const nodeRole = v.picklist(nodeRoles);
-const guestRole = v.picklist(guestRoles);
-const rightsGiven = v.pipe(v.array(v.picklist(rights)), v.minLength(1), v.maxLength(rights.length));
+const guestRole = v.picklist(inviteeRoles);
+const grantedRights = v.pipe(v.array(v.picklist(rights)), v.minLength(1), v.maxLength(rights.length));
 const linkId = hex(16);
 
 export const authority = objectOf<Authority>({ number: whole, key: hex(66) });
@@ -58,7 +58,7 @@ export const authorityAnswer = v.object({
 });
 export type AuthorityAnswer = TypeOf<typeof authorityAnswer>;
 
-const shownScope = v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) });
+const scopeInfo = v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) });
 
 /** `user` is absent for a client without a key in an open cluster. */
 export const meAnswer = v.object({
@@ -69,7 +69,7 @@ export const meAnswer = v.object({
       gid: whole,
       groups: v.array(whole),
       key: v.string(),
-      scopes: v.array(shownScope),
+      scopes: v.array(scopeInfo),
       /** This key is derived from the cluster secret, so rotating the secret revokes it. */
       isFirstKey: flag,
       clusterAccess: v.exactOptional(accessState),
@@ -96,12 +96,12 @@ export type UsersAnswer = TypeOf<typeof usersAnswer>;
 export const userChangeRequest = v.variant('kind', [
   v.object({
     kind: v.literal('add'),
-    name: typedName,
+    name: mixedCaseName,
     uid: v.exactOptional(v.pipe(whole, v.minValue(1), v.maxValue(0xffff_fffe))),
     groups: groupNames,
   }),
-  v.object({ kind: v.literal('state'), name: typedName, state: v.picklist(['on', 'off']) }),
-  v.object({ kind: v.literal('groups'), name: typedName, groups: groupNames }),
+  v.object({ kind: v.literal('state'), name: mixedCaseName, state: v.picklist(['on', 'off']) }),
+  v.object({ kind: v.literal('groups'), name: mixedCaseName, groups: groupNames }),
 ]);
 export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
 
@@ -118,7 +118,7 @@ const keyInfo = v.object({
   name: v.string(),
   use: v.picklist(['files', 'metrics', 'browser']),
   s3: v.exactOptional(flag),
-  scopes: v.array(shownScope),
+  scopes: v.array(scopeInfo),
   madeMs: wallMs,
   endsMs: v.exactOptional(wallMs),
   usedMs: v.exactOptional(wallMs),
@@ -133,8 +133,8 @@ export const addKeyRequest = v.object({
   user: v.exactOptional(userName),
   name: keyLabel,
   use: v.picklist(['files', 'metrics']),
-  scopes: v.pipe(v.array(v.object({ path, rights: rightsGiven })), v.maxLength(limits.scopesPerKeyMax)),
-  lastsMs: v.exactOptional(lasting(limits.keyMsMax)),
+  scopes: v.pipe(v.array(v.object({ path, rights: grantedRights })), v.maxLength(limits.scopesPerKeyMax)),
+  lastsMs: v.exactOptional(durationUpTo(limits.keyMsMax)),
   /** Sent only for an S3 key, because S3 signatures cannot be verified with a hash of the secret. */
   s3Secret: v.exactOptional(v.pipe(v.string(), v.regex(/^[\w-]{40}$/, 'must be 40 base64url characters'))),
 });
@@ -163,7 +163,11 @@ export const noteUseRequest = v.variant('kind', [
   v.object({ kind: v.literal('backup'), id: keyId }),
 ]);
 
-export const inviteRequest = v.object({ role: guestRole, name: newName, lastsMs: lasting(limits.invitationMsMax) });
+export const inviteRequest = v.object({
+  role: guestRole,
+  name: newName,
+  lastsMs: durationUpTo(limits.invitationMsMax),
+});
 export type InviteRequest = {
   readonly role: TypeOf<typeof guestRole>;
   readonly name: string;

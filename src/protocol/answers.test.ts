@@ -22,7 +22,7 @@ import {
   retentionsAnswer,
   usageAnswer,
 } from './namespace-api.ts';
-import { fits } from './schema/fits.ts';
+import { matchesSchema } from './schema/fits.ts';
 import type { Schema } from './schema/typed.ts';
 import { empty } from './schema/values.ts';
 import { seederChangeAnswer, seedersAnswer } from './seeder-admin-api.ts';
@@ -278,13 +278,14 @@ const optional = [
 
 for (const [name, [schema, message, ...invalid]] of Object.entries(responses)) {
   test(`the ${name} response may have unknown fields, but no missing or invalid fields`, () => {
-    assert.ok(fits(message, schema));
-    assert.ok(fits({ ...message, fieldOfTomorrow: [] }, schema));
-    for (const other of [null, undefined, 'text', 5, []]) assert.not(fits(other, schema), JSON.stringify(other));
-    for (const change of invalid) assert.not(fits({ ...message, ...change }, schema), JSON.stringify(change));
+    assert.ok(matchesSchema(message, schema));
+    assert.ok(matchesSchema({ ...message, fieldOfTomorrow: [] }, schema));
+    for (const other of [null, undefined, 'text', 5, []])
+      assert.not(matchesSchema(other, schema), JSON.stringify(other));
+    for (const change of invalid) assert.not(matchesSchema({ ...message, ...change }, schema), JSON.stringify(change));
     for (const field of Object.keys(message)) {
       const { [field]: _, ...rest } = message as Readonly<Record<string, unknown>>;
-      assert.is(fits(rest, schema), optional.includes(`${name} ${field}`), `without ${field}`);
+      assert.is(matchesSchema(rest, schema), optional.includes(`${name} ${field}`), `without ${field}`);
     }
   });
 }

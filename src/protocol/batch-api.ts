@@ -7,7 +7,7 @@ import type { Ino, LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { OperationId, Outcome } from '../model/operation.ts';
 import { wireOperation } from './operation-api.ts';
-import { meaning, type TypeOf } from './schema/typed.ts';
+import { typedAs, type TypeOf } from './schema/typed.ts';
 import { contentId, hex, logIndex, pageId, sessionId, whole } from './schema/values.ts';
 
 export const sessionAnswer = v.object({
@@ -25,7 +25,7 @@ export const batchRequest = v.object({
   /** Without a session the batch may run twice if its response is lost, so omit it only for idempotent operations. */
   session: v.exactOptional(v.object({ id: sessionId, firstSequence: whole, firstUnacked: whole })),
   /** 32 hex digits; one per shell command, so that `undo` can revert the whole command. */
-  operationId: meaning<OperationId>(hex(32)),
+  operationId: typedAs<OperationId>(hex(32)),
   operations: v.pipe(v.array(wireOperation), v.minLength(1), v.maxLength(limits.entryCommandsMax)),
   /** With a single `publish` or `remove` of the S3 role: the directories from the bucket down, as it saw them earlier (src/s3/DESIGN.md). */
   directories: v.exactOptional(
@@ -38,17 +38,17 @@ export const outcome: v.GenericSchema<Outcome> = v.variant('ok', [
   v.object({
     ok: v.literal(true),
     index: logIndex,
-    ino: v.exactOptional(meaning<Ino>(v.unknown())),
-    version: v.exactOptional(meaning<LogIndex>(v.unknown())),
+    ino: v.exactOptional(typedAs<Ino>(v.unknown())),
+    version: v.exactOptional(typedAs<LogIndex>(v.unknown())),
     contentId: v.exactOptional(contentId),
     page: v.exactOptional(pageId),
-    removed: v.exactOptional(meaning<number>(v.unknown())),
+    removed: v.exactOptional(typedAs<number>(v.unknown())),
   }),
   v.object({
     ok: v.literal(false),
     /** Newer trackers know more codes. */
-    code: meaning<ErrorCodeName>(v.string()),
-    details: meaning<ErrorDetails>(v.object({})),
+    code: typedAs<ErrorCodeName>(v.string()),
+    details: typedAs<ErrorDetails>(v.object({})),
   }),
 ]);
 

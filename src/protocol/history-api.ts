@@ -6,10 +6,10 @@ import type { OperationId, OperationKind } from '../model/operation.ts';
 import type { HistoryLoss } from '../model/retention.ts';
 import { changeName, nodeInfo, nodeKind } from './schema/node-info.ts';
 import { queryChange, queryHex, queryId, queryIndex, queryLimit, queryNumber, queryPath } from './schema/query.ts';
-import { meaning, objectOf, type TypeOf } from './schema/typed.ts';
+import { typedAs, objectOf, type TypeOf } from './schema/typed.ts';
 import { flag, ino, logIndex, wallMs, whole } from './schema/values.ts';
 
-const operationId = meaning<OperationId>(v.string());
+const operationId = typedAs<OperationId>(v.string());
 
 /** Fields of a change that others than its user may see. */
 export const changeFields = {
@@ -19,10 +19,10 @@ export const changeFields = {
   key: v.exactOptional(v.string()),
   wallMs,
   /** Newer nodes know more kinds of operations. */
-  what: meaning<OperationKind>(v.string()),
+  what: typedAs<OperationKind>(v.string()),
   ino,
   paths: v.array(v.string()),
-  exchanged: v.exactOptional(meaning<true>(flag)),
+  exchanged: v.exactOptional(typedAs<true>(flag)),
 };
 
 const loggedChange = objectOf<LoggedChange>({ ...changeFields, operation: operationId, changes: v.exactOptional(whole) });
@@ -41,7 +41,7 @@ export type MomentAnswer = TypeOf<typeof momentAnswer>;
 
 export const logQuery = v.object({
   path: v.optional(queryPath),
-  operation: v.optional(meaning<OperationId>(queryId)),
+  operation: v.optional(typedAs<OperationId>(queryId)),
   each: v.optional(v.picklist(['operation', 'change']), 'operation'),
   before: v.optional(queryChange),
   limit: queryLimit,
@@ -84,7 +84,7 @@ export const snapshotsAnswer = v.object({
 export type SnapshotsAnswer = TypeOf<typeof snapshotsAnswer>;
 
 /** Without any of them it is the last operation of the user. */
-export const undoQuery = v.object({ index: v.optional(queryIndex), operation: v.optional(meaning<OperationId>(queryId)) });
+export const undoQuery = v.object({ index: v.optional(queryIndex), operation: v.optional(typedAs<OperationId>(queryId)) });
 
 export const undoAnswer = v.object({
   index: logIndex,

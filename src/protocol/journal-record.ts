@@ -8,7 +8,7 @@ import type { WallMillis } from '../base/ids.ts';
 import { blob, count, kinds, listOf, maybe, type Shape, struct } from '../base/shape.ts';
 import { type GroupedOperation, isGrouped } from '../model/operation.ts';
 import type { PatchStep } from '../model/patch.ts';
-import type { DoneBefore } from '../model/tree-lease.ts';
+import type { WriteBackInfo } from '../model/tree-lease.ts';
 import { singleOperation } from './operation-api.ts';
 
 /** Writes to a committed file. */
@@ -20,7 +20,7 @@ export interface FileRecord {
 export interface JournaledChange {
   /** The content of a `publish` is not stored. */
   readonly operation: GroupedOperation;
-  readonly done: DoneBefore;
+  readonly done: WriteBackInfo;
   /** The content of a `publish`, as a patch of the last one with the same id, or of an empty file. */
   readonly steps: readonly PatchStep[];
 }
@@ -54,7 +54,7 @@ const operation: Shape<GroupedOperation> = {
   },
 };
 
-const done = struct<DoneBefore>({ wallMs: count(), ino: maybe(count()) });
+const done = struct<WriteBackInfo>({ wallMs: count(), ino: maybe(count()) });
 const change = struct<JournaledChange>({ operation, done, steps });
 
 export const fileRecord = codecOf(struct<FileRecord>({ mtimeMs: count(), steps }));

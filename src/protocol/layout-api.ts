@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import type { Incarnation } from '../base/ids.ts';
 import type { ClassLayout, Layout, PartitionLists, SeederInfo } from '../model/layout.ts';
 import { queryNumber } from './schema/query.ts';
-import { meaning, objectOf, type TypeOf } from './schema/typed.ts';
+import { typedAs, objectOf, type TypeOf } from './schema/typed.ts';
 import { classCode, clusterId, finite, logIndex, nodeName, seederId, whole } from './schema/values.ts';
 
 export const seederState = v.picklist(['up', 'down', 'maintenance', 'draining', 'cordoned', 'removed']);
@@ -12,7 +12,7 @@ export const seederState = v.picklist(['up', 'down', 'maintenance', 'draining', 
 export const seederInfo = objectOf<SeederInfo>({
   id: seederId,
   name: nodeName,
-  incarnation: meaning<Incarnation>(v.string()),
+  incarnation: typedAs<Incarnation>(v.string()),
   url: v.string(),
   zone: v.string(),
   label: v.exactOptional(v.string()),

@@ -2,7 +2,7 @@
 
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
-import { meaning, type TypeOf } from './schema/typed.ts';
+import { typedAs, type TypeOf } from './schema/typed.ts';
 import { whole } from './schema/values.ts';
 
 const count = (most: number, usual: number) =>
@@ -27,7 +27,7 @@ const loggedRecord = v.looseObject({
   /** Grows from one record of the process to the next. */
   number: whole,
   time: v.string(),
-  level: meaning<'debug' | 'info' | 'warn' | 'error'>(v.string()),
+  level: typedAs<'debug' | 'info' | 'warn' | 'error'>(v.string()),
   node: v.string(),
   event: v.string(),
 });

@@ -3,10 +3,10 @@
 
 import * as v from 'valibot';
 import type { NodeId } from '../base/ids.ts';
-import { meaning, type TypeOf } from './schema/typed.ts';
+import { typedAs, type TypeOf } from './schema/typed.ts';
 import { baseUrl, finite, logIndex, newName, nodeId, nodeName, whole } from './schema/values.ts';
 
-const memberId = meaning<NodeId>(v.pipe(whole, v.minValue(1)));
+const memberId = typedAs<NodeId>(v.pipe(whole, v.minValue(1)));
 
 export const changeRequest = v.object({
   change: v.variant('kind', [

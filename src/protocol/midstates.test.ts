@@ -8,12 +8,12 @@ import { packMidstatesHeader, parsePackMidstates } from './midstates.ts';
 const filled = (byte: number) => new Uint8Array(limits.midstatesBytes).fill(byte);
 
 test('the midstates header of a pack maps each midstate to its chunk, up to the limit', () => {
-  const chunks = Array.from({ length: 100 }, (_, place) => ({ chunk: String(place) as ChunkId }));
+  const chunks = Array.from({ length: 100 }, (_, position) => ({ chunk: String(position) as ChunkId }));
   const midstatesOf = (chunk: string) => (Number(chunk) % 2 === 1 ? filled(Number(chunk)) : undefined);
   const parsed = parsePackMidstates(packMidstatesHeader(chunks, { midstatesOf })[headerNames.midstates]);
 
   assert.is(parsed.size, limits.packMidstatesMax);
-  for (const [place, midstates] of parsed) assert.equal([...(midstates ?? [])], [...filled(place)]);
+  for (const [position, midstates] of parsed) assert.equal([...(midstates ?? [])], [...filled(position)]);
   assert.equal(packMidstatesHeader(chunks, {}), {});
 });
 

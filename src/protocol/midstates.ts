@@ -19,9 +19,9 @@ export function packMidstatesHeader(
   chunks: readonly { readonly chunk: ChunkId }[],
   hasher: { midstatesOf?(chunk: ChunkId): Uint8Array | undefined },
 ): Readonly<Record<string, string>> {
-  const items = chunks.flatMap(({ chunk }, place) => {
+  const items = chunks.flatMap(({ chunk }, position) => {
     const midstates = hasher.midstatesOf?.(chunk);
-    return midstates === undefined ? [] : [`${place}:${toBase64(midstates)}`];
+    return midstates === undefined ? [] : [`${position}:${toBase64(midstates)}`];
   });
   return items.length === 0 ? {} : { [headerNames.midstates]: items.slice(0, limits.packMidstatesMax).join() };
 }
@@ -29,5 +29,5 @@ export function packMidstatesHeader(
 /** Keyed by the position of the chunk in the pack. */
 export function parsePackMidstates(text: string | undefined): ReadonlyMap<number, Uint8Array | undefined> {
   const items = text?.split(',', limits.packMidstatesMax).map((item) => item.split(':')) ?? [];
-  return new Map(items.map(([place, midstates]) => [Number(place), parseMidstates(midstates)]));
+  return new Map(items.map(([position, midstates]) => [Number(position), parseMidstates(midstates)]));
 }

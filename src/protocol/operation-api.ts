@@ -15,9 +15,9 @@ import type {
   JournalOperation,
   SingleOperation,
 } from '../model/operation.ts';
-import type { DoneBefore, JournaledFile } from '../model/tree-lease.ts';
+import type { WriteBackInfo, JournaledFile } from '../model/tree-lease.ts';
 import { changeName, manifestEntryOf, retention, treeQuota } from './schema/node-info.ts';
-import { type KindsOf, kindsOf, meaning, objectOf } from './schema/typed.ts';
+import { type KindsOf, kindsOf, typedAs, objectOf } from './schema/typed.ts';
 import { chunkId, contentId, hex, ino, logIndex, pageId, path, text, whole } from './schema/values.ts';
 
 /** `FileContent` with inline bytes in base64. */
@@ -33,15 +33,15 @@ export type WireOperation =
   | {
       readonly kind: 'together';
       readonly operations: readonly WireSingleOperation[];
-      readonly done?: readonly DoneBefore[];
+      readonly done?: readonly WriteBackInfo[];
     };
 
 const chunkBytes = v.pipe(whole, v.minValue(1), v.maxValue(limits.chunkBytesMax));
-const time = meaning<WallMillis>(v.pipe(v.number(), v.safeInteger()));
+const time = typedAs<WallMillis>(v.pipe(v.number(), v.safeInteger()));
 const owner = v.pipe(whole, v.maxValue(0xffff_ffff));
 const mode = v.pipe(whole, v.maxValue(0o7777));
 /** 32 random hex digits that the client generates. */
-const drawn = hex(32);
+const randomId = hex(32);
 
 export const parents = v.picklist(['must-exist', 'make']);
 const replace = v.picklist(['allowed', 'never']);
@@ -69,7 +69,7 @@ const content = kindsOf<WireFileContent>({
     storageClass: text,
     contentId,
     stamp: logIndex,
-    upload: v.exactOptional(drawn),
+    upload: v.exactOptional(randomId),
     pages: v.pipe(
       v.array(kindsOf<PublishedPage>({ carried: { entries }, staged: { page: pageId } })),
       v.maxLength(limits.filePagesMax),
@@ -104,9 +104,9 @@ const singles: KindsOf<WireSingleOperation> = {
     ...links,
     extended: v.exactOptional(v.array(objectOf<ExtendedChange>({ name: text, value: extendedValue }))),
   },
-  'open-upload': { upload: drawn },
-  stage: { upload: drawn, storageClass: text, entries, stamp: logIndex },
-  'close-upload': { upload: drawn },
+  'open-upload': { upload: randomId },
+  stage: { upload: randomId, storageClass: text, entries, stamp: logIndex },
+  'close-upload': { upload: randomId },
   rename: { from: path, to: path, replace: v.picklist(['allowed', 'never', 'exchange']), expect, ...links },
   copy: { from: path, to: path, replace, ...links },
   link: { from: path, to: path, replace, ...links },
@@ -117,22 +117,22 @@ const singles: KindsOf<WireSingleOperation> = {
   'set-quota': { path, quota: v.exactOptional(treeQuota), expect, ...links },
   'set-retention': { path, retention: v.exactOptional(retention), expect, ...links },
   'set-extended': { path, name: text, value: extendedValue, follow, expect },
-  'take-lock': { path, owner: drawn, mode: v.picklist(['exclusive', 'shared']) },
-  'drop-lock': { path, owner: drawn },
+  'take-lock': { path, owner: randomId, mode: v.picklist(['exclusive', 'shared']) },
+  'drop-lock': { path, owner: randomId },
   'edit-lock': {
     path,
     step: v.variant('kind', [
       v.object({
         kind: v.literal('take'),
-        token: drawn,
+        token: randomId,
         mode: v.picklist(['exclusive', 'shared']),
         depth: v.picklist(['itself', 'tree']),
         lastsMs: whole,
         note: text,
       }),
-      v.object({ kind: v.literal('drop'), token: drawn }),
+      v.object({ kind: v.literal('drop'), token: randomId }),
       v.object({ kind: v.literal('break') }),
-      v.object({ kind: v.literal('heed'), change: v.picklist(['node', 'name']), tokens: v.array(drawn) }),
+      v.object({ kind: v.literal('heed'), change: v.picklist(['node', 'name']), tokens: v.array(randomId) }),
     ]),
   },
   'take-lease': { path },
@@ -164,7 +164,7 @@ export const wireOperation = kindsOf<WireOperation>({
     operations: v.pipe(v.array(singleOperation), v.minLength(1), v.maxLength(limits.togetherOperationsMax)),
     done: v.exactOptional(
       v.pipe(
-        v.array(objectOf<DoneBefore>({ wallMs: time, ino: v.exactOptional(ino) })),
+        v.array(objectOf<WriteBackInfo>({ wallMs: time, ino: v.exactOptional(ino) })),
         v.maxLength(limits.togetherOperationsMax),
       ),
     ),

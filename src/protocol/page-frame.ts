@@ -18,7 +18,7 @@ export interface PagesRequest {
 }
 
 /** Port: the client side of such a connection. It carries one request at a time. */
-export interface PageLine {
+export interface PageConnection {
   readonly isOpen: boolean;
   /**
    * Undefined if the seeder cannot serve these pages. On `unreachable`, `timeout` or `bad-answer`, it closes and

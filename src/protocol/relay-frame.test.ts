@@ -10,9 +10,9 @@ import type { ChunkId, LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import { classCode } from '../model/storage-class.ts';
 import {
-  decodeRelayAnswer,
+  decodeRelayResponse,
   decodeRelayHead,
-  encodeRelayAnswer,
+  encodeRelayResponse,
   encodeRelayHead,
   type RelayHead,
   relayHeadBytes,
@@ -107,19 +107,19 @@ test('responses are decoded one at a time, and only when they are complete', () 
     { request: 7, status: 201, body: new Uint8Array(0) },
     { request: 8, status: 409, body: Uint8Array.of(1, 2, 3) },
   ];
-  const bytes = concatBytes(responses.map(encodeRelayAnswer));
-  const first = decodeRelayAnswer(bytes);
-  assert.equal(first?.answer, responses[0]);
+  const bytes = concatBytes(responses.map(encodeRelayResponse));
+  const first = decodeRelayResponse(bytes);
+  assert.equal(first?.response, responses[0]);
   const rest = bytes.subarray(first?.end);
-  assert.equal(decodeRelayAnswer(rest)?.answer, responses[1]);
-  for (let cut = 0; cut < rest.length; cut += 1) assert.is(decodeRelayAnswer(rest.subarray(0, cut)), undefined);
+  assert.equal(decodeRelayResponse(rest)?.response, responses[1]);
+  for (let cut = 0; cut < rest.length; cut += 1) assert.is(decodeRelayResponse(rest.subarray(0, cut)), undefined);
 });
 
 test('a response with an excessive length is rejected', () => {
-  const bytes = encodeRelayAnswer({ request: 1, status: 400, body: new Uint8Array(8) });
+  const bytes = encodeRelayResponse({ request: 1, status: 400, body: new Uint8Array(8) });
   bytes.fill(255, 8, 12);
   assert.throws(
-    () => decodeRelayAnswer(bytes),
+    () => decodeRelayResponse(bytes),
     (error: unknown) => error instanceof DecodeError,
   );
 });

@@ -105,16 +105,16 @@ export function decodeRelayHead(bytes: Uint8Array): RelayHead {
 }
 
 /** `body` holds the error, for a status of 400 or above. */
-export interface RelayAnswer {
+export interface RelayResponse {
   readonly request: number;
   readonly status: number;
   readonly body: Uint8Array;
 }
 
-const answerHeadBytes = 12;
+const responseHeadBytes = 12;
 
-export function encodeRelayAnswer({ request, status, body }: RelayAnswer): Uint8Array {
-  return new ByteWriter(answerHeadBytes + body.length)
+export function encodeRelayResponse({ request, status, body }: RelayResponse): Uint8Array {
+  return new ByteWriter(responseHeadBytes + body.length)
     .u32(request)
     .u16(status)
     .u16(0)
@@ -127,16 +127,16 @@ export function encodeRelayAnswer({ request, status, body }: RelayAnswer): Uint8
  * Decodes the first response in `bytes`, and returns where it ends; undefined while it is incomplete. Throws
  * DecodeError if its length exceeds the limit.
  */
-export function decodeRelayAnswer(
+export function decodeRelayResponse(
   bytes: Uint8Array,
-): { readonly answer: RelayAnswer; readonly end: number } | undefined {
-  if (bytes.length < answerHeadBytes) return undefined;
+): { readonly response: RelayResponse; readonly end: number } | undefined {
+  if (bytes.length < responseHeadBytes) return undefined;
   const reader = new ByteReader(bytes);
   const [request, status] = [reader.u32(), reader.u16()];
   reader.u16();
-  const end = answerHeadBytes + reader.u32();
+  const end = responseHeadBytes + reader.u32();
   if (end > limits.relayAnswerBytesMax) throw new DecodeError('the relay response is too long');
   return bytes.length < end
     ? undefined
-    : { answer: { request, status, body: bytes.subarray(answerHeadBytes, end) }, end };
+    : { response: { request, status, body: bytes.subarray(responseHeadBytes, end) }, end };
 }

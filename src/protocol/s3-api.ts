@@ -4,7 +4,7 @@
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
 import { rights } from '../model/access.ts';
-import { keyIdForm } from '../model/access-strings.ts';
+import { keyIdPattern } from '../model/access-strings.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import {
   attributeJson,
@@ -12,7 +12,7 @@ import {
   cannedAcls,
   checksumAlgorithms,
   hasAttribute,
-  type Labelled,
+  type WithAttributes,
   type ObjectRecord,
   s3Attributes,
   type Xml,
@@ -30,7 +30,7 @@ const versionId = v.pipe(v.string(), v.regex(/^(?:null|[0-9a-f]{20})$/, 'must be
 
 /** `text` is the string to sign, one character per byte. Without `day`, the signature is of version 2. */
 export const s3TicketRequest = v.object({
-  id: v.pipe(v.string(), v.regex(keyIdForm)),
+  id: v.pipe(v.string(), v.regex(keyIdPattern)),
   day: v.exactOptional(
     v.object({ date: v.pipe(v.string(), v.regex(/^\d{8}$/)), region: v.pipe(text, v.maxLength(64)) }),
   ),
@@ -238,15 +238,15 @@ const bucketRecord = v.object({
 });
 
 /** Returns only the labels if the file has changed since S3 wrote it. Undefined for a node that S3 never wrote. */
-export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
+export function objectRecordOf(node: WithAttributes & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
   const value = node.extended?.find(({ name }) => name === s3Attributes.object)?.value;
   if (value === undefined) return undefined;
   const bare = bareRecord.exec(scratch.toString('latin1', 0, scratch.write(value, 'base64')));
   if (bare !== null && bare[2] === node.contentId) return { etag: bare[1], content: bare[2] };
   const json = attributeJson(node, s3Attributes.object);
-  const read = json === undefined ? undefined : v.safeParse(objectRecord, json, { abortEarly: true });
-  if (read?.success !== true) return undefined;
-  const { otherChecksum, ...record } = read.output;
+  const parsed = json === undefined ? undefined : v.safeParse(objectRecord, json, { abortEarly: true });
+  if (parsed?.success !== true) return undefined;
+  const { otherChecksum, ...record } = parsed.output;
   const { content, headers, tags, acl } = record;
   if (content !== node.contentId) return { headers, tags, acl };
   return otherChecksum === undefined ? record : { ...record, checksum: otherChecksum };
@@ -262,12 +262,12 @@ const bareRecord = /^\{"etag":"([\w-]{1,64})","content":"(\w{1,64})"\}$/;
 const bucketRecords = new Map<string, BucketRecord>();
 
 /** A bucket with object lock always has versioning, so that a damaged record cannot hide locked versions. */
-export function bucketRecordOf(node: Labelled): BucketRecord {
+export function bucketRecordOf(node: WithAttributes): BucketRecord {
   const value = node.extended?.find(({ name }) => name === s3Attributes.bucket)?.value ?? '';
   let record = bucketRecords.get(value);
   if (record === undefined) {
-    const read = v.safeParse(bucketRecord, attributeJson(node, s3Attributes.bucket), { abortEarly: true });
-    record = read.success ? read.output : {};
+    const parsed = v.safeParse(bucketRecord, attributeJson(node, s3Attributes.bucket), { abortEarly: true });
+    record = parsed.success ? parsed.output : {};
     if (bucketRecords.size >= limits.parsedBucketsMax) bucketRecords.clear();
     bucketRecords.set(value, record);
   }

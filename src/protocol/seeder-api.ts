@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
 import { fromHex, toHex } from '../base/bytes.ts';
 import type { ChunkId } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
-import type { ChunkPart, PartedChunk } from '../model/chunk-parts.ts';
+import type { ChunkPart, ChunkWithParts } from '../model/chunk-parts.ts';
 import type { HeldPart } from '../model/held-part.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { chunkId, className, finite, flag, logIndex, nodeName, whole } from './schema/values.ts';
@@ -73,7 +73,7 @@ export type ReadChunksRequest = TypeOf<typeof readChunksRequest>;
 const length = v.pipe(whole, v.minValue(1), v.maxValue(limits.chunkBytesMax));
 const partedChunks = v.pipe(
   v.array(
-    objectOf<PartedChunk>({
+    objectOf<ChunkWithParts>({
       chunk: chunkId,
       bytes: length,
       parts: v.pipe(v.array(objectOf<ChunkPart>({ offset: whole, bytes: length })), v.minLength(1), v.maxLength(limits.bundleFilesMax)),

@@ -1,7 +1,7 @@
 // The one port for traffic between parts: a message goes out, an answer comes back.
 // platform/http-send maps it to sockets, test/support/in-process-send to a role's handler without any.
 
-import type { PageLine } from './page-frame.ts';
+import type { PageConnection } from './page-frame.ts';
 
 /** Lower-case header names, as Node gives them. */
 export type Headers = Readonly<Record<string, string>>;
@@ -19,7 +19,7 @@ export interface Message {
 export interface Answer {
   readonly status: number;
   /** The connection, if the node has upgraded it to page frames. */
-  readonly line?: PageLine;
+  readonly line?: PageConnection;
   readonly headers: Headers;
   readonly body: readonly Uint8Array[];
 }

@@ -5,13 +5,13 @@ import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { OpenedShare, Share } from '../model/share.ts';
 import { pathTo } from './routes.ts';
-import { kindsOf, meaning, type TypeOf } from './schema/typed.ts';
+import { kindsOf, typedAs, type TypeOf } from './schema/typed.ts';
 import { contentId, logIndex, path, wallMs, whole } from './schema/values.ts';
 
 export const makeShareRequest = v.object({
   share: kindsOf<Share>({
     read: { path, contentId: v.exactOptional(contentId) },
-    write: { path, replaces: v.exactOptional(meaning<LogIndex>(v.pipe(whole, v.minValue(1)))) },
+    write: { path, replaces: v.exactOptional(typedAs<LogIndex>(v.pipe(whole, v.minValue(1)))) },
     add: { path },
   }),
   lastsMs: v.pipe(whole, v.minValue(1), v.maxValue(limits.shareMsMax)),
@@ -38,7 +38,7 @@ export const openShareRequest = v.object({ token: v.pipe(v.string(), v.maxLength
 export type OpenShareRequest = TypeOf<typeof openShareRequest>;
 
 export const openShareAnswer = v.object({
-  share: meaning<OpenedShare>(v.object({
+  share: typedAs<OpenedShare>(v.object({
     kind: v.picklist(['read', 'write', 'add']), path: v.string(), contentId: v.exactOptional(contentId), replaces: v.exactOptional(logIndex),
     user: v.exactOptional(v.string()),
   })),

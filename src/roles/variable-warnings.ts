@@ -14,19 +14,19 @@ const foreign = /_(?:SERVICE_HOST|SERVICE_PORT\w*|PORT|PORT_\d+_\w+)$|^OFFSHORE_
 
 /** `misspelt` reports only near misses: the scripts that run commands have variables of their own. */
 export async function variableWarnings(env: Env, which: 'unknown' | 'misspelt'): Promise<readonly string[]> {
-  const given = Object.keys(env).filter((name) => name.startsWith(prefix) && !foreign.test(name));
+  const variables = Object.keys(env).filter((name) => name.startsWith(prefix) && !foreign.test(name));
   const flags = [...knownFlags(roleNames), ...Object.keys(clusterTable).map((name) => `cluster-${name}`)];
   const known = new Set([...startVariables, ...[...flags, 'invite', 'cwd'].map(envName)]);
-  if (given.every((name) => known.has(name))) return [];
+  if (variables.every((name) => known.has(name))) return [];
   // Loaded lazily: a node does not otherwise need the shell's commands.
   const { allCommands } = await import('../shell/all-commands.ts');
   const { allOptionNames } = await import('../shell/options/ignored-options.ts');
   for (const name of allOptionNames(allCommands())) known.add(variableOf(name.replace('.', '_')));
   const stems = [...known].map((name) => name.slice(prefix.length).toLowerCase());
-  return given.flatMap((name) => {
+  return variables.flatMap((name) => {
     if (known.has(name)) return [];
-    const meant = suggest(name.slice(prefix.length), stems);
-    if (meant === undefined) return which === 'unknown' ? [`unknown variable ${name} is ignored`] : [];
-    return [`unknown variable ${name} is ignored (did you mean ${envName(meant)}?)`];
+    const suggestion = suggest(name.slice(prefix.length), stems);
+    if (suggestion === undefined) return which === 'unknown' ? [`unknown variable ${name} is ignored`] : [];
+    return [`unknown variable ${name} is ignored (did you mean ${envName(suggestion)}?)`];
   });
 }

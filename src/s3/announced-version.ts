@@ -1,14 +1,14 @@
 // The version id of a slow write, whose response headers are sent before the object is published. Once an id has been
 // announced, the object gets that id or the write fails.
 
-import type { Change } from './core/changes.ts';
+import type { KeyChange } from './core/changes.ts';
 import { S3Error } from './core/errors.ts';
 import type { KeyState } from './core/key-state.ts';
-import { isMarker } from './core/keys.ts';
+import { isFolderMarker } from './core/keys.ts';
 import { newVersionName, versionIdOf } from './core/versions.ts';
 
 export class AnnouncedVersion {
-  readonly #entered: { readonly state: KeyState };
+  readonly #authorized: { readonly state: KeyState };
   /**
    * The inputs of the version's name. Until the id is announced, they come from the last plan, which may be committing.
    */
@@ -16,15 +16,15 @@ export class AnnouncedVersion {
   #id: string | undefined;
 
   /** `random`: at least 8 hex digits. */
-  constructor(entered: { readonly state: KeyState }, random: string) {
-    this.#entered = entered;
-    this.#seed = { index: entered.state.place.index, random };
+  constructor(authorized: { readonly state: KeyState }, random: string) {
+    this.#authorized = authorized;
+    this.#seed = { index: authorized.state.place.index, random };
   }
 
   /** The header for an early response; none unless versioning is enabled. */
   announce(): Readonly<Record<string, string>> {
-    const { settings, key } = this.#entered.state;
-    if (settings.versioning?.status !== 'Enabled' || isMarker(key)) return {};
+    const { settings, key } = this.#authorized.state;
+    if (settings.versioning?.status !== 'Enabled' || isFolderMarker(key)) return {};
     this.#id = versionIdOf(newVersionName(this.#seed.index, this.#seed.random, 'Enabled'));
     return { 'x-amz-version-id': this.#id };
   }
@@ -35,15 +35,15 @@ export class AnnouncedVersion {
   }
 
   /** Plans the write. Throws when the announced id would no longer sort as the newest version. */
-  plan(state: KeyState, random: string, write: (state: KeyState, random: string) => Change): Change {
+  plan(state: KeyState, random: string, write: (state: KeyState, random: string) => KeyChange): KeyChange {
     if (this.#id === undefined) {
       this.#seed = { index: state.place.index, random };
       return write(state, random);
     }
     const newest = state.current ?? state.older[0];
     // The first 12 digits of a name decrease as the log grows.
-    const isOvertaken = newest !== undefined && newest.name.slice(0, 12) <= this.#id.slice(0, 12);
-    if (isOvertaken || state.settings.versioning?.status !== 'Enabled') throw new S3Error('OperationAborted');
+    const isSuperseded = newest !== undefined && newest.name.slice(0, 12) <= this.#id.slice(0, 12);
+    if (isSuperseded || state.settings.versioning?.status !== 'Enabled') throw new S3Error('OperationAborted');
     return write({ ...state, place: { ...state.place, index: this.#seed.index } }, this.#seed.random);
   }
 }

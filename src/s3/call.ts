@@ -11,31 +11,31 @@ import type { HttpReply } from '../http/reply.ts';
 import type { HttpRequest } from '../http/request.ts';
 import type { Xml } from '../model/s3.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
-import { Payload, type SentBody } from './body/payload.ts';
-import type { Acting, S3Client, S3Cluster } from './cluster.ts';
+import { Payload, type RawBody } from './body/payload.ts';
+import type { S3Identity, S3Client, S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
-import { type Element, toDocument, xmlHead } from './core/xml.ts';
-import type { KeyTurns } from './key-turns.ts';
-import type { KnownFolders } from './known-folders.ts';
+import { type Element, toDocument, xmlDeclaration } from './core/xml.ts';
+import type { KeyMutexes } from './key-turns.ts';
+import type { S3DirectoryCache } from './known-folders.ts';
 import { readXml } from './read-xml.ts';
-import type { Signatures } from './signatures.ts';
+import type { SignatureVerifier } from './signatures.ts';
 
 /** State shared by all requests of a role. */
-export interface Shared {
+export interface S3SharedState {
   readonly cluster: S3Cluster;
-  readonly signatures: Signatures;
-  readonly turns: KeyTurns;
-  readonly folders: KnownFolders;
+  readonly signatures: SignatureVerifier;
+  readonly keyMutexes: KeyMutexes;
+  readonly directoryCache: S3DirectoryCache;
   readonly cache: BlockCache;
   readonly clock: Clock;
   readonly rng: Rng;
 }
 
-export interface Call extends Shared {
+export interface S3Call extends S3SharedState {
   readonly http: HttpRequest;
   readonly request: S3Request;
-  readonly sent: SentBody;
+  readonly rawBody: RawBody;
   /** Absent for a request without a signature. */
   readonly ticket: S3Ticket | undefined;
   /** 32 hex digits that identify the request in its response, and its changes in the log. */
@@ -44,10 +44,10 @@ export interface Call extends Shared {
   /** Registers a callback that runs after the response is sent. */
   readonly atEnd: (release: () => void) => void;
   /** Renders an error as an XML document. */
-  readonly describe: (error: unknown) => string;
+  readonly renderError: (error: unknown) => string;
 }
 
-export type Operation = (call: Call) => Promise<HttpReply>;
+export type S3Handler = (call: S3Call) => Promise<HttpReply>;
 
 export const noContent: HttpReply = { status: 204 };
 
@@ -55,8 +55,8 @@ export function xmlReply(element: Element, headers: HttpReply['headers'] = {}): 
   return { status: 200, headers: { ...headers, 'content-type': 'application/xml' }, body: toDocument(element) };
 }
 
-export function clientFor(call: Call, { as, bucket }: Pick<Acting, 'as' | 'bucket'>): S3Client {
-  const { client, release } = call.cluster.take({
+export function clientFor(call: S3Call, { as, bucket }: Pick<S3Identity, 'as' | 'bucket'>): S3Client {
+  const { client, release } = call.cluster.acquire({
     as,
     bucket,
     proof: call.ticket?.proof,
@@ -67,47 +67,47 @@ export function clientFor(call: Call, { as, bucket }: Pick<Acting, 'as' | 'bucke
 }
 
 /** `other`: the checksum in the headers does not refer to this body. */
-export async function smallBody(call: Call, checksum?: 'other'): Promise<Buffer> {
+export async function readSmallBody(call: S3Call, checksum?: 'other'): Promise<Buffer> {
   try {
-    return await new Payload(call.sent, { bytesMax: limits.s3XmlBytesMax, checksum }).whole();
+    return await new Payload(call.rawBody, { bytesMax: limits.s3XmlBytesMax, checksum }).readAll();
   } catch (error) {
     throw error instanceof S3Error && error.code === 'EntityTooLarge' ? new S3Error('MaxMessageLengthExceeded') : error;
   }
 }
 
-export async function xmlBody(call: Call, ...names: readonly string[]): Promise<Xml> {
-  return readXml(await smallBody(call), ...names);
+export async function readXmlBody(call: S3Call, ...names: readonly string[]): Promise<Xml> {
+  return readXml(await readSmallBody(call), ...names);
 }
 
 /**
  * As on AWS, slow work gets an early 200, then keep-alive spaces, and finally its result or error document.
  * `earlyHeaders` is called only in that case, because the headers of the finished work come too late.
  */
-export async function patiently(
-  call: Call,
+export async function withKeepAlive(
+  call: S3Call,
   work: Promise<HttpReply>,
   earlyHeaders: () => Readonly<Record<string, string>> = () => ({}),
 ): Promise<HttpReply> {
-  const over = new AbortController();
-  const ended = work.catch((error: unknown) => ({ error })).finally(() => over.abort());
-  const isOver = (): Promise<boolean> =>
-    sleep(limits.s3KeepAliveMs, call.clock, over.signal).then(
+  const done = new AbortController();
+  const settled = work.catch((error: unknown) => ({ error })).finally(() => done.abort());
+  const isDone = (): Promise<boolean> =>
+    sleep(limits.s3KeepAliveMs, call.clock, done.signal).then(
       () => false,
       () => true,
     );
-  if (await isOver()) return work;
+  if (await isDone()) return work;
   const headers = earlyHeaders();
-  const documentOf = (end: Awaited<typeof ended>): string => {
-    if ('error' in end) return call.describe(end.error);
+  const documentOf = (result: Awaited<typeof settled>): string => {
+    if ('error' in result) return call.renderError(result.error);
     // A retried request can find its object stored under another version id. The next retry is fast and returns that
     // id.
-    const isAsAnnounced = Object.entries(headers).every(([name, value]) => end.headers?.[name] === value);
-    return isAsAnnounced && typeof end.body === 'string' ? end.body : call.describe(new S3Error('SlowDown'));
+    const isAsAnnounced = Object.entries(headers).every(([name, value]) => result.headers?.[name] === value);
+    return isAsAnnounced && typeof result.body === 'string' ? result.body : call.renderError(new S3Error('SlowDown'));
   };
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
-    yield encodeUtf8(xmlHead);
-    while (!(await isOver())) yield encodeUtf8(' ');
-    yield encodeUtf8(documentOf(await ended).slice(xmlHead.length));
+    yield encodeUtf8(xmlDeclaration);
+    while (!(await isDone())) yield encodeUtf8(' ');
+    yield encodeUtf8(documentOf(await settled).slice(xmlDeclaration.length));
   }
   return { status: 200, headers: { ...headers, 'content-type': 'application/xml' }, body: body() };
 }

@@ -2,13 +2,13 @@
 // is idle. A request can look up a chunk only after a tracker has given it the chunk's id, so users can share the
 // cache.
 
-import { registerSpareMemory } from '../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../async/spare-memory.ts';
 import type { ByteRange } from '../base/byte-range.ts';
 import { KiB, limits } from '../base/limits.ts';
 import { LruCache } from '../base/lru-cache.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
 
-interface Kept {
+interface CachedRange {
   readonly start: number;
   readonly bytes: Uint8Array;
 }
@@ -17,26 +17,26 @@ export class ChunkCache implements BlockCache {
   readonly keepsCopies = true;
   /** Ids that were read once, in two generations. */
   #seen = { young: new Set<string>(), old: new Set<string>() };
-  readonly #kept: LruCache<string, Kept>;
+  readonly #entries: LruCache<string, CachedRange>;
 
   constructor(bytesMax: number) {
-    this.#kept = new LruCache(bytesMax, { weightOf: ({ bytes }) => bytes.buffer.byteLength + KiB });
-    registerSpareMemory(this);
+    this.#entries = new LruCache(bytesMax, { weightOf: ({ bytes }) => bytes.buffer.byteLength + KiB });
+    registerReclaimableMemory(this);
   }
 
   releaseMemory(): void {
-    this.#kept.clear();
+    this.#entries.clear();
   }
 
   async read(id: string, { start, end }: ByteRange): Promise<Uint8Array | undefined> {
-    const kept = this.#kept.get(id);
-    if (kept === undefined || start < kept.start || end > kept.start + kept.bytes.length) return undefined;
-    return kept.bytes.subarray(start - kept.start, end - kept.start);
+    const cached = this.#entries.get(id);
+    if (cached === undefined || start < cached.start || end > cached.start + cached.bytes.length) return undefined;
+    return cached.bytes.subarray(start - cached.start, end - cached.start);
   }
 
   /** Keeps one range per chunk, the most recent one. */
   keep(id: string, start: number, bytes: Uint8Array): void {
-    if (this.#wasSeen(id)) this.#kept.set(id, { start, bytes: new Uint8Array(bytes) });
+    if (this.#wasSeen(id)) this.#entries.set(id, { start, bytes: new Uint8Array(bytes) });
   }
 
   #wasSeen(id: string): boolean {

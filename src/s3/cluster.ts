@@ -17,7 +17,7 @@ import type {
  * `proof`: authenticates the caller's key; absent for an unsigned request. `owner`: acts as the bucket's owner, as its
  * policy allows.
  */
-export interface Acting {
+export interface S3Identity {
   readonly proof: string | undefined;
   readonly as: 'caller' | 'owner';
   readonly bucket?: Ino | undefined;
@@ -26,12 +26,12 @@ export interface Acting {
 }
 
 /** `content`: the current object's content, if the query asked to open it and a tracker did so. */
-export type FoundPlace = S3Place & { readonly content?: ManifestAnswer['content'] };
+export type KeyLookup = S3Place & { readonly content?: ManifestAnswer['content'] };
 
 export interface S3Client {
   readonly files: ServingFiles;
-  place(query: S3PlacesQuery, signal: AbortSignal): Promise<FoundPlace>;
-  keys(query: S3KeysQuery, signal: AbortSignal): Promise<S3KeysAnswer>;
+  lookUp(query: S3PlacesQuery, signal: AbortSignal): Promise<KeyLookup>;
+  listKeys(query: S3KeysQuery, signal: AbortSignal): Promise<S3KeysAnswer>;
 }
 
 export interface S3Cluster {
@@ -41,5 +41,5 @@ export interface S3Cluster {
   /** Returns the uid as text if no user has it. */
   userName(uid: number, signal: AbortSignal): Promise<string>;
   /** The client stays open until it is released. */
-  take(acting: Acting): { readonly client: S3Client; readonly release: () => void };
+  acquire(identity: S3Identity): { readonly client: S3Client; readonly release: () => void };
 }

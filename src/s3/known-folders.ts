@@ -12,11 +12,11 @@ import type { BatchRequest } from '../protocol/batch-api.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
 import type { S3Client } from './cluster.ts';
 import type { KeyState } from './core/key-state.ts';
-import { isMarker, namesOf } from './core/keys.ts';
+import { isFolderMarker, namesOf } from './core/keys.ts';
 import { statementsOf } from './core/policy.ts';
 import type { S3Request } from './core/request.ts';
 
-interface Asking {
+interface CallContext {
   readonly request: Pick<S3Request, 'bucket' | 'key' | 'headers'>;
   readonly ticket: S3Ticket | undefined;
   readonly id: string;
@@ -24,7 +24,7 @@ interface Asking {
 }
 
 /** The state that authorized an earlier request. */
-interface Seen {
+interface AuthorizedState {
   readonly state: KeyState;
   readonly level: number;
   readonly storageClass: string;
@@ -32,25 +32,25 @@ interface Seen {
   readonly isUnlimited: boolean;
 }
 
-export interface KnownFolder extends Pick<Seen, 'storageClass'>, Pick<KeyState, 'settings'> {
+export interface CachedS3Directory extends Pick<AuthorizedState, 'storageClass'>, Pick<KeyState, 'settings'> {
   readonly directories: NonNullable<BatchRequest['directories']>;
   readonly untilMs: number;
 }
 
-export class KnownFolders {
+export class S3DirectoryCache {
   readonly #clock: Clock;
-  readonly #folders = new FairCache<KnownFolder>({ entriesMax: limits.s3KnownFoldersMax });
+  readonly #entries = new FairCache<CachedS3Directory>({ entriesMax: limits.s3CachedDirectoriesMax });
 
   constructor({ clock }: { readonly clock: Clock }) {
     this.#clock = clock;
   }
 
   /** An entry expires only for PUT: its storage class can come from outside the directories that the leader checks. */
-  find(call: Asking, method: 'PUT' | 'DELETE'): KnownFolder | undefined {
-    const folder = this.#folders.get(nameOf(call));
-    const isUsable = folder !== undefined && (method === 'DELETE' || folder.untilMs > this.#clock.monotonicMs());
-    return isUsable && !isMarker(call.request.key) && !call.request.headers.has('x-amz-expected-bucket-owner')
-      ? folder
+  find(call: CallContext, method: 'PUT' | 'DELETE'): CachedS3Directory | undefined {
+    const directory = this.#entries.get(cacheKeyOf(call));
+    const isUsable = directory !== undefined && (method === 'DELETE' || directory.untilMs > this.#clock.monotonicMs());
+    return isUsable && !isFolderMarker(call.request.key) && !call.request.headers.has('x-amz-expected-bucket-owner')
+      ? directory
       : undefined;
   }
 
@@ -58,9 +58,15 @@ export class KnownFolders {
    * Call this after a request that was authorized to write there. It is cached if the leader could accept it without a
    * lookup.
    */
-  learn(call: Asking, { state, level, storageClass, isOwner, isUnlimited }: Seen): void {
+  add(call: CallContext, { state, level, storageClass, isOwner, isUnlimited }: AuthorizedState): void {
     const { bucket, key, place, settings } = state;
-    if (call.ticket === undefined || level < 5 || !isUnlimited || settings.versioning !== undefined || isMarker(key))
+    if (
+      call.ticket === undefined ||
+      level < 5 ||
+      !isUnlimited ||
+      settings.versioning !== undefined ||
+      isFolderMarker(key)
+    )
       return;
     // A policy may depend on anything in the request, and only a Deny binds the owner.
     if (statementsOf(settings.policy, bucket).some((each) => !isOwner || isDeny(each))) return;
@@ -69,24 +75,24 @@ export class KnownFolders {
     if (nodes.length < depth || nodes.some(({ kind }) => kind !== 'directory')) return;
     const directories = nodes.map(({ ino, version }) => ({ ino, version }));
     const untilMs = this.#clock.monotonicMs() + limits.newFileClassMs;
-    this.#folders.set(nameOf(call), { settings, storageClass, directories, untilMs }, call.ticket.user.name);
+    this.#entries.set(cacheKeyOf(call), { settings, storageClass, directories, untilMs }, call.ticket.user.name);
   }
 
   /** After a refusal, the request must look up its key to find the reason. */
   async run(
-    call: Asking,
-    { client, folder }: { readonly client: S3Client; readonly folder: KnownFolder },
+    call: CallContext,
+    { client, directory }: { readonly client: S3Client; readonly directory: CachedS3Directory },
     operation: Extract<GroupedOperation, { kind: 'publish' | 'remove' }>,
   ): Promise<Outcome | undefined> {
-    const options = { directories: folder.directories, operationId: call.id, signal: call.signal };
+    const options = { directories: directory.directories, operationId: call.id, signal: call.signal };
     const outcome = await client.files.runPlain({ ...operation, expect: neverTrue }, options);
-    if (outcome?.ok !== true) this.#folders.remove(nameOf(call));
+    if (outcome?.ok !== true) this.#entries.remove(cacheKeyOf(call));
     return outcome;
   }
 }
 
 const neverTrue = { kind: 'version', version: 0 as LogIndex } as const;
 
-function nameOf({ ticket, request: { bucket, key } }: Asking): string {
+function cacheKeyOf({ ticket, request: { bucket, key } }: CallContext): string {
   return `${ticket?.proof} ${bucket}/${key.slice(0, key.lastIndexOf('/') + 1)}`;
 }

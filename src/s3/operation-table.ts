@@ -1,12 +1,12 @@
 // Routes a request to its operation by its resource, the query parameter that selects an operation, and its method.
 
-import { withLastResultOf3 } from '../base/last-result.ts';
-import type { Operation } from './call.ts';
+import { memoizeLast3 } from '../base/last-result.ts';
+import type { S3Handler } from './call.ts';
 import { OtherServiceError, S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
 import { checkHeaders } from './core/unsupported-headers.ts';
 import * as settings from './operations/bucket-settings.ts';
-import { always, type Methods } from './operations/bucket-settings.ts';
+import { fixedResponse, type S3Methods } from './operations/bucket-settings.ts';
 import {
   createBucket,
   deleteBucket,
@@ -26,14 +26,14 @@ import * as object from './operations/object-settings.ts';
 import { postObject, putObject } from './operations/put-object.ts';
 import { abortUpload, copyPart, createUpload, uploadPart } from './operations/uploads.ts';
 
-type Table = Readonly<Record<string, Methods>>;
+type Table = Readonly<Record<string, S3Methods>>;
 
 const orCopy =
-  (plain: Operation, copy: Operation): Operation =>
+  (plain: S3Handler, copy: S3Handler): S3Handler =>
   (call) =>
     (call.request.headers.has('x-amz-copy-source') ? copy : plain)(call);
 
-const onBuckets: Table = {
+const bucketOperations: Table = {
   acl: { GET: getBucketAcl, PUT: putBucketAcl },
   cors: settings.cors,
   delete: { POST: deleteObjects },
@@ -47,18 +47,18 @@ const onBuckets: Table = {
   uploads: { GET: listUploads },
   versioning: settings.versioning,
   versions: { GET: listVersions },
-  accelerate: always(['AccelerateConfiguration', []]),
-  encryption: always('ServerSideEncryptionConfigurationNotFoundError'),
-  logging: always(['BucketLoggingStatus', []]),
-  notification: always(['NotificationConfiguration', []]),
-  ownershipControls: always('OwnershipControlsNotFoundError'),
-  replication: always('ReplicationConfigurationNotFoundError'),
-  requestPayment: always(['RequestPaymentConfiguration', [['Payer', 'BucketOwner']]]),
-  website: always('NoSuchWebsiteConfiguration'),
+  accelerate: fixedResponse(['AccelerateConfiguration', []]),
+  encryption: fixedResponse('ServerSideEncryptionConfigurationNotFoundError'),
+  logging: fixedResponse(['BucketLoggingStatus', []]),
+  notification: fixedResponse(['NotificationConfiguration', []]),
+  ownershipControls: fixedResponse('OwnershipControlsNotFoundError'),
+  replication: fixedResponse('ReplicationConfigurationNotFoundError'),
+  requestPayment: fixedResponse(['RequestPaymentConfiguration', [['Payer', 'BucketOwner']]]),
+  website: fixedResponse('NoSuchWebsiteConfiguration'),
   '': { GET: listObjects, HEAD: headBucket, PUT: createBucket, DELETE: deleteBucket, POST: postObject },
 };
 
-const onObjects: Table = {
+const objectOperations: Table = {
   acl: { GET: object.getObjectAcl, PUT: object.putObjectAcl },
   attributes: { GET: getObjectAttributes },
   'legal-hold': { GET: object.getLegalHold, PUT: object.putLegalHold },
@@ -88,14 +88,14 @@ const unsupported = [
   'session',
   'torrent',
 ];
-const choosing = new Set([...Object.keys(onBuckets), ...Object.keys(onObjects), ...unsupported]);
+const subresources = new Set([...Object.keys(bucketOperations), ...Object.keys(objectOperations), ...unsupported]);
 const listParameters =
   /^(?:prefix|delimiter|marker|start-after|continuation-token|encoding-type|max-keys|fetch-owner)$/;
 
 /** `name` labels metrics, so it has few distinct values. */
 export function operationOf(request: S3Request): {
   readonly name: string;
-  readonly run: Operation;
+  readonly run: S3Handler;
 } {
   const { method, bucket, key, query } = request;
   if (bucket === '' && key !== '') throw new S3Error('InvalidBucketName');
@@ -104,21 +104,23 @@ export function operationOf(request: S3Request): {
       'NotImplemented',
       'STS and IAM actions such as AssumeRole are not supported. To create temporary credentials, run: offshore key add --s3 --expires 1h',
     );
-  const chosen = [...query.keys()].filter((name) => name !== '' && choosing.has(name));
-  if (chosen.length > 1)
-    throw new S3Error('InvalidArgument', `Conflicting query string parameters: ${chosen.join(', ')}`);
-  const [part = ''] = chosen;
+  const selected = [...query.keys()].filter((name) => name !== '' && subresources.has(name));
+  if (selected.length > 1)
+    throw new S3Error('InvalidArgument', `Conflicting query string parameters: ${selected.join(', ')}`);
+  const [subresource = ''] = selected;
   const run = (
-    bucket === '' ? ((part === '' ? { GET: listBuckets } : {}) as Methods) : (key === '' ? onBuckets : onObjects)[part]
+    bucket === ''
+      ? ((subresource === '' ? { GET: listBuckets } : {}) as S3Methods)
+      : (key === '' ? bucketOperations : objectOperations)[subresource]
   )?.[method];
   if (run === undefined)
-    throw part === ''
+    throw subresource === ''
       ? new S3Error('MethodNotAllowed')
-      : new S3Error('NotImplemented', `${method} with ?${part} is not supported`);
-  const stray = part === '' ? strayParameterOf(request) : undefined;
-  if (stray !== undefined) throw new S3Error('NotImplemented', `${method} with ?${stray} is not supported`);
+      : new S3Error('NotImplemented', `${method} with ?${subresource} is not supported`);
+  const unexpected = subresource === '' ? unexpectedParameterOf(request) : undefined;
+  if (unexpected !== undefined) throw new S3Error('NotImplemented', `${method} with ?${unexpected} is not supported`);
   return {
-    name: nameOf(method, bucket === '' ? 'service' : key === '' ? 'bucket' : 'object', part),
+    name: nameOf(method, bucket === '' ? 'service' : key === '' ? 'bucket' : 'object', subresource),
     run: (call) => {
       checkHeaders(call.request);
       return run(call);
@@ -126,12 +128,12 @@ export function operationOf(request: S3Request): {
   };
 }
 
-const nameOf = withLastResultOf3((method: string, target: string, part: string) =>
-  `s3 ${method} ${target} ${part}`.trimEnd(),
+const nameOf = memoizeLast3((method: string, target: string, subresource: string) =>
+  `s3 ${method} ${target} ${subresource}`.trimEnd(),
 );
 
 /** An unknown parameter without a value names an operation that is not in the tables. Only a download may have one: browsers add them to bypass caches. */
-function strayParameterOf({ method, key, parameters }: S3Request): string | undefined {
+function unexpectedParameterOf({ method, key, parameters }: S3Request): string | undefined {
   const isRead = method === 'GET' || method === 'HEAD';
   if (isRead && key !== '') return undefined;
   return parameters.find(([name, value]) => {

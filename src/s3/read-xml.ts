@@ -6,7 +6,7 @@ import { decodeUtf8 } from '../base/utf8.ts';
 import type { Xml } from '../model/s3.ts';
 import { S3Error } from './core/errors.ts';
 
-interface Open {
+interface OpenElement {
   readonly name: string;
   readonly children: Xml[];
   text: string;
@@ -15,13 +15,13 @@ interface Open {
 /** Throws `MalformedXML` if the XML is invalid or its root element has none of these names. */
 export function readXml(bytes: Uint8Array, ...names: readonly string[]): Xml {
   const parser = new SaxesParser();
-  const open: Open[] = [{ name: '', children: [], text: '' }];
+  const stack: OpenElement[] = [{ name: '', children: [], text: '' }];
   let elements = 0;
   const refuse = (reason: string): never => {
     throw new S3Error('MalformedXML', `Invalid XML: ${reason}`);
   };
   const addText = (text: string): void => {
-    const inner = open.at(-1);
+    const inner = stack.at(-1);
     if (inner !== undefined) inner.text += text;
   };
   parser.on('error', ({ message }) => refuse(message.slice(0, 200)));
@@ -30,16 +30,16 @@ export function readXml(bytes: Uint8Array, ...names: readonly string[]): Xml {
   parser.on('cdata', addText);
   parser.on('opentag', ({ name }) => {
     elements += 1;
-    if (open.length > limits.s3XmlDepthMax || elements > limits.s3XmlElementsMax)
+    if (stack.length > limits.s3XmlDepthMax || elements > limits.s3XmlElementsMax)
       refuse('too many elements, or nested too deeply');
     const local = name.slice(name.indexOf(':') + 1);
-    open.push({ name: /^\w{1,64}$/.test(local) ? local : refuse('unknown element'), children: [], text: '' });
+    stack.push({ name: /^\w{1,64}$/.test(local) ? local : refuse('unknown element'), children: [], text: '' });
   });
   parser.on('closetag', () => {
-    const { name, children, text } = open.pop() as Open;
-    open.at(-1)?.children.push([name, children.length > 0 ? children : text]);
+    const { name, children, text } = stack.pop() as OpenElement;
+    stack.at(-1)?.children.push([name, children.length > 0 ? children : text]);
   });
   parser.write(decodeUtf8(bytes) ?? refuse('the encoding must be UTF-8')).close();
-  const top = open[0]?.children[0];
-  return top !== undefined && names.includes(top[0]) ? top : refuse(`the root element must be ${names[0]}`);
+  const root = stack[0]?.children[0];
+  return root !== undefined && names.includes(root[0]) ? root : refuse(`the root element must be ${names[0]}`);
 }

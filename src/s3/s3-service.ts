@@ -13,24 +13,24 @@ import { isBucketName } from '../model/s3.ts';
 import { errorFields, type Logger } from '../observe/log.ts';
 import { bucketRecordOf } from '../protocol/s3-api.ts';
 import { hashSignedText } from '../security/s3-signature.ts';
-import type { Shared } from './call.ts';
+import type { S3SharedState } from './call.ts';
 import { ChunkCache } from './chunk-cache.ts';
 import type { S3Cluster } from './cluster.ts';
 import { corsHeaders } from './core/cors.ts';
 import { errorElement, S3Error, toS3Error } from './core/errors.ts';
 import { readRequest, type S3Request } from './core/request.ts';
-import { claimOf, withQueryHeaders } from './core/signed-text.ts';
+import { parseSignature, withQueryHeaders } from './core/signed-text.ts';
 import { toDocument } from './core/xml.ts';
-import { KeyTurns } from './key-turns.ts';
-import { KnownFolders } from './known-folders.ts';
+import { KeyMutexes } from './key-turns.ts';
+import { S3DirectoryCache } from './known-folders.ts';
 import { operationOf } from './operation-table.ts';
-import { Signatures } from './signatures.ts';
+import { SignatureVerifier } from './signatures.ts';
 
 export class S3Service implements HttpService {
   readonly methods = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS'];
-  readonly bodyBytesHeld = Math.max(limits.chunkBytesMax, limits.s3XmlBytesMax);
+  readonly bodyBufferBytes = Math.max(limits.chunkBytesMax, limits.s3XmlBytesMax);
   readonly #domain: string | undefined;
-  readonly #shared: Shared;
+  readonly #shared: S3SharedState;
   readonly #log: Logger;
   readonly #requests = new FairPool({ resource: 'S3 requests', size: limits.s3RequestsMax });
 
@@ -49,68 +49,68 @@ export class S3Service implements HttpService {
       cluster,
       clock,
       rng,
-      signatures: new Signatures({ cluster, clock }),
-      folders: new KnownFolders({ clock }),
-      turns: new KeyTurns(),
+      signatures: new SignatureVerifier({ cluster, clock }),
+      directoryCache: new S3DirectoryCache({ clock }),
+      keyMutexes: new KeyMutexes(),
       cache: new ChunkCache(limits.s3CacheBytes),
     };
   }
 
-  async answer(exchange: HttpExchange): Promise<HttpReply> {
+  async handle(exchange: HttpExchange): Promise<HttpReply> {
     const { request: http, record } = exchange;
     const { method, target, headers, signal } = http;
     const id = randomId(this.#shared.rng);
     exchange.headers = { 'x-amz-request-id': id };
-    const plain = readRequest({ method, target, headers, nowMs: http.atMs }, this.#domain);
-    if (plain.style === 'host') record.path = `/${plain.bucket}${plain.path}`;
+    const parsed = readRequest({ method, target, headers, nowMs: http.atMs }, this.#domain);
+    if (parsed.style === 'host') record.path = `/${parsed.bucket}${parsed.path}`;
     if (headers.has('origin')) {
-      const cors = await this.#cors(plain, signal);
+      const cors = await this.#cors(parsed, signal);
       exchange.headers = { ...exchange.headers, ...cors };
-      if (method === 'OPTIONS') return preflight(plain, cors);
+      if (method === 'OPTIONS') return preflight(parsed, cors);
     }
-    if (method === 'OPTIONS') return preflight(plain, undefined);
-    const { name, run } = operationOf(plain);
+    if (method === 'OPTIONS') return preflight(parsed, undefined);
+    const { name, run } = operationOf(parsed);
     exchange.route = name;
-    const claim = claimOf(plain, hashSignedText);
-    const ticket = claim && (await this.#shared.signatures.check(claim, signal));
+    const signed = parseSignature(parsed, hashSignedText);
+    const ticket = signed && (await this.#shared.signatures.verify(signed, signal));
     record.user = ticket?.user.name;
     // Anonymous requests count as one user, so that they cannot crowd out signed ones.
-    exchange.admit(this.#requests, record.user ?? '', claim?.id ?? plain.bucket);
-    const request = withQueryHeaders(plain);
+    exchange.admit(this.#requests, record.user ?? '', signed?.id ?? parsed.bucket);
+    const request = withQueryHeaders(parsed);
     const signing =
-      claim?.stamp === undefined || ticket?.signingKey === undefined
+      signed?.stamp === undefined || ticket?.signingKey === undefined
         ? undefined
-        : { signingKey: ticket.signingKey, stamp: claim.stamp, signature: claim.signature };
-    const { cluster, signatures, turns, folders, cache, clock, rng } = this.#shared;
+        : { signingKey: ticket.signingKey, stamp: signed.stamp, signature: signed.signature };
+    const { cluster, signatures, keyMutexes, directoryCache, cache, clock, rng } = this.#shared;
     return await run({
       cluster,
       signatures,
-      turns,
-      folders,
+      keyMutexes,
+      directoryCache,
       cache,
       clock,
       rng,
       http,
       request,
-      sent: { headers: request.headers, body: http.body, signing },
+      rawBody: { headers: request.headers, body: http.body, signing },
       ticket,
       id,
       signal,
       atEnd: http.atEnd,
-      describe: (error) => this.refuse(error, exchange).body,
+      renderError: (error) => this.errorResponse(error, exchange).body,
     });
   }
 
-  refuse(error: unknown, exchange: HttpExchange): HttpReply & { readonly body: string } {
+  errorResponse(error: unknown, exchange: HttpExchange): HttpReply & { readonly body: string } {
     if (error instanceof AssertionError) throw error;
     const { method, path, signal } = exchange.request;
-    const told = toS3Error(error);
-    const { status, code, headers } = told;
+    const s3Error = toS3Error(error);
+    const { status, code, headers } = s3Error;
     if (status === 403)
-      exchange.noteRefusal(new OffshoreError(code === 'AccessDenied' ? 'permission-denied' : 'key-refused'));
+      exchange.logRefusal(new OffshoreError(code === 'AccessDenied' ? 'permission-denied' : 'key-refused'));
     if (!signal.aborted && (status === 500 || code === 'ServiceUnavailable'))
       this.#log.error('request.failed', { method, path, ...errorFields(error) });
-    const body = toDocument(errorElement(told, exchange.headers['x-amz-request-id'] ?? ''));
+    const body = toDocument(errorElement(s3Error, exchange.headers['x-amz-request-id'] ?? ''));
     const allow = status === 405 && headers['x-amz-delete-marker'] === 'true' ? 'DELETE' : undefined;
     return { status, headers: { allow, ...headers, 'content-type': 'application/xml' }, body };
   }

@@ -3,21 +3,21 @@
 // against the key, so a revoked key is rejected immediately.
 
 import type { Clock } from '../base/clock.ts';
-import { withLastResultOf3 } from '../base/last-result.ts';
+import { memoizeLast3 } from '../base/last-result.ts';
 import { limits } from '../base/limits.ts';
 import { FairCache } from '../http/fair-cache.ts';
-import { keyIdForm } from '../model/access-strings.ts';
+import { keyIdPattern } from '../model/access-strings.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
 import { isSameSecret, signerV4 } from '../security/s3-signature.ts';
 import type { S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
-import type { Claim } from './core/signed-text.ts';
+import type { RequestSignature } from './core/signed-text.ts';
 
-const nameOf = withLastResultOf3((id: string, date?: string, region?: string) => `${id} ${date} ${region}`);
+const cacheKeyOf = memoizeLast3((id: string, date?: string, region?: string) => `${id} ${date} ${region}`);
 
-export class Signatures {
+export class SignatureVerifier {
   readonly #deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock };
-  readonly #kept = new FairCache<{
+  readonly #cache = new FairCache<{
     readonly ticket: S3Ticket;
     readonly sign: ((text: string) => string) | undefined;
     readonly untilMs: number;
@@ -30,20 +30,20 @@ export class Signatures {
   }
 
   /** Throws `SignatureDoesNotMatch`, `InvalidAccessKeyId` or `key-refused`. */
-  async check({ id, day, texts, signature }: Claim, signal: AbortSignal): Promise<S3Ticket> {
+  async verify({ id, day, stringsToSign, signature }: RequestSignature, signal: AbortSignal): Promise<S3Ticket> {
     const { cluster, clock } = this.#deps;
-    if (!keyIdForm.test(id)) throw new S3Error('InvalidAccessKeyId');
-    const name = nameOf(id, day?.date, day?.region);
-    const kept = this.#kept.get(name);
-    const sign = kept !== undefined && kept.untilMs > clock.monotonicMs() ? kept.sign : undefined;
-    for (const text of signature.length > 64 ? [] : texts) {
+    if (!keyIdPattern.test(id)) throw new S3Error('InvalidAccessKeyId');
+    const name = cacheKeyOf(id, day?.date, day?.region);
+    const cached = this.#cache.get(name);
+    const sign = cached !== undefined && cached.untilMs > clock.monotonicMs() ? cached.sign : undefined;
+    for (const text of signature.length > 64 ? [] : stringsToSign) {
       if (sign !== undefined) {
-        if (kept !== undefined && isSameSecret(signature, sign(text))) return kept.ticket;
+        if (cached !== undefined && isSameSecret(signature, sign(text))) return cached.ticket;
         continue;
       }
       const ticket = await cluster.ticket({ id, text, signature, ...(day === undefined ? {} : { day }) }, signal);
       if (ticket === undefined) continue;
-      this.#kept.set(
+      this.#cache.set(
         name,
         {
           ticket,

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { firstTrust } from '../roles/access/peer-list.ts';
+import { initialTrust } from '../roles/access/peer-list.ts';
 import { curve, hasKeyIds, pointOf, toPem } from './certificate.ts';
 import { ClusterSecret } from './cluster-secret.ts';
 import { Peers } from './peers.ts';
@@ -37,13 +37,13 @@ test('legacy certificates are recognised', () => {
 });
 
 test('legacy and new certificates verify each other, and trackers with either are trusted', () => {
-  const peers = new Peers(firstTrust(secret.authority, 'closed'));
+  const peers = new Peers(initialTrust(secret.authority, 'closed'));
   for (const issued of [leaf, legacyLeaf]) {
     const certificate = new X509Certificate(issued);
     for (const issuer of [root, legacyRoot].map((each) => new X509Certificate(each))) {
       assert.ok(certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey));
     }
-    assert.is(peers.judge({ point: pointOf(certificate.publicKey), chain: [issued] }).standing, 'vouched');
+    assert.is(peers.authenticate({ point: pointOf(certificate.publicKey), chain: [issued] }).standing, 'vouched');
   }
 });
 

@@ -23,7 +23,7 @@ export const serverName = 'offshore';
  * Our own programs offer this ALPN name. It lets a gateway distinguish them from browsers even if its owner's
  * certificate also contains `serverName`.
  */
-export const ownProtocol = 'offshore/1';
+export const alpnProtocol = 'offshore/1';
 
 export const curve = 'prime256v1';
 
@@ -43,7 +43,7 @@ const tags = {
   version: 0xa0,
   extensions: 0xa3,
 } as const;
-const ids = {
+const oids = {
   ecdsaWithSha256: '2a8648ce3d040302',
   unit: '55040b',
   commonName: '550403',
@@ -54,39 +54,39 @@ const ids = {
   keyUsage: '551d0f',
 } as const;
 /** A bit string with one unused bit: keyCertSign and cRLSign. */
-const signsCertificates = Buffer.of(1, 0x06);
+const caKeyUsage = Buffer.of(1, 0x06);
 /** The bytes that precede an uncompressed P-256 point in a SubjectPublicKeyInfo. */
-const publicKeyHead = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
+const spkiPrefix = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
 
 /** Returns the certificate as DER. */
 export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer: Issuer): Buffer {
-  const algorithm = der(tags.sequence, id(ids.ecdsaWithSha256));
-  const yes = der(tags.boolean, Buffer.of(0xff));
+  const algorithm = der(tags.sequence, oid(oids.ecdsaWithSha256));
+  const derTrue = der(tags.boolean, Buffer.of(0xff));
   const extension = (type: string, value: Buffer, ...critical: readonly Buffer[]): Buffer =>
-    der(tags.sequence, id(type), ...critical, der(tags.octets, value));
+    der(tags.sequence, oid(type), ...critical, der(tags.octets, value));
   // Strict verifiers require both key identifiers, and the key usage of an authority (RFC 5280, 4.2.1.1 to 4.2.1.3).
   const extensions = [
-    extension(ids.subjectKeyId, der(tags.octets, keyIdOf(publicKey))),
-    extension(ids.authorityKeyId, der(tags.sequence, der(tags.keyId, keyIdOf(createPublicKey(issuer.privateKey))))),
+    extension(oids.subjectKeyId, der(tags.octets, keyIdOf(publicKey))),
+    extension(oids.authorityKeyId, der(tags.sequence, der(tags.keyId, keyIdOf(createPublicKey(issuer.privateKey))))),
     ...(subject.role === 'authority'
       ? [
-          extension(ids.basicConstraints, der(tags.sequence, yes), yes),
-          extension(ids.keyUsage, der(tags.bits, signsCertificates), yes),
+          extension(oids.basicConstraints, der(tags.sequence, derTrue), derTrue),
+          extension(oids.keyUsage, der(tags.bits, caKeyUsage), derTrue),
         ]
-      : [extension(ids.subjectAltName, der(tags.sequence, der(tags.hostName, Buffer.from(serverName))))]),
+      : [extension(oids.subjectAltName, der(tags.sequence, der(tags.hostName, Buffer.from(serverName))))]),
   ];
   const body = der(
     tags.sequence,
     der(tags.version, der(tags.integer, Buffer.of(2))),
     der(tags.integer, Buffer.of(1), randomBytes(15)),
     algorithm,
-    nameOf(issuer.subject),
+    distinguishedName(issuer.subject),
     der(
       tags.sequence,
       der(tags.utcTime, Buffer.from('700101000000Z')),
       der(tags.generalizedTime, Buffer.from('99991231235959Z')),
     ),
-    nameOf(subject),
+    distinguishedName(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
     der(tags.extensions, der(tags.sequence, ...extensions)),
   );
@@ -107,36 +107,36 @@ export function toPem(certificate: Uint8Array): string {
 }
 
 /** The name of a key in the node list: the SHA-256 of its uncompressed point. */
-export function keyName(point: Uint8Array): string {
+export function keyFingerprint(point: Uint8Array): string {
   return createHash('sha256').update(point).digest('hex');
 }
 
 export function pointOf(publicKey: KeyObject): Buffer {
-  return publicKey.export({ type: 'spki', format: 'der' }).subarray(publicKeyHead.length / 2);
+  return publicKey.export({ type: 'spki', format: 'der' }).subarray(spkiPrefix.length / 2);
 }
 
-/** Encodes a public key as 66 hex digits. `expand` is the inverse. */
-export function compress(publicKey: KeyObject): string {
+/** Encodes a public key as 66 hex digits. `decompressPublicKey` is the inverse. */
+export function compressPublicKey(publicKey: KeyObject): string {
   return String(ECDH.convertKey(pointOf(publicKey), curve, undefined, 'hex', 'compressed'));
 }
 
-export function expand(compressed: string): KeyObject {
+export function decompressPublicKey(compressed: string): KeyObject {
   const point = String(ECDH.convertKey(compressed, curve, 'hex', 'hex', 'uncompressed'));
-  return createPublicKey({ key: Buffer.from(publicKeyHead + point, 'hex'), format: 'der', type: 'spki' });
+  return createPublicKey({ key: Buffer.from(spkiPrefix + point, 'hex'), format: 'der', type: 'spki' });
 }
 
 /** The first 160 bits of the key's SHA-256 (RFC 7093, method 1). */
 function keyIdOf(publicKey: KeyObject): Buffer {
-  return Buffer.from(keyName(pointOf(publicKey)), 'hex').subarray(0, 20);
+  return Buffer.from(keyFingerprint(pointOf(publicKey)), 'hex').subarray(0, 20);
 }
 
-function nameOf({ role, name }: Subject): Buffer {
+function distinguishedName({ role, name }: Subject): Buffer {
   const part = (type: string, value: string): Buffer =>
-    der(tags.set, der(tags.sequence, id(type), der(tags.text, Buffer.from(value))));
-  return der(tags.sequence, part(ids.unit, role), part(ids.commonName, name));
+    der(tags.set, der(tags.sequence, oid(type), der(tags.text, Buffer.from(value))));
+  return der(tags.sequence, part(oids.unit, role), part(oids.commonName, name));
 }
 
-function id(hex: string): Buffer {
+function oid(hex: string): Buffer {
   return der(tags.id, Buffer.from(hex, 'hex'));
 }
 

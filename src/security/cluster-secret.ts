@@ -13,8 +13,8 @@ import {
   timingSafeEqual,
 } from 'node:crypto';
 import type { Authority } from '../model/access.ts';
-import { type GuestRole, type KeyPair, secretString } from '../model/access-strings.ts';
-import { compress, curve, type Issuer, issueCertificate, type Subject } from './certificate.ts';
+import { type InviteeRole, type KeyPair, secretString } from '../model/access-strings.ts';
+import { compressPublicKey, curve, type Issuer, issueCertificate, type Subject } from './certificate.ts';
 import { keyPairOf, keyPairBytes } from './key-pair.ts';
 
 /** The group order of P-256. */
@@ -34,16 +34,16 @@ export class ClusterSecret {
       subject: { role: 'authority', name: String(number) },
       privateKey: privateKeyOf(this.#derive('authority', 40)),
     };
-    this.authority = { number, key: compress(createPublicKey(this.#issuer.privateKey)) };
+    this.authority = { number, key: compressPublicKey(createPublicKey(this.#issuer.privateKey)) };
   }
 
-  static draw(number: number): ClusterSecret {
+  static generate(number: number): ClusterSecret {
     return new ClusterSecret(number, randomBytes(32).toString('hex'));
   }
 
   /** Returns undefined if the text is not a secret. */
-  static parse(number: number, given: string): ClusterSecret | undefined {
-    const hex = secretString.parse(given);
+  static parse(number: number, text: string): ClusterSecret | undefined {
+    const hex = secretString.parse(text);
     return hex === undefined ? undefined : new ClusterSecret(number, hex);
   }
 
@@ -78,20 +78,20 @@ export class ClusterSecret {
   }
 
   /** Creates an invitation token that needs no leader, for a cluster that has not been bootstrapped yet. */
-  invite(guest: { readonly role: GuestRole; readonly name: string }): string {
+  invite(invitee: { readonly role: InviteeRole; readonly name: string }): string {
     const nonce = randomBytes(nonceBytes);
-    return Buffer.concat([nonce, this.#seal(guest, nonce)]).toString('hex');
+    return Buffer.concat([nonce, this.#invitationMac(invitee, nonce)]).toString('hex');
   }
 
-  hasInvited(guest: { readonly role: GuestRole; readonly name: string }, token: string): boolean {
+  hasInvited(invitee: { readonly role: InviteeRole; readonly name: string }, token: string): boolean {
     const bytes = Buffer.from(token, 'hex');
     return (
       bytes.length === 2 * nonceBytes &&
-      timingSafeEqual(bytes.subarray(nonceBytes), this.#seal(guest, bytes.subarray(0, nonceBytes)))
+      timingSafeEqual(bytes.subarray(nonceBytes), this.#invitationMac(invitee, bytes.subarray(0, nonceBytes)))
     );
   }
 
-  #seal({ role, name }: { readonly role: GuestRole; readonly name: string }, nonce: Buffer): Buffer {
+  #invitationMac({ role, name }: { readonly role: InviteeRole; readonly name: string }, nonce: Buffer): Buffer {
     return createHmac('sha256', this.#derive(`invitation ${role} ${name}`, 32))
       .update(nonce)
       .digest()

@@ -4,16 +4,16 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { KeyPair } from '../model/access-strings.ts';
 
-const idLetters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
+const idAlphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 const idLength = 20;
 export const keyPairBytes = idLength + 30;
 
-export function drawKeyPair(): KeyPair {
+export function generateAccessKey(): KeyPair {
   return keyPairOf(randomBytes(keyPairBytes));
 }
 
 export function keyPairOf(bytes: Buffer): KeyPair {
-  const id = [...bytes.subarray(0, idLength)].map((byte) => idLetters[byte % idLetters.length]).join('');
+  const id = [...bytes.subarray(0, idLength)].map((byte) => idAlphabet[byte % idAlphabet.length]).join('');
   return { id, secret: bytes.subarray(idLength).toString('base64url') };
 }
 
@@ -22,7 +22,7 @@ export function hashOfSecret(secret: string): string {
   return hash('sha256', secret);
 }
 
-export function isSecretOf(hashed: string, secret: string): boolean {
+export function matchesSecretHash(hashed: string, secret: string): boolean {
   return timingSafeEqual(Buffer.from(hashed, 'latin1'), Buffer.from(hashOfSecret(secret), 'latin1'));
 }
 

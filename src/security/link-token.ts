@@ -13,7 +13,7 @@ export interface LinkToken {
   readonly secret: string;
 }
 
-export function drawLinkToken(): string {
+export function generateLinkToken(): string {
   return Buffer.concat([Buffer.of(format), randomBytes(idBytes + secretBytes)]).toString('base64url');
 }
 

@@ -3,8 +3,8 @@
 // or by a later authority which that one has endorsed.
 
 import { X509Certificate } from 'node:crypto';
-import { type Authority, type NodeRole, type Trust, type TrustedNode, isFront } from '../model/access.ts';
-import { compress, expand, keyName } from './certificate.ts';
+import { type Authority, type NodeRole, type Trust, type TrustedNode, isFrontendRole } from '../model/access.ts';
+import { compressPublicKey, decompressPublicKey, keyFingerprint } from './certificate.ts';
 
 /** The result of a handshake, which proves that the peer has the private key of `point`. */
 export interface PeerCertificate {
@@ -14,7 +14,7 @@ export interface PeerCertificate {
   readonly chain: readonly Uint8Array[];
 }
 
-export type Peer =
+export type PeerIdentity =
   | {
       readonly standing: 'listed' | 'removed';
       readonly role: NodeRole;
@@ -37,7 +37,7 @@ export class Peers {
   readonly trust: Trust;
   readonly #byKey: ReadonlyMap<string, TrustedNode>;
   readonly #byUrl: ReadonlyMap<string, TrustedNode>;
-  readonly #judged = new WeakMap<PeerCertificate, Peer>();
+  readonly #cache = new WeakMap<PeerCertificate, PeerIdentity>();
 
   constructor(trust: Trust) {
     this.trust = trust;
@@ -45,22 +45,22 @@ export class Peers {
     // A gateway's address is the target of links and can be anything, so other roles take precedence on a clash.
     const present = trust.nodes.filter(({ state }) => state !== 'removed');
     this.#byUrl = new Map(
-      [...present.filter(({ role }) => isFront(role)), ...present.filter(({ role }) => !isFront(role))].map((node) => [
-        node.url,
-        node,
-      ]),
+      [
+        ...present.filter(({ role }) => isFrontendRole(role)),
+        ...present.filter(({ role }) => !isFrontendRole(role)),
+      ].map((node) => [node.url, node]),
     );
   }
 
-  judge(certificate: PeerCertificate): Peer {
-    const known = this.#judged.get(certificate);
-    if (known !== undefined) return known;
-    const peer = this.#judgeAnew(certificate);
-    this.#judged.set(certificate, peer);
+  authenticate(certificate: PeerCertificate): PeerIdentity {
+    const cached = this.#cache.get(certificate);
+    if (cached !== undefined) return cached;
+    const peer = this.#verify(certificate);
+    this.#cache.set(certificate, peer);
     return peer;
   }
 
-  withKey(key: string): Peer {
+  findByKey(key: string): PeerIdentity {
     const row = this.#byKey.get(key);
     if (row === undefined) return { standing: 'unknown', key };
     return {
@@ -73,37 +73,39 @@ export class Peers {
   }
 
   /** The node that has this address. */
-  at(url: string): TrustedNode | undefined {
+  findByUrl(url: string): TrustedNode | undefined {
     return this.#byUrl.get(url);
   }
 
-  #judgeAnew({ point, chain }: PeerCertificate): Peer {
-    const listed = this.withKey(keyName(point));
+  #verify({ point, chain }: PeerCertificate): PeerIdentity {
+    const listed = this.findByKey(keyFingerprint(point));
     if (listed.standing !== 'unknown') return listed;
-    const vouched = vouchedTracker(chain, this.trust.authority);
+    const vouched = verifyTrackerChain(chain, this.trust.authority);
     return vouched === undefined ? listed : { standing: 'vouched', role: 'tracker', key: listed.key, ...vouched };
   }
 }
 
-function vouchedTracker(
+function verifyTrackerChain(
   chain: readonly Uint8Array[],
-  known: Authority,
+  trusted: Authority,
 ): { readonly name: string; readonly authority: Authority } | undefined {
   try {
     const certificates = chain.map((each) => new X509Certificate(each));
-    const [own, issuer] = certificates;
-    const [, name] = /^OU=tracker\nCN=([\w.-]+)$/.exec(own?.subject ?? '') ?? [];
+    const [leaf, issuer] = certificates;
+    const [, name] = /^OU=tracker\nCN=([\w.-]+)$/.exec(leaf?.subject ?? '') ?? [];
     if (name === undefined) return undefined;
-    const anchor = expand(known.key);
+    const anchor = decompressPublicKey(trusted.key);
     for (const [at, certificate] of certificates.entries()) {
       if (certificate.verify(anchor)) {
-        if (at === 0 || issuer === undefined) return { name, authority: known };
+        if (at === 0 || issuer === undefined) return { name, authority: trusted };
         const number = Number(/^OU=authority\nCN=(\d{1,9})$/.exec(issuer.subject)?.[1]);
-        return number > known.number ? { name, authority: { number, key: compress(issuer.publicKey) } } : undefined;
+        return number > trusted.number
+          ? { name, authority: { number, key: compressPublicKey(issuer.publicKey) } }
+          : undefined;
       }
       // Only an authority may issue certificates. A seeder's certificate cannot vouch for another node.
-      const above = certificates[at + 1];
-      if (above?.ca !== true || !certificate.verify(above.publicKey)) return undefined;
+      const signer = certificates[at + 1];
+      if (signer?.ca !== true || !certificate.verify(signer.publicKey)) return undefined;
     }
     return undefined;
   } catch {

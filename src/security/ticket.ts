@@ -18,7 +18,7 @@ export interface Ticket {
   readonly ends: ClusterAge;
 }
 
-const shape = struct<Ticket>({
+const codec = struct<Ticket>({
   name: text,
   key: text,
   party: oneOf(['link', 'user', 'operator', 'root', 'seeder']),
@@ -33,7 +33,7 @@ export function dayOf(age: ClusterAge): number {
 
 export function formatTicket(ticket: Ticket): string {
   const writer = new ByteWriter();
-  shape.write(writer, ticket);
+  codec.write(writer, ticket);
   return Buffer.from(writer.finish()).toString('base64url');
 }
 
@@ -49,7 +49,7 @@ export function readTicket(header: string, keyOf: (day: number) => Uint8Array | 
   const [, body, proof] = /^([\w-]{1,512})\.([\w-]{43})$/.exec(header) ?? [];
   if (body === undefined || proof === undefined) return undefined;
   try {
-    const ticket = shape.read(new ByteReader(Buffer.from(body, 'base64url')));
+    const ticket = codec.read(new ByteReader(Buffer.from(body, 'base64url')));
     const key = keyOf(dayOf(ticket.made));
     return key !== undefined && timingSafeEqual(Buffer.from(proofOf(body, key)), Buffer.from(proof))
       ? ticket

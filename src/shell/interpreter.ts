@@ -215,8 +215,8 @@ export class Interpreter implements InterpreterPort {
   async #execute(command: ShellCommand, run: CommandStreams & Pick<CommandRun, 'name' | 'errors'>): Promise<number> {
     const deadline = new Deadline(command.timeLimit, this.#session, run.signal);
     try {
-      const troubled = { tells: command.saysOfCluster, signal: deadline.signal, say: (text: string) => command.sayTrouble(text) };
-      return await this.#session.trouble.during(troubled, () => this.#executeWithin(command, run, deadline));
+      const troubled = { tells: command.saysOfCluster, signal: deadline.signal, warn: (text: string) => command.sayTrouble(text) };
+      return await this.#session.trouble.monitor(troubled, () => this.#executeWithin(command, run, deadline));
     } finally {
       deadline.cancel();
     }

@@ -2,12 +2,12 @@
 // Owns the connection to the cluster, which is made at the first command that needs it.
 
 import { OffshoreError } from '../base/errors.ts';
-import type { LastOf } from '../client/history/last-operation.ts';
+import type { UndoOrigin } from '../client/history/last-operation.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import { TrackerContact } from '../client/wire/tracker-contact.ts';
 import type { Exchange } from '../client/wire/traced-send.ts';
-import { drawOperation, drawSession } from '../model/operation-origin.ts';
-import { ClusterTrouble } from './cluster/cluster-trouble.ts';
+import { generateOperationId, generateSessionTag } from '../model/operation-origin.ts';
+import { OutageReporter } from './cluster/cluster-trouble.ts';
 import type { Defaults } from './core/option-defaults.ts';
 import type { Configuration } from './configuration.ts';
 import { UsageProblem } from './failure.ts';
@@ -53,14 +53,14 @@ export class ShellSession {
   readonly aliases = new Map<string, string>();
   readonly history: string[] = [];
   /** What `undo` without a name looks for. */
-  readonly origin: LastOf;
+  readonly origin: UndoOrigin;
   /** Requests to the cluster since `trace` began to listen. */
   exchanges: Exchange[] | undefined;
   /** Empties the history's file; the terminal sets it. */
   forgetHistory: () => Promise<void> = async () => undefined;
   /** Gives the terminal to another program while `call` runs; the prompt sets it. */
   lendTerminal: <T>(call: () => Promise<T>) => Promise<T> = (call) => call();
-  readonly trouble: ClusterTrouble;
+  readonly trouble: OutageReporter;
   readonly #contact: TrackerContact;
   #trackers: readonly string[] | undefined;
   /** One client for each number of retries that was asked for. */
@@ -70,8 +70,8 @@ export class ShellSession {
     this.options = options;
     this.deps = deps;
     this.#contact = new TrackerContact(deps.clock);
-    this.trouble = new ClusterTrouble(this.#contact, deps.clock);
-    this.origin = { machine: deps.machine, session: drawSession(deps.rng), beganMs: deps.clock.wallMs() };
+    this.trouble = new OutageReporter(this.#contact, deps.clock);
+    this.origin = { machine: deps.machine, session: generateSessionTag(deps.rng), beganMs: deps.clock.wallMs() };
     this.cwd = options.cwd;
     this.localCwd = options.localCwd;
     this.failFast = options.failFast;
@@ -129,7 +129,7 @@ export class ShellSession {
 
   /** 32 hex digits that name one command, so that it can be taken back as one. */
   drawOperationId(): string {
-    return drawOperation({ ...this.origin, maker: 'command' }, this.deps.rng);
+    return generateOperationId({ ...this.origin, maker: 'command' }, this.deps.rng);
   }
 
   /** Resolves after the delay; throws `aborted` as soon as the signal says so. */

@@ -28,7 +28,7 @@ export class SharedFailures {
 
   /** Returns `own` if the cause is specific to this file, which the caller must then report individually. */
   add(file: FailedFile, error: unknown): 'kept' | 'own' {
-    if (!isShared(error)) return 'own';
+    if (!isSharedFailure(error)) return 'own';
     const failure = toFailure(error);
     const key = JSON.stringify([file.verb, failure]);
     const cause = this.#causes.get(key) ?? { failure, first: file, names: [], files: 0 };
@@ -57,7 +57,7 @@ export class SharedFailures {
 }
 
 /** Whether the cause is in the cluster or the destination disk, rather than in the file. */
-export function isShared(error: unknown): boolean {
+export function isSharedFailure(error: unknown): boolean {
   return (
     isOffshoreError(error) &&
     (error.row.exit === exitStatus.unavailable || error.row.exit === exitStatus.noSpace) &&

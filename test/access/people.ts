@@ -3,7 +3,7 @@
 
 import { mustExist } from '../../src/base/assert.ts';
 import type { Credential } from '../../src/model/access-strings.ts';
-import { ownKeys } from '../../src/roles/shell/find-key.ts';
+import { userKeyStore } from '../../src/roles/shell/find-key.ts';
 import type { LiveCluster, Ran, RunOptions } from '../cluster/live-cluster.ts';
 
 export class Person {
@@ -24,7 +24,8 @@ export class Person {
   }
 
   get credential(): Credential {
-    return mustExist(ownKeys(this.env).forTrackers(this.#cluster.trackerUrls), 'the user has logged in').credential;
+    return mustExist(userKeyStore(this.env).forTrackers(this.#cluster.trackerUrls), 'the user has logged in')
+      .credential;
   }
 
   run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {

@@ -1,9 +1,9 @@
 // Creates a root key for chaos runs on a closed cluster. The initial root key is derived from the cluster secret, which
 // is rotated whenever a tracker leaves, so the run needs an independent key.
 
-import { ownKeys } from '../../src/roles/shell/find-key.ts';
+import { userKeyStore } from '../../src/roles/shell/find-key.ts';
 import type { ClusterSecret } from '../../src/security/cluster-secret.ts';
-import { drawKeyPair, hashOfSecret } from '../../src/security/key-pair.ts';
+import { generateAccessKey, hashOfSecret } from '../../src/security/key-pair.ts';
 import { processClient } from '../support/process-client.ts';
 import type { ChaosCluster } from './cluster.ts';
 
@@ -17,7 +17,7 @@ export async function keepRootKey(cluster: ChaosCluster, secret: ClusterSecret):
   const trackers = cluster.places.flatMap(({ url, directUrl }) => [url, directUrl]);
   const credential = { ...secret.firstKey(), authority: secret.authority, trackers };
   const client = processClient(cluster.urls, { credential, timeoutMs: startupMsMax });
-  const pair = drawKeyPair();
+  const pair = generateAccessKey();
   const request = {
     key: { id: pair.id, hash: hashOfSecret(pair.secret) },
     name: 'chaos',
@@ -25,6 +25,6 @@ export async function keepRootKey(cluster: ChaosCluster, secret: ClusterSecret):
     scopes: [],
   } as const;
   await client.files.access.addKey(request, AbortSignal.timeout(startupMsMax)).finally(() => client.close());
-  ownKeys(process.env).keep({ ...credential, ...pair });
+  userKeyStore(process.env).save({ ...credential, ...pair });
   return trackers;
 }

@@ -37,7 +37,7 @@ export interface ChaosRunDeps {
 export async function runChaos(options: ChaosOptions, deps: ChaosRunDeps): Promise<void> {
   const { dir, figures, say, wrong } = deps;
   const onFailure = (error: Error): void => wrong(`a process of the test failed: ${error.stack ?? error.message}`);
-  const secret = options.open ? undefined : ClusterSecret.draw(1);
+  const secret = options.open ? undefined : ClusterSecret.generate(1);
   let sockets = httpSend({}, { clock: nodeClock });
   const send: Send = (message, signal) => sockets(message, signal);
   using judge = new Judge({ onFailure });

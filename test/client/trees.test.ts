@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Ino, WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
-import type { HeldTree } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
 import type { GroupedOperation } from '../../src/model/operation.ts';
 import { leasedInos } from '../../src/model/tree-lease.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
@@ -23,7 +23,7 @@ async function worldWithTree(options: Parameters<typeof fakeWorld>[0] = {}): Pro
   return world;
 }
 
-async function take(world: FakeWorld, path = '/t'): Promise<HeldTree> {
+async function take(world: FakeWorld, path = '/t'): Promise<TreeLeaseHandle> {
   const tree = await world.drive(world.files.trees.take(path, signal));
   if (tree === undefined) throw new Error(`no lease on ${path}`);
   return tree;

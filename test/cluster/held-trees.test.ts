@@ -8,7 +8,7 @@ import { onAbort } from '../../src/async/abort.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
-import type { HeldTree, SmallFile } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle, SmallFileToStore } from '../../src/client/held-tree.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { GroupedOperation } from '../../src/model/operation.ts';
 import { all, refused } from '../contract/file-outcomes.ts';
@@ -26,10 +26,10 @@ function makeDirectory(path: string): GroupedOperation {
 /** Commits a new directory and its files in one transaction. */
 async function flushDirectory(
   files: RemoteFiles,
-  tree: HeldTree,
+  tree: TreeLeaseHandle,
   path: string,
-  small: readonly SmallFile[] = smallFiles(path),
-): Promise<readonly SmallFile[]> {
+  small: readonly SmallFileToStore[] = smallFiles(path),
+): Promise<readonly SmallFileToStore[]> {
   const contents = await files.contents.storeSmall(small, signal);
   const operations = [makeDirectory(path)];
   for (const [at, content] of contents.entries()) {
@@ -41,7 +41,7 @@ async function flushDirectory(
   return small;
 }
 
-function smallFiles(directory: string): readonly SmallFile[] {
+function smallFiles(directory: string): readonly SmallFileToStore[] {
   return Array.from({ length: 100 }, (_, i) => ({
     path: `${directory}/${i}`,
     bytes: patternBytes(sizes[i % sizes.length] ?? 0, i + 1),

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { calls } from '../../src/console/api/answer-call.ts';
-import type { Changed } from '../../src/console/api/file-calls.ts';
-import { byteCalls } from '../../src/console/api/uploads.ts';
+import type { FileChangeResult } from '../../src/console/api/file-calls.ts';
+import { binaryCalls } from '../../src/console/api/uploads.ts';
 import { Person } from '../access/people.ts';
 import { LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { DavUser, type Headers } from '../dav/dav-user.ts';
@@ -66,7 +66,7 @@ test('the cookie name derives from the cluster id, and the node-based name of an
 });
 
 test('every call rejects unauthenticated callers, cross-origin requests and users without the required privilege', async () => {
-  for (const [name, { who }] of Object.entries({ ...calls, ...byteCalls, live: { who: 'user' } })) {
+  for (const [name, { who }] of Object.entries({ ...calls, ...binaryCalls, live: { who: 'user' } })) {
     assert.is(await post('', name, {}), 'key-refused', name);
     assert.is(await post(cookies.anna, name, {}, { origin: 'http://127.0.0.1:1' }), 'permission-denied', name);
     if (who !== 'user')
@@ -195,7 +195,7 @@ test('a rejected change is never reported as successful, and a partial change re
     assert.is(await post(cookies.anna, 'putBack', { ino, to }), 'quota-exceeded');
   assert.is(await post(cookies.anna, 'stat', { path: '/full/new' }), 'not-found');
   const outcomeOf = async (name: string, body: unknown): Promise<readonly unknown[]> => {
-    const [{ done, problem }] = (await post(cookies.anna, name, body)) as [Changed];
+    const [{ done, problem }] = (await post(cookies.anna, name, body)) as [FileChangeResult];
     return [done, problem !== undefined];
   };
   assert.equal(await outcomeOf('undo', { operation: '12'.repeat(16) }), [0, true]);

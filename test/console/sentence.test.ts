@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterStatus, SeederStatus } from '../../src/protocol/status-api.ts';
-import { sentenceOf } from '../../src/console/api/sentence.ts';
+import { statusBannerOf } from '../../src/console/api/sentence.ts';
 import { headlineOf } from '../../src/shell/reports/health-text.ts';
 import type { Survival } from '../../src/model/survival.ts';
 
@@ -27,7 +27,7 @@ function bannerOf(seeders: readonly Seeder[], data: Pick<Survival, 'state' | 'lo
     classes: [health],
     repair: { chunks: 0, bytes: 0 },
   } as unknown as ClusterStatus;
-  return sentenceOf(status, headlineOf(status)).text;
+  return statusBannerOf(status, headlineOf(status)).text;
 }
 
 test('a seeder that cannot write is not reported as unresponsive', () => {

@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { inMemory } from '../../src/client/write/joined-source.ts';
-import { answerDav } from '../../src/dav/answer-dav.ts';
+import { handleDav } from '../../src/dav/answer-dav.ts';
 import type { DavError } from '../../src/dav/dav-error.ts';
 import type { HttpRequest } from '../../src/http/request.ts';
 import type { AttributeChange } from '../../src/model/operation.ts';
@@ -256,9 +256,9 @@ async function raced(method: string, headers: Headers, meanwhile: () => Promise<
   });
   const request = { method, path: '/dav/race/from', base: '', signal, header: (name: string) => headers[name] };
   const drawToken = (): string => randomBytes(16).toString('hex');
-  const recent = { operationId: drawToken, noteWritten() {}, noteVacated() {}, savedOver: () => undefined };
+  const recent = { operationId: drawToken, recordWrite() {}, recordRemoval() {}, replacedBySave: () => undefined };
   const me = { name: 'root', uid: 0, gid: 0, groups: [] };
-  return answerDav(request as HttpRequest, { files, me, recent, drawToken }).then(
+  return handleDav(request as HttpRequest, { files, me, recent, generateToken: drawToken }).then(
     ({ status }) => status,
     (error: DavError) => error.status ?? Promise.reject(error),
   );

@@ -5,19 +5,19 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
 import { day, limits } from '../../src/base/limits.ts';
-import { type Asker, later } from '../../src/model/access.ts';
+import { type Requester, timeAfter } from '../../src/model/access.ts';
 import { TrackerGate } from '../../src/roles/tracker/access/tracker-gate.ts';
 import { hashOfSecret } from '../../src/security/key-pair.ts';
-import { drawLinkToken, parseLinkToken } from '../../src/security/link-token.ts';
+import { generateLinkToken, parseLinkToken } from '../../src/security/link-token.ts';
 import type { AccessChange } from '../../src/storage/meta/core/access/change.ts';
-import { deedTable } from '../../src/storage/meta/core/access/records.ts';
+import { auditTable } from '../../src/storage/meta/core/access/records.ts';
 import { AccessWorld, ann, ben, drawHex, keyNamed, root } from '../meta/access/access-world.ts';
 import { TrackerWorld } from '../support/tracker-world.ts';
 
 /** Submits `count` changes, and returns how many were accepted. */
 async function flood(
   world: AccessWorld,
-  by: Asker,
+  by: Requester,
   count: number,
   change: (at: number) => AccessChange,
 ): Promise<number> {
@@ -72,7 +72,7 @@ test("invitations: a user's repeated invitations do not accumulate, and user and
   const world = await AccessWorld.make();
   const invitation = (role: 'user' | 'seeder', name: string): AccessChange => ({
     kind: 'invite',
-    invitation: { hash: drawHex(32), role, name, ends: later(world.now, day) },
+    invitation: { hash: drawHex(32), role, name, ends: timeAfter(world.now, day) },
   });
   await flood(world, ann, limits.invitationsMax, () => invitation('user', 'ann'));
   assert.is(
@@ -86,14 +86,14 @@ test("audit records: a user's flood evicts only that user's records", async () =
   const world = await AccessWorld.make();
   await world.mustChange(ben, newKey('ben'));
   const users = async (): Promise<readonly string[]> =>
-    (await world.state.machine.queries.pinned((view) => view.scan(deedTable, {}, limits.deedsMax))).map(
+    (await world.state.machine.queries.pinned((view) => view.scan(auditTable, {}, limits.auditRecordsMax))).map(
       ({ row }) => row.user,
     );
   const before = await users();
-  await flood(world, ann, 2 * limits.deedsPerUserMax, (at) => ({ kind: 'deed', what: `command ${at}` }));
+  await flood(world, ann, 2 * limits.auditRecordsPerUserMax, (at) => ({ kind: 'deed', what: `command ${at}` }));
   const after = await users();
   assert.equal(after.slice(0, before.length), before);
-  assert.is(after.length, before.length + limits.deedsPerUserMax);
+  assert.is(after.length, before.length + limits.auditRecordsPerUserMax);
 });
 
 test("last-use updates: one user's links can fill only their share of the queue", async () => {
@@ -105,10 +105,10 @@ test("last-use updates: one user's links can fill only their share of the queue"
     clock,
     list: undefined,
     s3Secrets: { keyOf: () => undefined },
-    used: ({ id }) => queued.push(id),
+    onUse: ({ id }) => queued.push(id),
   });
-  const use = async (by: Asker): Promise<string> => {
-    const token = mustExist(parseLinkToken(drawLinkToken()), 'a token');
+  const use = async (by: Requester): Promise<string> => {
+    const token = mustExist(parseLinkToken(generateLinkToken()), 'a token');
     await world.mustChange(by, { ...world.newLink('/team'), id: token.id, hash: hashOfSecret(token.secret) });
     gate.mustLink(world.state.machine.rows, token, world.now);
     return token.id;

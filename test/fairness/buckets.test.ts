@@ -5,16 +5,16 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { day, limits } from '../../src/base/limits.ts';
 import { partsOf } from '../../src/base/parts.ts';
-import type { Asker } from '../../src/model/access.ts';
+import type { Requester } from '../../src/model/access.ts';
 import { s3Attributes, toAttribute } from '../../src/model/s3.ts';
 import { listKeys } from '../../src/roles/tracker/s3/key-list.ts';
 import { mustBucket } from '../../src/roles/tracker/s3/place.ts';
-import { SweepTurns } from '../../src/roles/tracker/s3/sweep-turns.ts';
-import type { Call } from '../../src/s3/call.ts';
-import { label } from '../../src/s3/core/changes.ts';
-import type { Entered } from '../../src/s3/entered.ts';
+import { SweepScheduler } from '../../src/roles/tracker/s3/sweep-turns.ts';
+import type { S3Call } from '../../src/s3/call.ts';
+import { setExtendedOperation } from '../../src/s3/core/changes.ts';
+import type { AuthorizedRequest } from '../../src/s3/entered.ts';
 import { checkUploadShare } from '../../src/s3/operations/open-uploads.ts';
-import { May } from '../../src/storage/meta/core/access/may.ts';
+import { PermissionChecker } from '../../src/storage/meta/core/access/may.ts';
 import type { Rows } from '../../src/storage/meta/core/records/tables.ts';
 import { ann, ben, mkdir, put, root } from '../meta/access/access-world.ts';
 import { lifecycle, TeamBucket, top, viaS3 } from '../meta/buckets/team-bucket.ts';
@@ -23,12 +23,12 @@ test("one member's open multipart uploads do not prevent another member from sta
   const bucket = await TeamBucket.make();
   const { world } = bucket;
   const uploads = `${top}/.s3~uploads`;
-  const open = (user: Asker, from: number, count: number) =>
+  const open = (user: Requester, from: number, count: number) =>
     partsOf(
       Array.from({ length: count }, (_, at) => mkdir(`${uploads}/${from + at}`)),
       500,
     ).map((part) => () => world.run(viaS3(user), part));
-  const canOpen = async (user: Asker): Promise<boolean> => {
+  const canOpen = async (user: Requester): Promise<boolean> => {
     const actor = world.actor(user);
     async function* list(path: string) {
       for (let after: string | undefined = ''; after !== undefined; ) {
@@ -39,8 +39,8 @@ test("one member's open multipart uploads do not prevent another member from sta
         after = page.next as string | undefined;
       }
     }
-    const call = { request: { bucket: 'team' }, ticket: { user: actor } } as unknown as Call;
-    const authorized = { user: actor, client: { files: { list } } } as unknown as Entered;
+    const call = { request: { bucket: 'team' }, ticket: { user: actor } } as unknown as S3Call;
+    const authorized = { user: actor, client: { files: { list } } } as unknown as AuthorizedRequest;
     return checkUploadShare(call, authorized, await bucket.stat('.s3~uploads')).then(
       () => true,
       (error: { code?: string }) => (error.code === 'QuotaExceeded' ? false : Promise.reject(error)),
@@ -60,7 +60,7 @@ test("one owner's large bucket and many small buckets do not delay another owner
   const small = Array.from({ length: 20 }, (_, at) => `small-${at}`);
   await world.run(
     ann,
-    Array.from({ length: 3 * limits.s3RemovalsAtOnce }, (_, at) => put(`${top}/${at}`)),
+    Array.from({ length: 3 * limits.s3RemovalBatchMax }, (_, at) => put(`${top}/${at}`)),
   );
   await world.run(
     ann,
@@ -69,11 +69,11 @@ test("one owner's large bucket and many small buckets do not delay another owner
   await world.must(
     ben,
     mkdir('/s3/zzz'),
-    label('/s3/zzz', toAttribute(s3Attributes.bucket, JSON.stringify(rule))),
+    setExtendedOperation('/s3/zzz', toAttribute(s3Attributes.bucket, JSON.stringify(rule))),
     put('/s3/zzz/k'),
   );
   world.state.wallMs += 3 * day;
-  const turns = new SweepTurns();
+  const turns = new SweepScheduler();
   for (const name of ['team', ...small, 'zzz'])
     turns.add(world.actor(name === 'zzz' ? ben : ann).uid, await bucket.pages(name));
   for (let step = 0; step < 6; step += 1) await turns.step();
@@ -112,7 +112,7 @@ test('the number of rows read to authorize a key is linear in its depth, not qua
       count += 1;
       return rows.get(table, name);
     };
-    new May({ get }, world.actor(viaS3(ann))).reach(top + '/d'.repeat(depth), 'none');
+    new PermissionChecker({ get }, world.actor(viaS3(ann))).resolve(top + '/d'.repeat(depth), 'none');
     return count;
   };
   assert.ok((await readsFor(400)) < 5 * (await readsFor(100)));

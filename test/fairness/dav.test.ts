@@ -7,9 +7,9 @@ import { OffshoreError } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
 import { seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
-import type { Caller } from '../../src/console/api/call.ts';
+import type { ConsoleCallContext } from '../../src/console/api/call.ts';
 import { fileCalls } from '../../src/console/api/file-calls.ts';
-import { Newsroom } from '../../src/console/api/news.ts';
+import { ChangeFeed } from '../../src/console/api/news.ts';
 import { uploadCalls } from '../../src/console/api/uploads.ts';
 import { readXml } from '../../src/dav/read-xml.ts';
 import { RecentChanges } from '../../src/dav/recent-changes.ts';
@@ -28,12 +28,12 @@ test("many active keys neither split another client's copy into several operatio
   const anna = recent.of('anna');
   const old = { kind: 'file', mode: 0o600, uid: 1, gid: 1 } as const;
   const first = anna.operationId('add', '/a');
-  anna.noteWritten('/a.tmp');
-  anna.noteVacated('/a', old);
+  anna.recordWrite('/a.tmp');
+  anna.recordRemoval('/a', old);
   for (let key = 0; key < 10_000; key += 1) recent.of(`greedy ${key}`).operationId('add', '/b');
   assert.is(anna.operationId('add', '/c'), first);
-  assert.equal(anna.savedOver({ from: '/a.tmp', to: '/a' }), old);
-  assert.is(recent.of('greedy 1').savedOver({ from: '/a.tmp', to: '/a' }), undefined);
+  assert.equal(anna.replacedBySave({ from: '/a.tmp', to: '/a' }), old);
+  assert.is(recent.of('greedy 1').replacedBySave({ from: '/a.tmp', to: '/a' }), undefined);
 });
 
 test("a zip's entry list is charged to the caller's memory share as it grows, and a small zip is not charged", async () => {
@@ -56,7 +56,7 @@ test("the pieces of an upload are charged to the user's memory share before any 
     charged += bytes;
     exhausted();
   };
-  const caller = { files, reserve, signal: new AbortController().signal } as Caller;
+  const caller = { files, reserve, signal: new AbortController().signal } as ConsoleCallContext;
   const response = uploadCalls.publish.run(request, caller)[Symbol.asyncIterator]().next();
   assert.is(await response.catch((error: OffshoreError) => error.code ?? error.message), 'overloaded');
   assert.ok(charged > pieces * 500, `${charged} bytes`);
@@ -82,15 +82,15 @@ test("the pieces of one user's large upload do not push other changes out of the
       yield { paths: [`/.offshore/uploads/~a/${piece}`] };
     yield { paths: ['/team/plan'] };
   }
-  const caller = { files: { history: { log } } as unknown as RemoteFiles } as Caller;
+  const caller = { files: { history: { log } } as unknown as RemoteFiles } as ConsoleCallContext;
   const shown: unknown[] = [];
   for await (const { paths } of fileCalls.log.run({ path: '/' }, caller)) shown.push(paths);
   assert.equal(shown, [['/team/plan']]);
 });
 
 test("a user who is over a limit does not make other users' pages report an outage", async () => {
-  const changeFeed = new Newsroom({ clock: new ManualClock(), verdictOf: headlineOf });
-  const watching = { folder: undefined, after: undefined, withStatus: false, lastsMs: 1000 };
+  const changeFeed = new ChangeFeed({ clock: new ManualClock(), verdictOf: headlineOf });
+  const watching = { folder: undefined, after: undefined, withStatus: false, durationMs: 1000 };
   const follow = (status: () => Promise<never>) =>
     changeFeed.follow({ status } as unknown as RemoteFiles, watching, new AbortController().signal);
   const pages = [

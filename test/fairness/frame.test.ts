@@ -13,7 +13,7 @@ import { KiB, limits, MiB, second } from '../../src/base/limits.ts';
 import type { RemoteFile, RemoteFiles } from '../../src/client/remote-files.ts';
 import { FairCache } from '../../src/http/fair-cache.ts';
 import { accountsOf, FairPool } from '../../src/async/fair-pool.ts';
-import { HttpFrame } from '../../src/http/frame.ts';
+import { HttpPipeline } from '../../src/http/frame.ts';
 import type { HttpRequest } from '../../src/http/request.ts';
 import { type LogRecord, openLog } from '../../src/observe/log.ts';
 import { noMetrics } from '../../src/observe/metrics.ts';
@@ -21,23 +21,23 @@ import { OffshoreError } from '../../src/base/errors.ts';
 import { type HttpServerOptions, startHttpServer } from '../../src/platform/http-server.ts';
 import { connectionOf } from '../../src/platform/tls/both-protocols.ts';
 import { ClientPool } from '../../src/roles/access/client-pool.ts';
-import { Visitors } from '../../src/roles/gateway/visitors.ts';
+import { UserAuthenticator } from '../../src/roles/gateway/visitors.ts';
 import { BodyBudget, BodyPool } from '../../src/roles/http/body-budget.ts';
-import { frameListener } from '../../src/roles/http/frame-listener.ts';
+import { pipelineListener } from '../../src/roles/http/frame-listener.ts';
 import { RefusalLog } from '../../src/roles/http/refusal-log.ts';
-import { drawKeyPair, toBearer } from '../../src/security/key-pair.ts';
+import { generateAccessKey, toBearer } from '../../src/security/key-pair.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Creates an `HttpFrame` whose requests stay open until the test calls `end`. */
+/** Creates an `HttpPipeline` whose requests stay open until the test calls `end`. */
 function openFrame(): {
   readonly clock: ManualClock;
   open(user: string): { readonly request: HttpRequest; end(): void };
 } {
   const clock = new ManualClock();
-  const frame = new HttpFrame({ clock, metrics: noMetrics, refusals: { note: () => undefined } });
+  const frame = new HttpPipeline({ clock, metrics: noMetrics, refusals: { note: () => undefined } });
   const requests = new FairPool({ resource: 'requests', size: 10_000 });
   const piece = new Uint8Array(limits.httpStepBytes);
   async function* body(): AsyncGenerator<Uint8Array> {
@@ -68,13 +68,13 @@ function openFrame(): {
       },
       {
         methods: [],
-        bodyBytesHeld: limits.chunkBytesMax,
-        answer: (exchange) =>
+        bodyBufferBytes: limits.chunkBytesMax,
+        handle: (exchange) =>
           new Promise((resolve) => {
             exchange.admit(requests, user, 'key');
             opened = { request: exchange.request, end: () => resolve({ status: 200 }) };
           }),
-        refuse: () => ({ status: 500 }),
+        errorResponse: () => ({ status: 500 }),
       },
     );
     assert.ok(opened);
@@ -164,16 +164,16 @@ test('key and ticket caches: a user who fills the cache evicts only their own en
 
 test("client pool: one user's many links evict neither another user's idle client nor a busy client", () => {
   const closed: string[] = [];
-  const pool = new ClientPool({ make: (name) => ({ close: async () => void closed.push(name) }) });
-  pool.take('idle', 'bob').release();
-  pool.take('busy', 'anna');
-  for (let at = 0; at <= limits.idleClientsMax; at += 1) pool.take(`link ${at}`, 'anna').release();
+  const pool = new ClientPool({ create: (name) => ({ close: async () => void closed.push(name) }) });
+  pool.acquire('idle', 'bob').release();
+  pool.acquire('busy', 'anna');
+  for (let at = 0; at <= limits.idleClientsMax; at += 1) pool.acquire(`link ${at}`, 'anna').release();
   assert.equal(closed, ['link 0', 'link 1']);
 });
 
 test('tracker connections: in an open cluster, console pages do not use up the connections for ordinary requests', async () => {
   const clients = new ClientPool({
-    make: () => ({ files: new MemoryRemoteFiles() as RemoteFiles, close: async (): Promise<void> => undefined }),
+    create: () => ({ files: new MemoryRemoteFiles() as RemoteFiles, close: async (): Promise<void> => undefined }),
   });
   const deps = {
     clients,
@@ -183,39 +183,39 @@ test('tracker connections: in an open cluster, console pages do not use up the c
     cluster: { cluster: undefined },
     trackers: undefined as never,
   };
-  const visitors = new Visitors({ hasCertificate: false }, deps);
+  const visitors = new UserAuthenticator({ hasCertificate: false }, deps);
   const { signal } = new AbortController();
   const pages = new Map<unknown, number>();
   for (let count = 0; count < limits.consoleFollowersMax; count += 1) {
-    const { files } = await visitors.visitor(undefined, 'follow', signal);
+    const { files } = await visitors.authenticate(undefined, 'follow', signal);
     pages.set(files, (pages.get(files) ?? 0) + 1);
   }
   assert.ok(Math.max(...pages.values()) < limits.sendSocketsPerNodeMax);
-  assert.not.ok(pages.has((await visitors.visitor(undefined, 'request', signal)).files));
+  assert.not.ok(pages.has((await visitors.authenticate(undefined, 'request', signal)).files));
 });
 
 test('unknown keys are verified with limited concurrency, and a cached key does not wait for them', async () => {
   const me = { name: 'anna', uid: 1000, gid: 1000, groups: [], scopes: [] };
-  const known = drawKeyPair();
+  const known = generateAccessKey();
   let verifying = 0;
   const hang = () => {
     verifying += 1;
     return new Promise(() => undefined);
   };
   const clients = new ClientPool({
-    make: (bearer) => ({
+    create: (bearer) => ({
       files: { access: { me: async () => (bearer === toBearer(known) ? me : hang()) } } as never,
       close: async (): Promise<void> => undefined,
     }),
   });
   const deps = { clients, clock: new ManualClock(), identity: { isClosed: true } };
-  const visitors = new Visitors({ hasCertificate: false }, deps as never);
+  const visitors = new UserAuthenticator({ hasCertificate: false }, deps as never);
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
-  await visitors.visitor(known, 'request', signal);
+  await visitors.authenticate(known, 'request', signal);
   for (let count = 0; count < 3 * limits.gatewayLoginsMax; count += 1)
-    void visitors.visitor(drawKeyPair(), 'request', signal);
-  assert.is((await visitors.visitor(known, 'request', signal)).me.name, 'anna');
+    void visitors.authenticate(generateAccessKey(), 'request', signal);
+  assert.is((await visitors.authenticate(known, 'request', signal)).me.name, 'anna');
   await settle();
   assert.is(verifying, limits.gatewayLoginsMax);
 });
@@ -299,15 +299,15 @@ test('at the limit of unauthenticated connections the oldest is evicted, and aut
     const user = await open();
     assert.ok(await isServed(user));
     const oldest = await open();
-    for (let count = 0; count < limits.unprovenConnectionsMax; count += 1) await open();
+    for (let count = 0; count < limits.unauthenticatedConnectionsMax; count += 1) await open();
     assert.equal([await isServed(await open()), await isServed(user), await isServed(oldest)], [true, true, false]);
   }));
 
 test('idle connections are evicted to admit new connections, and an active download is not interrupted', () =>
-  withServer({ connectionsMax: limits.connectionsSpare + 20 }, async (open) => {
+  withServer({ connectionsMax: limits.connectionsHeadroom + 20 }, async (open) => {
     const download = await open();
     assert.ok(await isServed(download, '/download'));
-    for (let count = 0; count < 3 * limits.connectionsSpare; count += 1)
+    for (let count = 0; count < 3 * limits.connectionsHeadroom; count += 1)
       assert.ok(await isServed(await open()), `connection ${count}`);
     assert.not.ok(download.destroyed);
   }));
@@ -320,15 +320,15 @@ function withHandler(answer: (request: HttpRequest) => Promise<unknown>): Partia
   const log = openLog({ node: 'gateway-1', level: 'error' }, { sink: () => undefined, clock });
   const service = {
     methods: [],
-    bodyBytesHeld: KiB,
-    answer: ({ request }: { request: HttpRequest }) => answer(request).then(() => ({ status: 200 })),
-    refuse: () => ({ status: 500 }),
+    bodyBufferBytes: KiB,
+    handle: ({ request }: { request: HttpRequest }) => answer(request).then(() => ({ status: 200 })),
+    errorResponse: () => ({ status: 500 }),
   };
   const route = ({ url, socket }: IncomingMessage) => {
     if (url === '/idle') socket.setTimeout(20);
     return service;
   };
-  return { first: frameListener(route, { clock, log, metrics: noMetrics, onBug: () => undefined }) };
+  return { first: pipelineListener(route, { clock, log, metrics: noMetrics, onBug: () => undefined }) };
 }
 
 const closed = (socket: Socket) => new Promise((resolve) => socket.once('close', resolve));

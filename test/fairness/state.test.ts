@@ -61,7 +61,7 @@ async function expire({ state, tracker }: KeyedWorld): Promise<void> {
 function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
   const gate: Gate = {
     isClosed: () => true,
-    identify: ({ header }) => {
+    authenticate: ({ header }) => {
       const { user, by } = clients[Number(header('x-client'))] as Client;
       return { parties: ['user'], user, by };
     },
@@ -358,7 +358,7 @@ test('requests waiting for a lease: one user cannot take all slots', async () =>
     flood(count, () => request(client, 'GET', '/v1/node?path=/home/cy/f'));
   const [greedy, modest] = [await wait(bob, limits.leaseWaitersMax), await wait(ann, 10)];
   for (const { top } of world.state.machine.treeLeases()) await holder.must({ kind: 'drop-lease', top });
-  world.tracker.wakeUps.look();
+  world.tracker.wakeUps.recheck();
   assert.equal([await greedy.statuses, await modest.statuses], [[200, 503], [200]]);
 });
 

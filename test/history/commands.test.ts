@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { day, limits } from '../../src/base/limits.ts';
 import { formatLock, s3Attributes, toAttribute } from '../../src/model/s3.ts';
-import { label } from '../../src/s3/core/changes.ts';
+import { setExtendedOperation } from '../../src/s3/core/changes.ts';
 import { runShell } from '../../src/shell/run-shell.ts';
 import type { TerminalInput } from '../../src/shell/shell-io.ts';
 import { forget } from '../meta/forget.ts';
@@ -37,12 +37,12 @@ async function setUp() {
   /** Creates a bucket with object lock enabled, and the file that `hold` locks. */
   const lockBucket = async (): Promise<void> => {
     await must('mkdir -p /s3/worm');
-    await state.must(label('/s3/worm', toAttribute(s3Attributes.lock, '')));
+    await state.must(setExtendedOperation('/s3/worm', toAttribute(s3Attributes.lock, '')));
     await must('touch /s3/worm/doc');
   };
   const hold = (): Promise<unknown> => {
     const lock = formatLock({ mode: 'COMPLIANCE', untilMs: state.wallMs + day, hold: 'NONE' });
-    return state.must(label('/s3/worm/doc', toAttribute(s3Attributes.lock, lock)));
+    return state.must(setExtendedOperation('/s3/worm/doc', toAttribute(s3Attributes.lock, lock)));
   };
   return { state, runLine, must, onTerminal, lockBucket, hold };
 }

@@ -8,7 +8,7 @@ import type { Ino, LogIndex } from '../../src/base/ids.ts';
 import { day, limits, minute } from '../../src/base/limits.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { silentLog } from '../../src/observe/log.ts';
-import { RoomMaker } from '../../src/roles/tracker/duties/make-room.ts';
+import { SpaceReclaimer } from '../../src/roles/tracker/duties/make-room.ts';
 import { holdsTable } from '../../src/storage/meta/core/retention/holds.ts';
 import { forget } from '../meta/forget.ts';
 import { chmod, type Client, KeyedWorld, mkdir, mv, put, rm } from '../meta/keyed-world.ts';
@@ -195,7 +195,7 @@ test('when disks are full, history is pruned from the user who has the most, and
   const junk = Array.from({ length: 20 }, (_, at) => `/home/bob/${at}`);
   for (const path of junk) await bob.must(chunkedFile(path, entriesOf(path), state.index), rm(path));
   const { tracker } = world;
-  const duty = new RoomMaker({ ...tracker, log: silentLog });
+  const duty = new SpaceReclaimer({ ...tracker, log: silentLog });
   for (let round = 0; round < 3; round += 1) {
     await tracker.clock.advance(limits.yieldWaitMsMax);
     for (const seeder of [1, 2, 3]) tracker.beat(seeder, { totalBytes: 20_000, freeBytes: 0 });
@@ -205,7 +205,7 @@ test('when disks are full, history is pruned from the user who has the most, and
   // 5% of 20,000 bytes, divided between two users, leaves room for five files.
   assert.equal(nodes.map(({ path }) => path).reverse(), [docs, ...junk.slice(-5)]);
   assert.is(await read(file, before), 'precious');
-  assert.is(duty.standing, 'history-gone');
+  assert.is(duty.pressure, 'history-gone');
 });
 
 test.run();

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
-import type { HeldTree } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
 import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
 import { openClient } from '../sim/client.ts';
 import { patternBytes } from '../support/fake-client.ts';
@@ -131,9 +131,9 @@ test('in a bucket, fsync waits until the trackers have accepted the change', asy
 for (const end of ['released', 'forfeited'] as const) {
   test(`a ${end} lease blocks other clients until its keepFor period has elapsed`, async () => {
     const { script, files, play } = await mounted();
-    const tree = (await play(() => files.trees.take('/d', signal))) as HeldTree;
+    const tree = (await play(() => files.trees.take('/d', signal))) as TreeLeaseHandle;
     const keptUntilMs = script.world.nowMs + 400;
-    tree.keepFor(400);
+    tree.pinFor(400);
     void (end === 'released' ? tree.release() : tree.forfeit(new OffshoreError('lease-lost')));
     await script.play(script.client().stat('/d/large', 'never', signal));
     assert.ok(script.world.nowMs >= keptUntilMs);
@@ -156,7 +156,7 @@ test('invalid records do not crash the leader, block the tree, or change anythin
   ];
   for (const record of records) {
     await play(async () => {
-      const tree = (await files.trees.take('/d', signal)) as HeldTree;
+      const tree = (await files.trees.take('/d', signal)) as TreeLeaseHandle;
       const { ino, version } = await files.stat('/d/large', 'never', signal);
       await tree.journalStream().append(record, signal);
       await tree.journalStream().append(record, signal, { path: '/d/large', ino, version });

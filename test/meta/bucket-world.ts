@@ -12,11 +12,11 @@ import {
   type S3KeysQuery,
 } from '../../src/protocol/s3-api.ts';
 import { listKeys } from '../../src/roles/tracker/s3/key-list.ts';
-import { mustBucket, placeOf } from '../../src/roles/tracker/s3/place.ts';
-import { type Change, label, writeMarker, writeObject } from '../../src/s3/core/changes.ts';
+import { mustBucket, resolveKey } from '../../src/roles/tracker/s3/place.ts';
+import { type KeyChange, setExtendedOperation, writeMarker, writeObject } from '../../src/s3/core/changes.ts';
 import { type KeyState, keyStateOf } from '../../src/s3/core/key-state.ts';
-import { isMarker } from '../../src/s3/core/keys.ts';
-import { orderOf } from '../../src/s3/core/versions.ts';
+import { isFolderMarker } from '../../src/s3/core/keys.ts';
+import { sortKeyOf } from '../../src/s3/core/versions.ts';
 import type { PinnedView } from '../../src/storage/meta/pinned-view.ts';
 import { operationId, StateWorld } from './state-world.ts';
 
@@ -43,17 +43,20 @@ export class BucketWorld {
   async set(changed: BucketRecord): Promise<void> {
     const before = await this.read(async (view) => bucketRecordOf(mustBucket(view, bucket)));
     await this.world.must(
-      label(`/s3/${bucket}`, toAttribute(s3Attributes.bucket, JSON.stringify({ ...before, ...changed }))),
+      setExtendedOperation(
+        `/s3/${bucket}`,
+        toAttribute(s3Attributes.bucket, JSON.stringify({ ...before, ...changed })),
+      ),
     );
   }
 
   async state(key: string, version?: string): Promise<KeyState> {
-    const place = await this.read((view) => placeOf(view, { bucket, key, version }, root));
+    const place = await this.read((view) => resolveKey(view, { bucket, key, version }, root));
     return keyStateOf({ bucket, key, place, settings: bucketRecordOf(place.bucket) }, objectRecordOf);
   }
 
   /** One transaction, as the S3 role sends it for root. */
-  async asS3(operations: Change['operations']): Promise<void> {
+  async asS3(operations: KeyChange['operations']): Promise<void> {
     const by = { kind: 's3', id: '', as: 'upkeep' } as const;
     const together = { kind: 'together', operations } as const;
     const result = await this.world.command({
@@ -69,7 +72,7 @@ export class BucketWorld {
   /** Plans and applies a change to a key. Returns the name of the version. */
   async change(
     key: string,
-    plan: (state: KeyState, random: string) => Change,
+    plan: (state: KeyState, random: string) => KeyChange,
     version?: string,
   ): Promise<string | undefined> {
     for (;;) {
@@ -80,7 +83,7 @@ export class BucketWorld {
   }
 
   async put(key: string, text = '', { lock, ...labels }: ObjectRecord = {}): Promise<string | undefined> {
-    if (isMarker(key)) return this.change(key, (state) => writeMarker(state, labels));
+    if (isFolderMarker(key)) return this.change(key, (state) => writeMarker(state, labels));
     const content = { kind: 'inline', bytes: Buffer.from(text) } as const;
     const path = `/id-${randomBytes(6).toString('hex')}`;
     const { contentId } = await this.world.must({
@@ -101,7 +104,7 @@ export class BucketWorld {
     for (let page: S3KeysAnswer | undefined; page === undefined || page.rows.length > 0; rows.push(...page.rows)) {
       const last = rows.at(-1);
       const from =
-        last === undefined ? {} : { after: last.key, afterVersion: last.version && orderOf(last.version.name) };
+        last === undefined ? {} : { after: last.key, afterVersion: last.version && sortKeyOf(last.version.name) };
       page = await this.read((view) =>
         listKeys(
           view,

@@ -7,7 +7,7 @@ import type { ContentId, Ino, LogIndex, PageId, SessionId } from '../../src/base
 import { limits } from '../../src/base/limits.ts';
 import type { ManifestEntry } from '../../src/model/manifest.ts';
 import type { Operation, SingleOperation } from '../../src/model/operation.ts';
-import type { DoneBefore } from '../../src/model/tree-lease.ts';
+import type { WriteBackInfo } from '../../src/model/tree-lease.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
 import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import { checkBatch } from '../../src/storage/meta/core/check.ts';
@@ -179,7 +179,7 @@ const single: fc.Arbitrary<SingleOperation> = fc.oneof(
 );
 
 /** Leases begin to have numbers where the first nodes end. */
-const done = fc.record({ wallMs: fc.oneof(number, count), ino: fc.oneof(ino, fc.nat(10), fc.constantFrom(65_540, 131_080)) }, { requiredKeys: ['wallMs'] }).map((each) => each as DoneBefore);
+const done = fc.record({ wallMs: fc.oneof(number, count), ino: fc.oneof(ino, fc.nat(10), fc.constantFrom(65_540, 131_080)) }, { requiredKeys: ['wallMs'] }).map((each) => each as WriteBackInfo);
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   { weight: 4, arbitrary: single },

@@ -2,7 +2,7 @@
 
 import { mustExist } from '../../src/base/assert.ts';
 import type { Ino } from '../../src/base/ids.ts';
-import { type Asker, later, type Moment, type Right } from '../../src/model/access.ts';
+import { type Requester, timeAfter, type LeaderTime, type Right } from '../../src/model/access.ts';
 import type { Operation, OperationId, Outcome } from '../../src/model/operation.ts';
 import { TrackerWorld } from '../support/tracker-world.ts';
 import type { AccessChange } from '../../src/storage/meta/core/access/change.ts';
@@ -14,10 +14,10 @@ const hash = '11'.repeat(32);
 /** Sends batches with one key or link. */
 export class Client {
   readonly user: string;
-  readonly by: Asker;
+  readonly by: Requester;
   readonly #state: StateWorld;
 
-  constructor(state: StateWorld, user: string, by: Asker) {
+  constructor(state: StateWorld, user: string, by: Requester) {
     this.#state = state;
     this.user = user;
     this.by = by;
@@ -100,7 +100,7 @@ export class KeyedWorld {
   async uploadLink(maker: Client): Promise<Client> {
     this.#made += 1;
     const id = String(this.#made).padStart(16, '0');
-    const ends = later(this.now(), 1e9);
+    const ends = timeAfter(this.now(), 1e9);
     const share = { kind: 'write', path: `/home/${maker.user}/inbox` } as const;
     await this.change({ kind: 'add-link', id, hash, share, ends }, maker);
     return new Client(this.state, maker.user, { kind: 'link', id });
@@ -110,8 +110,8 @@ export class KeyedWorld {
     return this.change({ kind: 'remove-key', id: client.by.id }, this.root);
   }
 
-  now(): Moment {
-    return { age: this.state.age, wallMs: this.state.wallMs } as Moment;
+  now(): LeaderTime {
+    return { age: this.state.age, wallMs: this.state.wallMs } as LeaderTime;
   }
 
   async change(change: AccessChange, client?: Client): Promise<void> {

@@ -5,17 +5,18 @@ import * as assert from 'uvu/assert';
 import { day } from '../../src/base/limits.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { formatLock, type ObjectLock, s3Attributes, toAttribute } from '../../src/model/s3.ts';
-import { label } from '../../src/s3/core/changes.ts';
+import { setExtendedOperation } from '../../src/s3/core/changes.ts';
 import { BucketWorld } from './bucket-world.ts';
 import { inlineFile } from './state-world.ts';
 
 const file = '/s3/bucket/d/k';
-const relock = (lock: ObjectLock): Operation => label(file, toAttribute(s3Attributes.lock, formatLock(lock)));
+const relock = (lock: ObjectLock): Operation =>
+  setExtendedOperation(file, toAttribute(s3Attributes.lock, formatLock(lock)));
 
 async function locked(mode: ObjectLock['mode']) {
   const bucket = await BucketWorld.make();
   const { world } = bucket;
-  await world.must(label('/s3/bucket', toAttribute(s3Attributes.lock, '')));
+  await world.must(setExtendedOperation('/s3/bucket', toAttribute(s3Attributes.lock, '')));
   const marked = world.index;
   await bucket.set({ versioning: { status: 'Enabled', since: 0 } });
   const lock: ObjectLock = { mode, untilMs: world.wallMs + day, hold: 'NONE' };
@@ -40,7 +41,7 @@ test('no operation can remove or modify a locked file, or move it out of its buc
       { kind: 'remove', path, what: 'tree' },
       { kind: 'rename', from: path, to: '/away', replace: 'never' },
     ]),
-    ...[file, '/s3/bucket', '/s3'].map((path) => label(path, { name: s3Attributes.lock })),
+    ...[file, '/s3/bucket', '/s3'].map((path) => setExtendedOperation(path, { name: s3Attributes.lock })),
     relock({ ...lock, untilMs: lock.untilMs - 1 }),
     relock({ ...lock, mode: 'GOVERNANCE' }),
     { kind: 'take-back', change: { index: written, position: 1 }, conflicts: 'overrule' },
@@ -66,7 +67,7 @@ test('a governance lock can be lifted, and a copy outside the bucket is not lock
   const { world } = await locked('GOVERNANCE');
   await world.must({ kind: 'copy', from: file, to: '/copy', replace: 'never' });
   await world.must({ kind: 'remove', path: '/copy', what: 'file' });
-  await world.must(label(file, { name: s3Attributes.lock }));
+  await world.must(setExtendedOperation(file, { name: s3Attributes.lock }));
   await world.must({ kind: 'remove', path: file, what: 'file' });
 });
 

@@ -4,13 +4,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { minute, second } from '../../src/base/limits.ts';
 import { parseThinning } from '../../src/model/thinning.ts';
-import type { ThinningPlaces } from '../../src/storage/meta/query-thinning.ts';
+import type { ThinningCursors } from '../../src/storage/meta/query-thinning.ts';
 import { audit } from './state-audit.ts';
 import { StateRows } from './state-rows.ts';
 import { chunkedFile, entriesOf, StateWorld } from './state-world.ts';
 
 /** Runs thinning to completion, as the leader does, and counts the discarded versions. */
-async function thin(world: StateWorld, from?: ThinningPlaces): Promise<{ count: number; places: ThinningPlaces }> {
+async function thin(world: StateWorld, from?: ThinningCursors): Promise<{ count: number; places: ThinningCursors }> {
   let count = 0;
   let places = from;
   for (;;) {

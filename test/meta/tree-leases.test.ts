@@ -38,12 +38,12 @@ test('a lease reserves an exclusive range of inode numbers, and a renewal can re
 test('a holder can reserve only a limited number of unused inode ranges', async () => {
   const { world, ann } = await leasedWorld();
   let { ino } = await ann.must({ kind: 'take-lease', path: '/a/t' });
-  for (let ranges = 1; ranges <= limits.leaseNumbersMax; ranges += 1) {
+  for (let ranges = 1; ranges <= limits.leaseInoRangesMax; ranges += 1) {
     assert.type(ino, 'number');
     ({ ino } = await ann.must(renewal(world, ann, Number(ino) + leasedInos - 1)));
   }
   assert.is(ino, undefined);
-  assert.is(world.machine.treeLeases()[0]?.numbers.length, limits.leaseNumbersMax);
+  assert.is(world.machine.treeLeases()[0]?.numbers.length, limits.leaseInoRangesMax);
   await mustBeSound(world);
 });
 

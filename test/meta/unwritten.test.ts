@@ -77,7 +77,7 @@ test('replaying the log after a crash produces the same state', async () => {
 
 test('other commands, the row limit and closing each flush all earlier batches', async () => {
   const world = await StateWorld.ready();
-  const many = Array.from({ length: limits.unwrittenRowsMax / 5 }, (_, at) => `/${at}`);
+  const many = Array.from({ length: limits.dirtyRowsMax / 5 }, (_, at) => `/${at}`);
   const batches = partsOf(many, limits.entryCommandsMax);
   const steps = [
     () => applyLater(world, { kind: 'register-session', user: 'ann' }),

@@ -5,7 +5,7 @@ import type { Ino } from '../../src/base/ids.ts';
 import { encodeUtf8 } from '../../src/base/utf8.ts';
 import type { DirectoryEntry, NodeInfo } from '../../src/model/node-info.ts';
 import type { Operation, Outcome } from '../../src/model/operation.ts';
-import { HeldFiles } from '../../src/mount/held/held-files.ts';
+import { LeasedFiles } from '../../src/mount/held/held-files.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 
@@ -28,11 +28,11 @@ export class AskedRemote extends MemoryRemoteFiles {
 }
 
 /** Optional listeners, which receive the inode numbers of flushed changes. */
-export const toldIn = new WeakMap<HeldFiles, (inos: readonly Ino[]) => void>();
+export const toldIn = new WeakMap<LeasedFiles, (inos: readonly Ino[]) => void>();
 
 export interface World {
   readonly remote: AskedRemote;
-  readonly files: HeldFiles;
+  readonly files: LeasedFiles;
   readonly clock: ManualClock;
   readonly warnings: string[];
   readonly lost: string[];
@@ -46,14 +46,14 @@ export async function newWorld(): Promise<World> {
   const warnings: string[] = [];
   const lost: string[] = [];
   const paths = new Map<Ino, string>();
-  const files: HeldFiles = new HeldFiles({
+  const files: LeasedFiles = new LeasedFiles({
     remote,
     leases: remote.trees,
     contents: remote.contents,
     clock,
     warn: (text) => void warnings.push(text),
     pathOf: (ino) => paths.get(ino),
-    told: (changes) => toldIn.get(files)?.(changes.map(({ ino }) => ino)),
+    onCommitted: (changes) => toldIn.get(files)?.(changes.map(({ ino }) => ino)),
     lost: (names) => void lost.push(...names),
   });
   await remote.run([{ kind: 'make-directory', path: '/w', mode: 0o755, parents: 'must-exist' }], { signal });
@@ -79,7 +79,7 @@ export const mkdir = (path: string): Operation => ({
 export const unlink = (path: string): Operation => ({ kind: 'remove', path, what: 'file' });
 
 export async function must(
-  files: HeldFiles,
+  files: LeasedFiles,
   ...operations: readonly Operation[]
 ): Promise<Extract<Outcome, { ok: true }>> {
   const outcomes = await files.run(operations, { signal });
@@ -101,7 +101,7 @@ export const told = ({ remote }: World): readonly string[] =>
       : [],
   );
 
-export async function dump(files: Pick<HeldFiles, 'stat' | 'list'>, path: string): Promise<string[]> {
+export async function dump(files: Pick<LeasedFiles, 'stat' | 'list'>, path: string): Promise<string[]> {
   const lines: string[] = [];
   for await (const { name, node } of files.list(path, signal)) {
     const here = `${path}/${name}`;

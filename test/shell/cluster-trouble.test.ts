@@ -8,7 +8,7 @@ import { encodeJson } from '../../src/protocol/json-body.ts';
 import { toProblemAnswer } from '../../src/protocol/problem.ts';
 import type { Message, Send } from '../../src/protocol/send.ts';
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
-import { ClusterTrouble, type TroubledCommand } from '../../src/shell/cluster/cluster-trouble.ts';
+import { OutageReporter, type MonitoredCommand } from '../../src/shell/cluster/cluster-trouble.ts';
 import { toFailure } from '../../src/shell/failure.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
@@ -40,12 +40,12 @@ async function setUp(up: readonly string[]) {
       ? { status: 200, headers: {}, body: [encodeJson(status)] }
       : toProblemAnswer(new OffshoreError('no-leader'));
   };
-  const watched = contact.through(trackers, send);
+  const watched = contact.wrap(trackers, send);
   const messages: string[] = [];
-  const command = (change: Partial<TroubledCommand> = {}): TroubledCommand => ({
+  const command = (change: Partial<MonitoredCommand> = {}): MonitoredCommand => ({
     tells: 'nothing',
     signal: never,
-    say: async (text) => void messages.push(text),
+    warn: async (text) => void messages.push(text),
     ...change,
   });
   /** Simulates a command that requests a listing in vain and exits after `ms`. */
@@ -54,12 +54,12 @@ async function setUp(up: readonly string[]) {
     await new Promise<void>((resolve) => void clock.schedule(ms, resolve));
     return exit;
   };
-  return { clock, messages, command, waits, trouble: new ClusterTrouble(contact, clock) };
+  return { clock, messages, command, waits, trouble: new OutageReporter(contact, clock) };
 }
 
 test('a waiting command reports once, within seconds, which trackers are up, which are down and how many are needed', async () => {
   const { clock, messages, command, waits, trouble } = await setUp(['tracker-3']);
-  const running = trouble.during(command(), () => waits(30_000));
+  const running = trouble.monitor(command(), () => waits(30_000));
   await clock.advance(1500);
   assert.equal(messages, []);
   await clock.advance(1500);
@@ -75,7 +75,7 @@ test('a waiting command reports once, within seconds, which trackers are up, whi
 test('a command that fails early reports the problem on exit, once per pipeline', async () => {
   const { clock, messages, command, waits, trouble } = await setUp([]);
   const run = async (): Promise<void> => {
-    const both = [1, 2].map(() => trouble.during(command(), () => waits(100)));
+    const both = [1, 2].map(() => trouble.monitor(command(), () => waits(100)));
     await clock.advance(200);
     await Promise.all(both);
   };
@@ -91,11 +91,11 @@ test('a command that fails early reports the problem on exit, once per pipeline'
 
 test('no diagnosis is printed for a healthy cluster, or for a command that reports the status itself', async () => {
   const healthy = await setUp(['tracker-1', 'tracker-2', 'tracker-3']);
-  const slow = healthy.trouble.during(healthy.command(), () => healthy.waits(10_000));
+  const slow = healthy.trouble.monitor(healthy.command(), () => healthy.waits(10_000));
   await healthy.clock.advance(10_000);
   await slow;
   const unavailable = await setUp(['tracker-3']);
-  const status = unavailable.trouble.during(unavailable.command({ tells: 'how the cluster is' }), () =>
+  const status = unavailable.trouble.monitor(unavailable.command({ tells: 'how the cluster is' }), () =>
     unavailable.waits(10_000),
   );
   await unavailable.clock.advance(10_000);

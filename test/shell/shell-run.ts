@@ -69,7 +69,7 @@ export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interr
     runLocal: options.runLocal ?? refuse,
     diskAttributes: options.diskAttributes ?? (async () => undefined),
     mounts: options.mounts ?? { serve: refuse, detach: refuse, unmount: refuse },
-    logins: { drawKey: refuse, drawSecret: refuse, openSecret: refuse, firstKeyIn: refuse, accept: refuse, check: refuse, keep: refuse, forget: refuse, machine: 'test', ...options.logins },
+    logins: { generateKey: refuse, generateSecret: refuse, deriveFromSecret: refuse, readFirstKey: refuse, accept: refuse, check: refuse, save: refuse, remove: refuse, machine: 'test', ...options.logins },
     suspend: options.suspend ?? (async () => undefined),
     interrupts: options.interrupts ?? (() => () => undefined),
     exitNow: () => { throw new Error('exitNow in a test'); },

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import type { NodeName } from '../../src/base/ids.ts';
 import type { Survival } from '../../src/model/survival.ts';
 import { type ClassHealth, type ClusterStatus, clusterStatus, type SeederStatus } from '../../src/protocol/status-api.ts';
-import { fits } from '../../src/protocol/schema/fits.ts';
+import { matchesSchema } from '../../src/protocol/schema/fits.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { run, type RunResult } from './shell-run.ts';
 
@@ -20,7 +20,7 @@ async function statusOf(change: Partial<ClusterStatus>): Promise<RunResult> {
   const remote = new MemoryRemoteFiles();
   const { leader: _, ...plain } = await remote.status(new AbortController().signal);
   const status = { ...plain, leader: 'tracker-1' as NodeName, ...change };
-  assert.ok(fits(status, clusterStatus));
+  assert.ok(matchesSchema(status, clusterStatus));
   remote.status = () => Promise.resolve(status);
   return run(['status'], { remote, cwd: '/' });
 }

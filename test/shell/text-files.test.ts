@@ -9,12 +9,12 @@ import * as assert from 'uvu/assert';
 import { readRoleOptions } from '../../src/config/core/role-options.ts';
 import { type Invitation, invitationString, keyString } from '../../src/model/access-strings.ts';
 import { silentLog } from '../../src/observe/log.ts';
-import { KeptKeys } from '../../src/roles/access/kept-keys.ts';
+import { SavedKeys } from '../../src/roles/access/kept-keys.ts';
 import { NodeIdentity } from '../../src/roles/access/node-identity.ts';
-import { SecretFolder } from '../../src/roles/access/secret-folder.ts';
+import { SecretStore } from '../../src/roles/access/secret-folder.ts';
 import { readCertificateFiles } from '../../src/roles/gateway/certificate-files.ts';
 import { readClusterFile } from '../../src/roles/local-cluster/cluster-file.ts';
-import { givenKey } from '../../src/roles/shell/find-key.ts';
+import { keyFromEnvironment } from '../../src/roles/shell/find-key.ts';
 import { curve, toPem } from '../../src/security/certificate.ts';
 import { ClusterSecret } from '../../src/security/cluster-secret.ts';
 import { ByteInput } from '../../src/shell/streams/input.ts';
@@ -74,7 +74,7 @@ function save(path: string, content: Buffer | string): string {
 }
 
 const openNode = (folder: string, given?: Invitation): NodeIdentity | undefined =>
-  NodeIdentity.open({ folder, role: 'seeder', name: 's', invitation: given }, { log: silentLog });
+  NodeIdentity.open({ directory: folder, role: 'seeder', name: 's', invitation: given }, { log: silentLog });
 
 const ran = '0 Müller 写真\nb c\n';
 const checked = '0 /Müller a: OK\n/b: OK\n/b: OK\n';
@@ -121,7 +121,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   "a tracker's secret": {
     text: `${secret.reveal()}\n`,
     path: 'secrets/1',
-    read: ({ folder }) => new SecretFolder(folder).newest?.reveal(),
+    read: ({ folder }) => new SecretStore(folder).newest?.reveal(),
     expected: secret.reveal(),
   },
   'a secret on standard input': {
@@ -131,13 +131,13 @@ const kinds: Readonly<Record<string, Kind>> = {
   },
   OFFSHORE_KEY_FILE: {
     text: `${keyString.format(key)}\n`,
-    read: ({ path }) => givenKey({ OFFSHORE_KEY_FILE: path }),
+    read: ({ path }) => keyFromEnvironment({ OFFSHORE_KEY_FILE: path }),
     expected: key,
   },
   'a stored key': {
     text: `${keyString.format(key)}\n`,
     path: '0123456789abcdef',
-    read: ({ folder }) => new KeptKeys(folder).forTrackers([url])?.credential,
+    read: ({ folder }) => new SavedKeys(folder).forTrackers([url])?.credential,
     expected: key,
   },
   'an invitation file': {
@@ -216,7 +216,7 @@ test('a legacy encoding is reported if it affects the result, as is a malformed 
       assert.is((await shell(argv, folder)).match(/saved has characters that are not valid UTF-8/g)?.length, 1);
     }
     const inMail = save(`${folder}/key`, Buffer.from(`Grüße: ${keyString.format(key)}`, 'latin1'));
-    assert.equal(givenKey({ OFFSHORE_KEY_FILE: inMail }), key);
+    assert.equal(keyFromEnvironment({ OFFSHORE_KEY_FILE: inMail }), key);
     assert.match(
       await shell(['checksum', '-c'], folder, `${sums}${sum.slice(1)}  /c\n`),
       "1 line of '-' could not be parsed",

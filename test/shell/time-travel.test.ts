@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { seededRng } from '../../src/base/rng.ts';
-import { drawOperation } from '../../src/model/operation-origin.ts';
+import { generateOperationId } from '../../src/model/operation-origin.ts';
 import { treeWorld } from '../support/tree-world.ts';
 import { run, type RunOptions, type RunResult } from './shell-run.ts';
 
@@ -259,7 +259,7 @@ test('a tree that a program removed piece by piece is one row of the trash, come
   for (const path of ['/d/kept-away', '/d/a', '/d/sub/b']) await put(path, path);
   await must('rm', '/d/kept-away');
   const whole = await must('ls', '-lR', '/d');
-  const operationId = drawOperation({ machine: '0123456789', maker: 'program', session: '7654321' }, seededRng(1));
+  const operationId = generateOperationId({ machine: '0123456789', maker: 'program', session: '7654321' }, seededRng(1));
   const removeAll = async (): Promise<void> => {
     for (const [path, what] of [['/d/sub/b', 'file'], ['/d/sub', 'empty-directory'], ['/d/a', 'file'], ['/d', 'empty-directory']] as const) {
       const [outcome] = await connect().run([{ kind: 'remove', path, what }], { signal, operationId });

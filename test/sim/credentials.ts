@@ -10,7 +10,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import type { Logger } from '../../src/observe/log.ts';
 import { writePrivate } from '../../src/platform/private-files.ts';
-import type { Connection } from '../../src/platform/tls/both-protocols.ts';
+import type { ConnectionInfo } from '../../src/platform/tls/both-protocols.ts';
 import { type JoinRequest, joinAnswer } from '../../src/protocol/access-api.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
 import { openTrackerIdentity, type TrackerIdentity } from '../../src/roles/tracker/access/tracker-identity.ts';
@@ -41,7 +41,7 @@ export class Credentials implements Disposable {
   }
 
   /** The credentials that a process presents. Any process that is not a node authenticates as root. */
-  shownBy(name: string): { readonly connection: Connection; readonly headers: Record<string, string> } {
+  shownBy(name: string): { readonly connection: ConnectionInfo; readonly headers: Record<string, string> } {
     const certificate = this.#certificates.get(name);
     const connection = { protocol: 'tls', certificate, address: name, prove: () => undefined } as const;
     return { connection, headers: certificate === undefined ? { [headerNames.key]: this.#bearer } : {} };

@@ -8,9 +8,9 @@ import { isOffshoreError, messageOf } from '../../src/base/errors.ts';
 import type { Ino, WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import { randomInt } from '../../src/base/rng.ts';
-import type { HeldTree } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
 import type { GroupedOperation, Operation, Outcome } from '../../src/model/operation.ts';
-import { type DoneBefore, leasedInos } from '../../src/model/tree-lease.ts';
+import { type WriteBackInfo, leasedInos } from '../../src/model/tree-lease.ts';
 import type { HeldLease, LeaseBook, Step } from './checkers/lease-book.ts';
 import { openClient } from './client.ts';
 import { isUnsure, SimUser, type UserOptions } from './sim-user.ts';
@@ -178,7 +178,7 @@ export class LeaseUser extends SimUser {
   }
 
   /** Flushes the steps. Returns false if that fails, in which case no further step can build on them. */
-  async #flush(tree: HeldTree, { steps, operations, done }: Group): Promise<boolean> {
+  async #flush(tree: TreeLeaseHandle, { steps, operations, done }: Group): Promise<boolean> {
     const last = mustExist(steps.at(-1), 'a group has steps');
     try {
       await tree.tell(operations, done, never);
@@ -224,7 +224,7 @@ export class LeaseUser extends SimUser {
     await process.wait('wakes up', 0);
   }
 
-  async #exhaustInodes(tree: HeldTree): Promise<void> {
+  async #exhaustInodes(tree: TreeLeaseHandle): Promise<void> {
     for (let left = leasedInos; left > 0 && (await nextIno(tree)) !== undefined; ) left -= 1;
   }
 
@@ -270,11 +270,11 @@ export class LeaseUser extends SimUser {
 interface Group {
   readonly steps: Step[];
   readonly operations: GroupedOperation[];
-  readonly done: DoneBefore[];
+  readonly done: WriteBackInfo[];
 }
 
 /** Allocates an inode number while the lease is known to be valid. Undefined if a recall or loss prevents that. */
-async function nextIno(tree: HeldTree): Promise<Ino | undefined> {
+async function nextIno(tree: TreeLeaseHandle): Promise<Ino | undefined> {
   try {
     for (;;) {
       const ino = await tree.nextIno(tree.recalled);

@@ -1,8 +1,8 @@
 // fast-check arbitraries for every kind of access change that the log can store.
 
 import * as fc from 'fast-check';
-import { type Asker, nodeRoles, rights } from '../../src/model/access.ts';
-import { guestRoles } from '../../src/model/access-strings.ts';
+import { type Requester, nodeRoles, rights } from '../../src/model/access.ts';
+import { inviteeRoles } from '../../src/model/access-strings.ts';
 import type { AccessChange, ChangeOf } from '../../src/storage/meta/core/access/change.ts';
 import { hex, list, number, plain, text } from './arbitraries.ts';
 
@@ -17,10 +17,10 @@ function record(fields: Record<string, fc.Arbitrary<unknown>>, ...optional: stri
   return plain<Record<string, unknown>>(fields, ...optional);
 }
 
-export const asker: fc.Arbitrary<Asker> = fc.oneof(
-  of<Asker>('key', { id: text, as: number }, 'as'),
-  of<Asker>('link', { id: hex(8) }),
-  of<Asker>('s3', { id: text, as: oneOf('caller', 'owner', 'upkeep'), bucket: number }, 'bucket'),
+export const asker: fc.Arbitrary<Requester> = fc.oneof(
+  of<Requester>('key', { id: text, as: number }, 'as'),
+  of<Requester>('link', { id: hex(8) }),
+  of<Requester>('s3', { id: text, as: oneOf('caller', 'owner', 'upkeep'), bucket: number }, 'bucket'),
 );
 
 const hash = hex(32);
@@ -65,7 +65,7 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   'change-user': of('change-user', { name: text, state: oneOf('on', 'off'), groups: list(text) }, 'state', 'groups'),
   'add-key': of('add-key', { key, user: text, name: text, use: oneOf('files', 'metrics'), scopes, ends }, 'ends'),
   'remove-key': of('remove-key', { id: text }),
-  invite: of('invite', { invitation: record({ hash, role: oneOf(...guestRoles), name: text, ends }) }),
+  invite: of('invite', { invitation: record({ hash, role: oneOf(...inviteeRoles), name: text, ends }) }),
   withdraw: of('withdraw', { name: text }),
   'log-in': of('log-in', { admission, user: text, key, name: text, browser: oneOf('day', 'in-use') }, 'browser'),
   join: of('join', { admission, node }),

@@ -7,13 +7,13 @@ import type { ManifestEntry } from '../../src/model/manifest.ts';
 import { type AttributeChange, type BundleChunk, type Expect, type ExtendedChange, type FileContent, isGrouped, type NodeVersion, type Operation, type PublishedPage, type SingleOperation } from '../../src/model/operation.ts';
 import { type ClassCode, classCode, parseStorageClass } from '../../src/model/storage-class.ts';
 import type { Retention } from '../../src/model/retention.ts';
-import type { DoneBefore } from '../../src/model/tree-lease.ts';
+import type { WriteBackInfo } from '../../src/model/tree-lease.ts';
 import type { TreeQuota } from '../../src/model/tree-quota.ts';
 import type { BatchCommand, Command, ConfigSetting, KeptVersion, RemovedTree, SettleProof, SystemCommand } from '../../src/storage/meta/core/command.ts';
 import type { Since } from '../../src/storage/meta/core/records/record-parts.ts';
 import type { HistoryName, RecordName } from '../../src/storage/meta/core/records/records-names.ts';
 import type { ReplacedFile } from '../../src/storage/meta/core/retention/retention.ts';
-import type { BriefFile } from '../../src/storage/meta/core/history/thinning.ts';
+import type { TransientFile } from '../../src/storage/meta/core/history/thinning.ts';
 import { configNames } from '../../src/storage/meta/core/settings.ts';
 import { accessChange, asker } from './access-arbitraries.ts';
 import { bytes, hex, list, number, plain, positive, signed, text } from './arbitraries.ts';
@@ -92,7 +92,7 @@ const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<Sin
 };
 const single: fc.Arbitrary<SingleOperation> = fc.oneof(...Object.values(singles));
 const together = plain<Omit<Of<Operation, 'together'>, 'done'>>({ kind: fc.constant('together'), operations: list(single.filter(isGrouped), 3) });
-const done = plain<DoneBefore>({ wallMs: signed, ino: positive }, 'ino');
+const done = plain<WriteBackInfo>({ wallMs: signed, ino: positive }, 'ino');
 const told = list(fc.tuple(single.filter(isGrouped), done), 3).map((each): Operation => ({ kind: 'together', operations: each.map(([one]) => one), done: each.map(([, before]) => before) }));
 export const operation: fc.Arbitrary<Operation> = fc.oneof({ weight: 8, arbitrary: single }, { weight: 1, arbitrary: together }, { weight: 1, arbitrary: told });
 
@@ -137,7 +137,7 @@ const commands: { readonly [Kind in SystemCommand['kind']]: fc.Arbitrary<Of<Syst
   prune: plain({ kind: fc.constant('prune'), changes: list(since, 3), age: fc.constantFrom('kept', 'skipped') }),
   reap: plain({ kind: fc.constant('reap'), trees: list(plain<RemovedTree>({ since, ino: number, below: list(plain({ parent: number, name: text }), 3) }), 3) }),
   thin: plain({
-    kind: fc.constant('thin'), versions: list(plain<ReplacedFile>({ ino: number, until: since }), 3), files: list(plain<BriefFile>({ ino: number, since, again: since }, 'again'), 3),
+    kind: fc.constant('thin'), versions: list(plain<ReplacedFile>({ ino: number, until: since }), 3), files: list(plain<TransientFile>({ ino: number, since, again: since }, 'again'), 3),
   }),
   'give-up': plain({ kind: fc.constant('give-up'), versions: list(plain<ReplacedFile>({ ino: number, until: since }), 3) }),
   'forget-kept': plain({

@@ -30,7 +30,7 @@ export async function zipOfFlatFolder(
   };
   const { headers, body } = await zipOf(
     files,
-    { folder: '/', names: [], title: 'all' },
+    { directory: '/', names: [], title: 'all' },
     { signal, reserve, read: (file, range) => file.read(range, { signal }) },
   );
   const parts: Uint8Array[] = [];

@@ -37,7 +37,7 @@ export async function mustWait(
     for (let turn = 0; turn < 20; turn += 1) await settle();
     assert.is(world.state.machine.treeLeases()[0]?.recalled !== undefined, isWaiting, path);
     await ann.must({ kind: 'drop-lease', top });
-    world.wakeUps.look();
+    world.wakeUps.recheck();
     assert.is((await response).status, 200, path);
   }
 }

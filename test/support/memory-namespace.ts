@@ -10,7 +10,7 @@ import type { LockHolder } from '../../src/model/lock.ts';
 import type { DirectoryEntry, NodeInfo } from '../../src/model/node-info.ts';
 import type { Follow, Operation, Outcome } from '../../src/model/operation.ts';
 import type { RetentionRule } from '../../src/model/retention.ts';
-import { type DoneBefore, leasedInos } from '../../src/model/tree-lease.ts';
+import { type WriteBackInfo, leasedInos } from '../../src/model/tree-lease.ts';
 import type { QuotaUse } from '../../src/model/tree-quota.ts';
 import type { WatchAnswer, WatchedChange, WatchScope } from '../../src/protocol/watch-api.ts';
 import { searchTree, type TreeSearch } from '../../src/roles/tracker/tree-search.ts';
@@ -41,7 +41,7 @@ export class MemoryNamespace<C extends StoredContent> {
   readonly leases: MemoryLeases = new Map();
   /** Who sent the operation that is applied, and when the holder of a lease did it. */
   #holder = '';
-  #done: DoneBefore | undefined;
+  #done: WriteBackInfo | undefined;
 
   constructor() {
     this.#root = { ...this.#newBase(0o755), kind: 'directory', children: new Map() };

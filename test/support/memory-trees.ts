@@ -3,9 +3,9 @@
 import { orAborted, toAbortError } from '../../src/async/abort.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { Ino, LogIndex } from '../../src/base/ids.ts';
-import type { HeldTree, TreeLeases } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle, TreeLeases } from '../../src/client/held-tree.ts';
 import type { GroupedOperation, Operation, OperationId, Outcome } from '../../src/model/operation.ts';
-import type { DoneBefore } from '../../src/model/tree-lease.ts';
+import type { WriteBackInfo } from '../../src/model/tree-lease.ts';
 
 export interface MemoryTreesDeps {
   readonly apply: (operation: Operation) => Outcome;
@@ -22,7 +22,7 @@ export class MemoryTrees implements TreeLeases {
     this.#deps = deps;
   }
 
-  async take(path: string, signal: AbortSignal): Promise<HeldTree | undefined> {
+  async take(path: string, signal: AbortSignal): Promise<TreeLeaseHandle | undefined> {
     if (signal.aborted) throw new OffshoreError('aborted');
     if (this.#deps.level() < 3) return undefined;
     if (this.held.has(path)) throw new OffshoreError('busy', { path });
@@ -42,7 +42,7 @@ export class MemoryTrees implements TreeLeases {
   }
 }
 
-export class MemoryTree implements HeldTree {
+export class MemoryTree implements TreeLeaseHandle {
   readonly top: Ino;
   /** Journals are tested against real trackers, in test/journal. */
   readonly hasJournal = false;
@@ -123,7 +123,7 @@ export class MemoryTree implements HeldTree {
 
   async tell(
     operations: readonly GroupedOperation[],
-    done: readonly DoneBefore[],
+    done: readonly WriteBackInfo[],
     signal: AbortSignal,
     operationId?: OperationId,
   ): Promise<LogIndex> {
@@ -142,7 +142,7 @@ export class MemoryTree implements HeldTree {
     throw new OffshoreError('version-unsupported');
   }
 
-  keepFor(ms: number): void {
+  pinFor(ms: number): void {
     this.keptMs = ms;
   }
 

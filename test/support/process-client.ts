@@ -9,7 +9,7 @@ import { type HttpSend, httpSend } from '../../src/platform/http-send.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import { nodeRng } from '../../src/platform/node-rng.ts';
 import type { Send } from '../../src/protocol/send.ts';
-import { type FoundKey, ownKeys } from '../../src/roles/shell/find-key.ts';
+import { type FoundKey, userKeyStore } from '../../src/roles/shell/find-key.ts';
 import { sendWithKey } from '../../src/roles/shell/machine-logins.ts';
 import { immediateHasher } from './immediate-hasher.ts';
 
@@ -20,7 +20,7 @@ export interface ProcessClient {
 
 /** Without a credential, the key that the shell of this process's user takes for these trackers; none for an open cluster. */
 function keyFor(trackers: readonly string[], credential: Credential | undefined): FoundKey | undefined {
-  return credential === undefined ? ownKeys(process.env).forTrackers(trackers) : { credential };
+  return credential === undefined ? userKeyStore(process.env).forTrackers(trackers) : { credential };
 }
 
 export function processSend(trackers: readonly string[], key = keyFor(trackers, undefined)): HttpSend {

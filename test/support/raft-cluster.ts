@@ -182,7 +182,7 @@ export class RaftCluster implements AsyncDisposable {
   }
 
   async lists(): Promise<readonly (readonly string[])[]> {
-    await this.tick((limits.heldCommitMs + limits.followerApplyMs) / testTiming.tickMs);
+    await this.tick((limits.deferredCommitMs + limits.followerApplyMs) / testTiming.tickMs);
     const running = [...this.seats.values()].filter((seat) => seat.node.status().phase === 'running');
     return Promise.all(running.map((seat) => seat.node.useMachine(async () => mustExist(seat.folders.current, 'a state is open').list())));
   }

@@ -20,7 +20,7 @@ import {
 } from '../../src/storage/meta/core/records/records-data.ts';
 import { allocatorsFact, clockFact, collectionFact, type CollectionFact, countsFact, feedFact, foundedFact, horizonFact, layoutFact, lostFact, type LostRange } from '../../src/storage/meta/core/records/records-facts.ts';
 import { jobTable } from '../../src/storage/meta/core/records/records-jobs.ts';
-import { type NumberRange, type TreeLease, treeLeasesFact } from '../../src/storage/meta/core/records/records-leases.ts';
+import { type InoRange, type TreeLease, treeLeasesFact } from '../../src/storage/meta/core/records/records-leases.ts';
 import { lockCountTable, type LockHold, lockTable } from '../../src/storage/meta/core/records/records-locks.ts';
 import { hashTable, progressTable } from '../../src/storage/meta/core/records/records-local.ts';
 import {
@@ -137,7 +137,7 @@ export const tables: readonly TableRows[] = [
   })),
   rowsOf('key of links', shareKeyFact, plain<ShareKey>({ number: positive, secret: hex(32) })),
   rowsOf('leases on trees', treeLeasesFact, list(plain<TreeLease>({
-    top: number, holder: hex(16), user: text, granted: number, grantedMs: signed, renewed: number, recalled: number, numbers: list(plain<NumberRange>({ next: number, end: number }), 3),
+    top: number, holder: hex(16), user: text, granted: number, grantedMs: signed, renewed: number, recalled: number, numbers: list(plain<InoRange>({ next: number, end: number }), 3),
   }, 'recalled'))),
   rowsOf('snapshots', snapshotsFact, list(plain<Snapshot>({ name: text, index: number, wallMs: signed, user: text }))),
   rowsOf('kept version', keptTable, mark),

@@ -16,12 +16,12 @@ import { silentLog } from '../../src/observe/log.ts';
 import { noMetrics } from '../../src/observe/metrics.ts';
 import { toProblemAnswer } from '../../src/protocol/problem.ts';
 import type { Answer, Message, Send } from '../../src/protocol/send.ts';
-import type { RelayLines } from '../../src/platform/relays/relay-lines.ts';
+import type { RelaySenders } from '../../src/platform/relays/relay-lines.ts';
 import { createApi } from '../../src/roles/http/api.ts';
 import { mountChunkApi } from '../../src/roles/seeder/api/chunks.ts';
 import { AbandonedChunks } from '../../src/roles/seeder/abandoned-chunks.ts';
 import { StampGuard } from '../../src/roles/seeder/stamp-guard.ts';
-import { UnnamedChunks } from '../../src/roles/seeder/unnamed-chunks.ts';
+import { UnreferencedChunks } from '../../src/roles/seeder/unnamed-chunks.ts';
 import { Coordinator } from '../../src/roles/seeder/coordinator.ts';
 import { LayoutView, shardToHold } from '../../src/roles/seeder/layout-view.ts';
 import type { ChunkStore, ChunkToStore, ShardOf } from '../../src/storage/chunks/chunk-store.ts';
@@ -105,7 +105,7 @@ export function layoutOf(shape: LayoutShape): Layout {
 
 /** For seeders that relay in frames. */
 export interface SeederFrames {
-  readonly relays?: RelayLines;
+  readonly relays?: RelaySenders;
   readonly invited?: (text: string) => void;
 }
 
@@ -114,7 +114,7 @@ export interface WorldSeeder<Store extends ChunkStore = MemoryChunkStore> {
   readonly store: Store;
   readonly coordinator: Coordinator;
   readonly stamps: StampGuard;
-  readonly unnamed: UnnamedChunks;
+  readonly unnamed: UnreferencedChunks;
   readonly abandoned: AbandonedChunks;
   readonly layout: LayoutView;
   readonly app: Hono;
@@ -173,7 +173,7 @@ export class SeederWorld {
     const abandoned = new AbandonedChunks({ clock });
     const coordinator = new Coordinator({ id: () => self, name: `s${id}` as NodeName, cluster: () => cluster }, { store, abandoned, layout, hasher: plainHasher, send, clock, log: silentLog, stopping: stopping.signal, ...(relays === undefined ? {} : { relays }) });
     const app = createApi({ log: silentLog, clock, metrics: noMetrics, cluster: () => cluster, onBug: (error) => { throw error; } });
-    const station = { store, coordinator, layout, unnamed: new UnnamedChunks({ store }), abandoned, stamps: new StampGuard({ cursor: () => store.cursor(), readIndex: async () => this.layout.version }) };
+    const station = { store, coordinator, layout, unnamed: new UnreferencedChunks({ store }), abandoned, stamps: new StampGuard({ cursor: () => store.cursor(), readIndex: async () => this.layout.version }) };
     mountChunkApi(app, { station: () => station, hasher: plainHasher, self: () => self, ...(invited === undefined ? {} : { invited }) });
     this.network.connect(`http://s${id}`, app);
     return { id: self, ...station, app };

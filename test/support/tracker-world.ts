@@ -9,7 +9,7 @@ import { decodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts'
 import type { Entry } from '../../src/storage/meta/core/command.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { Proposer } from '../../src/roles/tracker/proposer.ts';
-import type { SeederNews } from '../../src/roles/tracker/duties/wake-ups.ts';
+import type { SeederEvent } from '../../src/roles/tracker/duties/wake-ups.ts';
 import { Roster } from '../../src/roles/tracker/roster.ts';
 import { LayoutMemo } from '../../src/roles/tracker/layout-memo.ts';
 import { StrayWatch } from '../../src/roles/tracker/stray-watch.ts';
@@ -29,7 +29,7 @@ export class TrackerWorld {
   readonly state: StateWorld;
   readonly roster: Roster;
   /** What the roster told the duties. */
-  readonly news: SeederNews[] = [];
+  readonly news: SeederEvent[] = [];
   readonly layouts = new LayoutMemo();
   readonly proposer: Proposer;
   readonly strays: StrayWatch;
@@ -110,7 +110,7 @@ export class TrackerWorld {
         // `committed` goes on by one.
         this.state.wallMs = entry.wallMs - 1;
         const result = await this.state.entry(entry.commands);
-        this.wakeUps.look();
+        this.wakeUps.recheck();
         return { index: this.state.index, term: this.leadership?.term, result };
       },
       status: (): Partial<RaftStatus> => ({

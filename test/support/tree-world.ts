@@ -11,7 +11,7 @@ import { mountFindApi } from '../../src/roles/tracker/api/find.ts';
 import { mountHistoryApi } from '../../src/roles/tracker/api/history.ts';
 import { mountLayoutApi } from '../../src/roles/tracker/api/layout.ts';
 import { mountNamespaceApi } from '../../src/roles/tracker/api/namespace.ts';
-import { BundledBytes } from '../../src/roles/tracker/bundled-bytes.ts';
+import { BundledFileReader } from '../../src/roles/tracker/bundled-bytes.ts';
 import { mountSettingsApi } from '../../src/roles/tracker/api/settings.ts';
 import { mountWatchApi } from '../../src/roles/tracker/api/watch.ts';
 import { Rebalancer } from '../../src/roles/tracker/duties/rebalance.ts';
@@ -33,7 +33,7 @@ export async function treeWorld(): Promise<TreeWorld> {
   world.clock.jumpWall(world.state.wallMs);
   const network = new InProcessNetwork();
   const app = createApi({ log: silentLog, clock: world.clock, metrics: noMetrics, cluster: () => clusterId, onBug: (error) => { throw error; } });
-  const deps = { ...world, send: network.send, rebalancer: new Rebalancer({ ...world, log: silentLog }), bundled: new BundledBytes({ ...world, send: network.send, sha256 }) };
+  const deps = { ...world, send: network.send, rebalancer: new Rebalancer({ ...world, log: silentLog }), bundled: new BundledFileReader({ ...world, send: network.send, sha256 }) };
   for (const mount of [mountNamespaceApi, mountLayoutApi, mountFindApi, mountHistoryApi, mountWatchApi, mountBatchApi, mountSettingsApi]) mount(app, deps);
   network.connect('http://t1', app);
   let seed = 0;

@@ -7,7 +7,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
 import { randomId } from '../../src/base/random-id.ts';
-import type { HeldTree } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { GroupedOperation, Operation, OperationId } from '../../src/model/operation.ts';
 import { httpSend } from '../../src/platform/http-send.ts';
@@ -81,7 +81,7 @@ export async function mustHoldTrees(
   }
 }
 
-async function flushMkdir(tree: HeldTree, path: string): Promise<void> {
+async function flushMkdir(tree: TreeLeaseHandle, path: string): Promise<void> {
   const ino = await tree.nextIno(signal);
   await tree.tell([makeDirectory(path)], [{ wallMs: nodeClock.wallMs() as WallMillis, ino }], signal);
 }

@@ -30,11 +30,11 @@ export const accessLimits = {
   removedNodesMax: 256,
   endorsementsMax: 16,
   /** Audit records kept for root and the cluster, and for each other user. The oldest is evicted. */
-  deedsMax: 100_000,
-  deedsPerUserMax: 2000,
-  deedTextMax: 1024,
+  auditRecordsMax: 100_000,
+  auditRecordsPerUserMax: 2000,
+  auditTextMax: 1024,
   /** Identical audit records within this time are written once. */
-  deedRepeatMs: 1 * minute,
+  auditDeduplicationMs: 1 * minute,
   nodeInvitationMsDefault: 1 * hour,
   userInvitationMsDefault: 1 * day,
   invitationMsMax: 30 * day,
@@ -49,16 +49,16 @@ export const accessLimits = {
    * stale, with the second value as the minimum interval.
    */
   passRenewMs: 30 * second,
-  passRestMs: 250,
+  passRenewMsMin: 250,
   /** How long closing or opening a cluster waits for the seeders to learn of the change. */
   trustWaitMsMax: 5 * second,
   /**
    * How long a seeder extrapolates cluster age after its last contact with the leader. After that, tickets stop ageing.
    */
-  ageGuessedMsMax: 2 * minute,
+  ageExtrapolatedMsMax: 2 * minute,
   /** The minimum interval between writes of a key's or link's last use, and the length of the queue of such writes. */
-  useNotedMs: 1 * hour,
-  usesWaitingMax: 1024,
+  lastUseIntervalMs: 1 * hour,
+  queuedUsesMax: 1024,
   /**
    * Uses of one user's keys that a tracker queues per `useWindowMs`, and as many for the user's links. The rest are
    * recorded at a later use.
@@ -66,7 +66,7 @@ export const accessLimits = {
   usesPerUserMax: 32,
   useWindowMs: 10 * second,
   /** The leader's list of the ids that own files is updated from the log for this long, and then read again. */
-  fileOwnersKeptMs: 10 * minute,
+  fileOwnersCacheMs: 10 * minute,
   /** How often the leader sweeps for expired links. */
   linkSweepMs: 1 * hour,
   /**
@@ -80,5 +80,5 @@ export const accessLimits = {
   keylessClientsMax: 4096,
   keylessClientMs: 1 * hour,
   /** A tracker's delay between attempts to get its row or a secret. */
-  keeperRestMs: 250,
+  trackerKeyRetryMs: 250,
 } as const;

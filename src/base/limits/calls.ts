@@ -26,14 +26,14 @@ export const callLimits = {
   /**
    * A small read or write fails over to another seeder after four times the usual latency, but no earlier than this.
    */
-  smallCallLateMsMin: 250,
+  smallCallFailoverMsMin: 250,
   /** A page read falls back to whole blocks after this time, or when this many are in flight to its seeder. */
-  pagesLateMs: 500,
-  pageLinesMax: 16,
+  pageReadTimeoutMs: 500,
+  pageConnectionsMax: 16,
   /** A seeder that has refused page frames is retried after this time. */
-  pageLineRetryMs: 10 * second,
+  pageConnectionRetryMs: 10 * second,
   /** A seeder that was slow is tried again after this time. */
-  latencyBelievedMs: 2 * second,
+  latencyExpiryMs: 2 * second,
   /** Requests that wait for one kind of call; more are refused with `overloaded`. */
   sharedWaitersMax: 16_384,
   /**
@@ -55,33 +55,33 @@ export const callLimits = {
   /** Decoded rows that queries at the same index share. Beyond this the cache is cleared. */
   sharedViewBytesMax: 2 * MiB,
   /** Decoded rows that one group of entries passes on to the next. Beyond this they are all dropped. */
-  spareDraftBytesMax: 256 * KiB,
+  reusedDraftBytesMax: 256 * KiB,
   /** A follower with no waiting request applies at most this often: large groups cost less per entry. */
   followerApplyMs: 100,
   /**
-   * Dirty state rows are flushed after this time, or earlier if a query needs them or they exceed `unwrittenRowsMax`.
+   * Dirty state rows are flushed after this time, or earlier if a query needs them or they exceed `dirtyRowsMax`.
    */
   stateFlushMs: 1000,
-  unwrittenRowsMax: 8192,
+  dirtyRowsMax: 8192,
   /** How long a leader waits for another entry before it sends a new commit index in a message of its own. */
-  heldCommitMs: 20,
+  deferredCommitMs: 20,
   /**
    * How long a leader's read waits for the followers that confirmed the last read, before it contacts the others too.
    */
-  spareHeartbeatMs: 5,
+  deferredHeartbeatMs: 5,
   /** The maximum delay for batching new entries to a follower that no commit is waiting for. */
-  spareAppendMs: 50,
+  deferredAppendMs: 50,
   /** The maximum delay for batching the relay of a small chunk's copy that no acknowledgement is waiting for. */
-  spareRelayMs: 100,
-  spareRelayBytesMax: 64 * KiB,
+  deferredRelayMs: 100,
+  deferredRelayBytesMax: 64 * KiB,
   /** A pack of this many is sent immediately. */
-  spareRelaysMax: 32,
+  deferredRelaysMax: 32,
   /** How long a coordinator waits for its preferred seeders before it sends to the others too. */
-  spareRelayLateMs: 10,
+  relayHedgeMs: 10,
   /** How often the coordinator measures which seeder is the fastest. */
-  spareRelayRaceMs: 1 * second,
+  relayProbeIntervalMs: 1 * second,
   /** Entries that a leader evaluates while they are being replicated. Further entries wait for their commit. */
-  anticipatedEntriesMax: 64,
+  speculativeEntriesMax: 64,
   /** Batches with fewer operations read their rows on demand: prefetching would take longer. */
   prefetchedOperationsMin: 16,
 
@@ -139,7 +139,7 @@ export const callLimits = {
    */
   deferredIndexRowsMax: 64,
   /** Long reads that a seeder remembers. A repeated read goes through the page cache, and so stays cached. */
-  directReadsRemembered: 1024,
+  directReadsTrackedMax: 1024,
   /** After a part of a body this large, more of it has probably arrived, and is read straight into the body. */
   readAheadPartBytesMin: 32 * KiB,
 } as const;

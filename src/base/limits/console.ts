@@ -14,9 +14,9 @@ export const consoleLimits = {
   consoleRowsMax: 1000,
   consoleFollowMsMax: minute,
   consoleStatusMs: second,
-  consoleNewsRestMs: 200,
+  consoleFeedPauseMs: 200,
   /** nginx closes a response that has been idle for a minute. */
-  consoleSilenceMsMax: 15 * second,
+  consoleKeepAliveMs: 15 * second,
   consoleSweepMs: 6 * hour,
   thumbnailBytesMax: 64 * KiB,
 } as const;

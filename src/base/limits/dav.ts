@@ -17,12 +17,12 @@ export const davLimits = {
   /**
    * Consecutive requests of one kind are one operation in the log, until a pause or the total duration exceeds these.
    */
-  davRunPauseMs: 10 * second,
-  davRunMsMax: 10 * minute,
+  davOperationGapMs: 10 * second,
+  davOperationMsMax: 10 * minute,
   /**
    * A save that spans several requests is recognized within this time, among this many of the client's latest changes.
    * Idle clients are evicted after the same time.
    */
   davSaveMsMax: minute,
-  davSaveNotesMax: 16,
+  davRecentChangesMax: 16,
 } as const;

@@ -42,28 +42,28 @@ export const httpLimits = {
   /** A chunk is cached when it is read again within this many other chunks. */
   s3CacheSeenMax: 16_384,
   /** Key lookups that an S3 role caches. Beyond this the cache is cleared. */
-  s3PlaceCacheBytes: 16 * MiB,
+  s3LookupCacheBytes: 16 * MiB,
   /** How long the role caches a signing key before it queries a tracker again, and how many it caches. */
   s3TicketMs: minute,
   s3TicketsMax: 4096,
   /** The body size of requests that need no authentication. */
-  guestBodyBytesMax: 4 * KiB,
+  unauthenticatedBodyBytesMax: 4 * KiB,
   handshakeMsMax: 10 * second,
   /** Unauthenticated connections; a new one evicts the oldest of the address that has the most. */
-  unprovenConnectionsMax: 2048,
+  unauthenticatedConnectionsMax: 2048,
   /**
    * Idle clients that a gateway or an S3 role keeps, one per key or link. The oldest client of the user with the most
    * is evicted.
    */
   idleClientsMax: 256,
   /** How often a gateway checks whether its certificate files have changed. */
-  certificateLookMs: 10 * second,
+  certificateCheckMs: 10 * second,
   /**
-   * Connections of a tracker or seeder. When fewer than `connectionsSpare` are left, each new connection evicts the one
+   * Connections of a tracker or seeder. When fewer than `connectionsHeadroom` are left, each new connection evicts the one
    * that has been idle longest.
    */
   connectionsMax: 4096,
-  connectionsSpare: 64,
+  connectionsHeadroom: 64,
   /** Connections not yet accepted; the kernel refuses more. */
   listenBacklog: 1024,
   /** A connection that has not sent a whole request head by then is closed. */
@@ -78,5 +78,5 @@ export const httpLimits = {
   /** Request bodies being read or worked on in one server; more is refused with `overloaded`. */
   requestBodyBytesInFlightMax: 192 * MiB,
   /** How long a user whose request body was refused counts as waiting. */
-  userWaitsMs: 5 * second,
+  userWaitingMs: 5 * second,
 } as const;

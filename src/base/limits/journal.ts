@@ -19,14 +19,14 @@ export const journalLimits = {
    */
   witnessedStreamMs: 5 * second,
   /** The delay before a mount also sends to the other witnesses, and the timeout of a request to a witness. */
-  witnessLateMs: 20,
+  witnessHedgeMs: 20,
   witnessRequestMs: 2 * second,
   /** After failing to reach a majority, the mount sends all records through the log for this long. */
   witnessRetryMs: 2 * minute,
   /** Bytes of records that the leader recovers per log entry. */
   recoveredBytesMax: 512 * KiB,
   /** Chunks that a replay stores concurrently, and its delay before a retry. */
-  replayChunksAtOnce: 4,
+  replayConcurrency: 4,
   replayRetryMs: 1 * second,
   /** A replay's timeout for a seeder, to which the chunk's transfer time at this rate is added. */
   replayRequestMs: 8 * second,

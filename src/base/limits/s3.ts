@@ -15,7 +15,7 @@ export const s3Limits = {
    * Runs of equal-sized parts, and part checksums, stored with an object. With more, parts cannot be requested by
    * number.
    */
-  s3PartsKeptMax: 100,
+  s3StoredPartsMax: 100,
   /** A list of 10,000 parts with their checksums fits. */
   s3XmlBytesMax: 4 * MiB,
   s3XmlDepthMax: 6,
@@ -29,13 +29,13 @@ export const s3Limits = {
   s3ClockSkewMsMax: 15 * minute,
   s3PresignedMsMax: 7 * day,
   /** How long the role caches information about a bucket, or about users. */
-  s3LookMsMax: second,
+  s3InfoCacheMs: second,
   /**
    * Cached directories in which plain requests need no lookup. The oldest entry of the user with the most is evicted.
    */
-  s3KnownFoldersMax: 4096,
+  s3CachedDirectoriesMax: 4096,
   /** Concurrent requests to trackers for one S3 request that has many parts or keys. */
-  s3LooksAtOnce: 16,
+  s3LookupConcurrency: 16,
   /** A request that takes longer is sent its status line, and then a space at this interval as a keep-alive. */
   s3KeepAliveMs: 10 * second,
 } as const;

@@ -53,7 +53,7 @@ export const stateLimits = {
   /** How long they wait after the lease was recalled, however often it is renewed. */
   treeRecallMs: 60 * second,
   /** Unused ranges of inode numbers per lease. No more are granted until the holder has used the first ones. */
-  leaseNumbersMax: 4,
+  leaseInoRangesMax: 4,
   /**
    * No leases are granted once larger numbers have been reserved, so a client that takes leases endlessly leaves half
    * of all inode numbers for other uses.
@@ -69,7 +69,7 @@ export const stateLimits = {
   leaseReadWaitMs: 4 * second,
   leaseChangeWaitMs: 8 * second,
   /** How often waiting requests check again without a notification. */
-  leaseLookMs: 1 * second,
+  leaseRecheckMs: 1 * second,
   /**
    * Directories with a quota that are scanned to find one below a tree. If there are more, only trees of up to
    * `leaseTreeNodesMax` nodes get a lease.

@@ -6,17 +6,17 @@ export const uploadLimits = {
   /**
    * The share of a seeder's free space that one user's unreferenced chunks may take. More is refused with `disk-full`.
    */
-  unnamedShareMax: 0.9,
+  unreferencedShareMax: 0.9,
   /**
    * Unreferenced chunks that a seeder tracks per user. Beyond this the oldest is dropped, and its bytes are charged to
    * the newest.
    */
-  unnamedTrackedMax: 16_384,
+  unreferencedTrackedMax: 16_384,
   /** What each chunk is charged for its record and its row in the index. */
-  unnamedOverheadBytes: 512,
+  unreferencedOverheadBytes: 512,
   /** A seeder measures its free space again after this many bytes, or after this share of the space that was free. */
-  unnamedMeasureBytes: 64 * MiB,
-  unnamedMeasureShare: 1 / 64,
+  unreferencedMeasureBytes: 64 * MiB,
+  unreferencedMeasureShare: 1 / 64,
   /** Chunks of failed uploads that a seeder remembers, and for how long. Forgotten ones are deleted through the quarantine. */
   abandonedChunksMax: 65_536,
   abandonedMsMax: 5 * minute,
@@ -42,7 +42,7 @@ export const uploadLimits = {
    * Users and links whose reports of suspect chunks a seeder keeps, up to `doubtsMax` each. Reports of others are
    * dropped.
    */
-  doubtersMax: 256,
+  doubtReportersMax: 256,
   /** Queued requests per user for a seeder to read and hash chunks; more are refused with `overloaded`. */
   verifyWaitersMax: 64,
   /** Space for record headers that a segment of a small disk has in addition to its whole MiB. */
@@ -54,11 +54,11 @@ export const uploadLimits = {
   compactDeadShareWhenFull: 1 / 256,
   compactDeadBytesMin: 256 * KiB,
   /** Partly unused bundles that are merged into one, and (below) the leader's pause after a search for them. */
-  bundlesJoinedMax: 16,
+  bundlesMergedMax: 16,
   /** Shorter bundles are merged with their neighbours once they have been left alone. */
   bundleSmallBytes: 512 * KiB,
-  bundleSearchRestMs: 1 * minute,
-  bundleSearchRestMsWhenFull: 10 * second,
+  bundleSearchPauseMs: 1 * minute,
+  bundleSearchPauseMsWhenFull: 10 * second,
   /**
    * Bundles with a smaller share in use are rewritten. The second value applies when space is short and history has
    * been discarded.

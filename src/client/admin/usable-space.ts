@@ -11,14 +11,14 @@ export interface UsableSpace {
 }
 
 export function usableSpace({ seeders }: Pick<ClusterStatus, 'seeders'>, storageClass: StorageClass): UsableSpace {
-  const isWhole = storageClass.kind === 'copies';
+  const isReplicated = storageClass.kind === 'copies';
   // With fewer seeders than copies, each seeder holds one copy.
-  const cost = isWhole
+  const overhead = isReplicated
     ? Math.max(1, Math.min(storageClass.copies, seeders.length))
     : widthOf(storageClass) / storageClass.data;
   const sum = (key: 'totalBytes' | 'freeBytes'): number =>
     seeders.reduce((total, seeder) => total + (seeder[key] ?? 0), 0);
-  return { totalBytes: Math.floor(sum('totalBytes') / cost), freeBytes: Math.floor(sum('freeBytes') / cost) };
+  return { totalBytes: Math.floor(sum('totalBytes') / overhead), freeBytes: Math.floor(sum('freeBytes') / overhead) };
 }
 
 /**
@@ -43,10 +43,10 @@ export async function spaceAt(
     usedBytes: status.bytes,
     freeBytes: usableSpace(status, parseStorageClass(status.classes[0]?.storageClass ?? '') ?? defaultClass).freeBytes,
   };
-  const bounded = quotas.flatMap((use) =>
-    use.quota.bytes === undefined
+  const bounded = quotas.flatMap((usage) =>
+    usage.quota.bytes === undefined
       ? []
-      : [{ usedBytes: use.bytes, freeBytes: Math.max(0, use.quota.bytes - use.bytes), quota: use.path }],
+      : [{ usedBytes: usage.bytes, freeBytes: Math.max(0, usage.quota.bytes - usage.bytes), quota: usage.path }],
   );
   return bounded.reduce((least, each) => (each.freeBytes < least.freeBytes ? each : least), disks);
 }

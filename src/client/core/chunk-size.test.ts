@@ -1,23 +1,23 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GiB, KiB, limits, MiB } from '../../base/limits.ts';
-import { chanceOfCutting, chunkBytesAfter, fineChunkBytes } from './chunk-size.ts';
+import { rechunkProbability, chunkBytesAfter, editChunkBytes } from './chunk-size.ts';
 
 const chunkBytes = 4 * MiB;
 
 test('files edited in place use chunks of 64 to 256 KiB up to 64 GiB, and fit in a manifest at any size', () => {
   const sizes = [100 * KiB, 1 * GiB, 2 * GiB, 64 * GiB, 65 * GiB, limits.fileBytesMax];
   assert.equal(
-    sizes.map((bytes) => fineChunkBytes(bytes, chunkBytes) / KiB),
+    sizes.map((bytes) => editChunkBytes(bytes, chunkBytes) / KiB),
     [64, 64, 128, 256, 512, 4096],
   );
   for (const bytes of sizes)
-    assert.ok(bytes / fineChunkBytes(bytes, chunkBytes) <= limits.uploadPagesMax * limits.pageEntriesMax);
+    assert.ok(bytes / editChunkBytes(bytes, chunkBytes) <= limits.uploadPagesMax * limits.pageEntriesMax);
 });
 
 test('a small edit always rechunks a small file, and a large file with a probability proportional to the waste', () => {
   const chance = (fileBytes: number, spans: readonly (readonly [number, number])[]): number =>
-    chanceOfCutting(
+    rechunkProbability(
       { spans: spans.map(([start, end]) => ({ start, end })), fileBytes, dataBytes: fileBytes, chunkBytes },
       chunkBytes,
     );
@@ -31,7 +31,7 @@ test('a small edit always rechunks a small file, and a large file with a probabi
 
 test('a file is not rechunked if it is tiny, fully overwritten, or too large to store again', () => {
   const chance = (fileBytes: number, start: number, end: number): number =>
-    chanceOfCutting({ spans: [{ start, end }], fileBytes, dataBytes: fileBytes, chunkBytes }, chunkBytes);
+    rechunkProbability({ spans: [{ start, end }], fileBytes, dataBytes: fileBytes, chunkBytes }, chunkBytes);
   assert.is(chance(64 * KiB, 0, 1), 0);
   assert.is(chance(20 * MiB, 0, 20 * MiB), 0);
   assert.is(chance(2 * GiB, 0, 1), 0);
@@ -44,7 +44,7 @@ test('a preallocated file that is filled from its start gets chunks of 128 KiB, 
     [{}, ...others].map((other) => chunkBytesAfter({ ...log, ...other }, chunkBytes) / KiB),
     [128, 64, 64, 256],
   );
-  assert.is(chanceOfCutting({ ...log, dataBytes: 128 * KiB, chunkBytes: 128 * KiB }, chunkBytes), 0);
+  assert.is(rechunkProbability({ ...log, dataBytes: 128 * KiB, chunkBytes: 128 * KiB }, chunkBytes), 0);
 });
 
 test.run();

@@ -20,7 +20,7 @@ export interface InPlaceChange {
  * The chunk size for a file that is changed in place. Each change lists all pages of the manifest, so there are at most
  * 64 pages up to 2 GiB, and 1,024 beyond.
  */
-export function fineChunkBytes(fileBytes: number, chunkBytesMax: number): number {
+export function editChunkBytes(fileBytes: number, chunkBytesMax: number): number {
   const smallest = Math.max(limits.fineChunkBytesMin, chunkBytesMax / limits.fineChunksMax);
   const middle = 4 * smallest;
   for (let size = smallest; size < chunkBytesMax; size *= 2) {
@@ -36,7 +36,7 @@ export function fineChunkBytes(fileBytes: number, chunkBytesMax: number): number
  */
 export function chunkBytesAfter({ spans, fileBytes, dataBytes }: InPlaceChange, chunkBytesMax: number): number {
   const isLog = dataBytes === 0 && spans.length === 1 && spans[0]?.start === 0;
-  return isLog ? logChunkBytes(fileBytes, chunkBytesMax) : fineChunkBytes(fileBytes, chunkBytesMax);
+  return isLog ? logChunkBytes(fileBytes, chunkBytesMax) : editChunkBytes(fileBytes, chunkBytesMax);
 }
 
 /**
@@ -44,17 +44,17 @@ export function chunkBytesAfter({ spans, fileBytes, dataBytes }: InPlaceChange, 
  * file of a few chunks is rechunked at the first change, and a large file once its changes have cost about as much as
  * rechunking. This needs no state shared between programs or machines.
  */
-export function chanceOfCutting(change: InPlaceChange, chunkBytesMax: number): number {
+export function rechunkProbability(change: InPlaceChange, chunkBytesMax: number): number {
   const { spans, fileBytes, chunkBytes } = change;
   const dataBytes = spans.reduce((sum, { start, end }) => sum + end - start, change.dataBytes);
-  const fine = fineChunkBytes(fileBytes, chunkBytesMax);
-  const isFineEnough = chunkBytes <= logChunkBytes(fileBytes, chunkBytesMax);
-  if (isFineEnough || fileBytes <= fine || dataBytes > limits.cutAnewBytesMax) return 0;
+  const editSize = editChunkBytes(fileBytes, chunkBytesMax);
+  const isSmallEnough = chunkBytes <= logChunkBytes(fileBytes, chunkBytesMax);
+  if (isSmallEnough || fileBytes <= editSize || dataBytes > limits.cutAnewBytesMax) return 0;
   return Math.min(1, (limits.cutAnewFactor * wastedBytes(change)) / dataBytes);
 }
 
 function logChunkBytes(fileBytes: number, chunkBytesMax: number): number {
-  return Math.max(fineChunkBytes(fileBytes, chunkBytesMax), chunkBytesMax / limits.logChunksMax);
+  return Math.max(editChunkBytes(fileBytes, chunkBytesMax), chunkBytesMax / limits.logChunksMax);
 }
 
 /** Unchanged bytes that are stored again because they share a chunk with changed bytes. */

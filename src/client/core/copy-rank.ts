@@ -92,7 +92,7 @@ function illness(seeder: SeederInfo, health: SeederHealth | undefined, nowMs: nu
 
 /** A measurement expires, or a seeder that was slow once would never be asked, and never be measured again. */
 function latencyOf(health: SeederHealth | undefined, nowMs: number): number | undefined {
-  return nowMs - (health?.measuredAtMs ?? 0) < limits.latencyBelievedMs ? health?.latencyMs : undefined;
+  return nowMs - (health?.measuredAtMs ?? 0) < limits.latencyExpiryMs ? health?.latencyMs : undefined;
 }
 
 /** The first 4 digits name the slice, equal for a whole partition; the next ones are as good as random. */

@@ -51,7 +51,7 @@ export class DraftBody {
   #failure: { readonly error: unknown } | undefined;
 
   /** `previous`: the body of the version that was published as `base`. */
-  constructor(path: string, base: FileBase, deps: DraftBodyDeps, before?: DraftBody) {
+  constructor(path: string, base: FileBase, deps: DraftBodyDeps, previous?: DraftBody) {
     this.path = path;
     this.#base = base;
     this.#deps = deps;
@@ -59,9 +59,9 @@ export class DraftBody {
     const bytesMax = Math.max(deps.context.chunkBytes, base.chunkBytes);
     // Even a larger chunk is cached, but alone.
     this.#recent = new LruCache(bytesMax, { weightOf: ({ length }) => Math.min(length, bytesMax) });
-    if (before !== undefined && before.base.chunkBytes === base.chunkBytes)
-      for (const [number, bytes] of before.#recent.entries())
-        if (!before.#open.has(number)) this.#recent.set(number, bytes);
+    if (previous !== undefined && previous.base.chunkBytes === base.chunkBytes)
+      for (const [number, bytes] of previous.#recent.entries())
+        if (!previous.#open.has(number)) this.#recent.set(number, bytes);
   }
 
   get bytes(): number {
@@ -78,8 +78,8 @@ export class DraftBody {
     let at = 0;
     for (const { number, wanted } of slicesOfRange(range, { bytes: this.#bytes, chunkBytes: this.#base.chunkBytes })) {
       const open = this.#open.get(number);
-      const isThere = open !== undefined && open.from <= wanted.start && open.to >= wanted.end;
-      const chunk = isThere ? open.buffer : await this.#whole(number, this.#lengthOf(number));
+      const isBuffered = open !== undefined && open.from <= wanted.start && open.to >= wanted.end;
+      const chunk = isBuffered ? open.buffer : await this.#readChunk(number, this.#lengthOf(number));
       bytes.set(chunk.subarray(wanted.start, wanted.end), at);
       at += wanted.end - wanted.start;
     }
@@ -91,7 +91,7 @@ export class DraftBody {
    * earlier failed store.
    */
   async write(at: number, bytes: Uint8Array): Promise<void> {
-    this.#mustBeWell();
+    this.#throwPendingFailure();
     const { chunkBytes } = this.#base;
     for (let done = 0; done < bytes.length; ) {
       const number = Math.floor((at + done) / chunkBytes);
@@ -102,11 +102,11 @@ export class DraftBody {
       done += part.length;
       this.#bytes = Math.max(this.#bytes, at + done);
       if (from + part.length === chunkBytes) this.#full.add(number);
-      if (this.#full.size >= this.#atOnce) await this.#store([...this.#full]);
+      if (this.#full.size >= this.#batchSize) await this.#store([...this.#full]);
     }
-    if (this.#open.size - this.#storing.size > limits.draftChunksOpenMax * this.#atOnce)
-      await this.#store(this.#waiting.slice(0, this.#atOnce));
-    if (this.#deps.memory.bytes > limits.draftBytesMax) await this.settle();
+    if (this.#open.size - this.#storing.size > limits.draftChunksOpenMax * this.#batchSize)
+      await this.#store(this.#waiting.slice(0, this.#batchSize));
+    if (this.#deps.memory.bytes > limits.draftBytesMax) await this.flush();
   }
 
   /**
@@ -127,25 +127,26 @@ export class DraftBody {
 
   async resize(bytes: number): Promise<void> {
     if (bytes < this.#bytes) {
-      await this.#landed();
+      await this.#waitForStores();
       const { chunkBytes } = this.#base;
-      const [last, rest] = [Math.floor(bytes / chunkBytes), bytes % chunkBytes];
-      const kept = rest === 0 ? undefined : (await this.#whole(last, rest)).slice(0, rest);
-      for (const number of [...this.#open.keys()]) if (number >= last) this.#close(number);
-      this.#chunks?.cutTo(bytes);
+      const [last, tailBytes] = [Math.floor(bytes / chunkBytes), bytes % chunkBytes];
+      const tail = tailBytes === 0 ? undefined : (await this.#readChunk(last, tailBytes)).slice(0, tailBytes);
+      for (const number of [...this.#open.keys()]) if (number >= last) this.#closeChunk(number);
+      this.#chunks?.truncate(bytes);
       this.#base = this.#base.cutTo(bytes);
       for (const [number] of this.#recent.entries()) if (number >= last) this.#recent.delete(number);
-      if (kept !== undefined) this.#enter(last, kept);
+      if (tail !== undefined) this.#openChunk(last, tail);
     }
     this.#bytes = bytes;
   }
 
   /** Makes everything written so far durable, as chunks that no file refers to yet. */
-  async settle(): Promise<void> {
+  async flush(): Promise<void> {
     const waiting = this.#waiting;
-    for (let at = 0; at < waiting.length; at += this.#atOnce) await this.#store(waiting.slice(at, at + this.#atOnce));
-    await this.#landed();
-    this.#mustBeWell();
+    for (let at = 0; at < waiting.length; at += this.#batchSize)
+      await this.#store(waiting.slice(at, at + this.#batchSize));
+    await this.#waitForStores();
+    this.#throwPendingFailure();
   }
 
   async chunks(): Promise<EditedChunks> {
@@ -157,7 +158,7 @@ export class DraftBody {
   }
 
   /** Makes the draft replace another version, from which it takes no data. */
-  moveOver(expect: Expect): void {
+  retarget(expect: Expect): void {
     this.#base = this.#base.over(expect);
   }
 
@@ -167,13 +168,13 @@ export class DraftBody {
 
   /** Frees the chunks that it has stored. */
   async abandon(): Promise<void> {
-    await this.#landed();
+    await this.#waitForStores();
     await this.#chunks?.abandon();
   }
 
   /** Discards the buffered chunks. */
   drop(): void {
-    for (const number of [...this.#open.keys()]) this.#close(number);
+    for (const number of [...this.#open.keys()]) this.#closeChunk(number);
     this.#recent.clear();
   }
 
@@ -182,33 +183,29 @@ export class DraftBody {
     let open = this.#open.get(number);
     // A write that is not contiguous with the buffered range leaves a gap, which must be filled first.
     if (open !== undefined && leavesGap(open, from, part)) {
-      const whole = await this.#whole(number, Math.max(this.#lengthOf(number), open.to));
-      this.#close(number);
-      open = this.#enter(number, whole);
+      const whole = await this.#readChunk(number, Math.max(this.#lengthOf(number), open.to));
+      this.#closeChunk(number);
+      open = this.#openChunk(number, whole);
       if (from > open.to) open.to = from;
     }
-    copyInto(open ?? this.#enter(number, undefined, from), from, part);
+    copyInto(open ?? this.#openChunk(number, undefined, from), from, part);
   }
 
   /** Starts to store chunks. Waits while the maximum number of batches is in flight. */
   async #store(numbers: readonly number[]): Promise<void> {
     for (const number of numbers) this.#full.delete(number);
-    const left = numbers.filter((number) => !this.#storing.has(number));
+    const pending = numbers.filter((number) => !this.#storing.has(number));
     const chunks = await this.chunks();
-    const whole = await Promise.all(left.map((number) => this.#toStore(number)));
-    for (
-      let travelling = this.#travelling;
-      travelling.length >= limits.chunksInFlightDefault;
-      travelling = this.#travelling
-    )
-      await Promise.race(travelling);
+    const whole = await Promise.all(pending.map((number) => this.#prepareChunk(number)));
+    for (let inFlight = this.#inFlight; inFlight.length >= limits.chunksInFlightDefault; inFlight = this.#inFlight)
+      await Promise.race(inFlight);
     const storing = chunks
       .putAll(whole, this.#deps.signal)
       .then(
         () => {
           for (const { number, bytes } of whole) {
             this.#recent.set(number, bytes);
-            this.#close(number);
+            this.#closeChunk(number);
           }
         },
         (error: unknown) => {
@@ -217,14 +214,14 @@ export class DraftBody {
         },
       )
       .finally(() => {
-        for (const number of left) this.#storing.delete(number);
+        for (const number of pending) this.#storing.delete(number);
       });
-    for (const number of left) this.#storing.set(number, storing);
+    for (const number of pending) this.#storing.set(number, storing);
   }
 
-  async #toStore(number: number): Promise<NumberedChunk> {
+  async #prepareChunk(number: number): Promise<NumberedChunk> {
     const open = this.#open.get(number);
-    const bytes = await this.#whole(number, this.#lengthOf(number));
+    const bytes = await this.#readChunk(number, this.#lengthOf(number));
     return { number, bytes, isBlank: open?.isBlank === true && bytes.buffer === open.buffer.buffer };
   }
 
@@ -234,13 +231,13 @@ export class DraftBody {
    * that chunk.
    */
   #isStreaming(next: number): boolean {
-    const isBehindFull = this.#full.has(next - 1) && !this.#open.has(next);
-    if (!isBehindFull || this.#full.size * this.#base.chunkBytes < limits.draftStreamBytesMin) return false;
+    const followsFullChunk = this.#full.has(next - 1) && !this.#open.has(next);
+    if (!followsFullChunk || this.#full.size * this.#base.chunkBytes < limits.draftStreamBytesMin) return false;
     return [...this.#full].every((number, at) => at === 0 || this.#open.get(number)?.from === 0);
   }
 
   /** The number of chunks in one batch. */
-  get #atOnce(): number {
+  get #batchSize(): number {
     return Math.max(1, Math.floor(this.#deps.context.chunkBytes / this.#base.chunkBytes));
   }
 
@@ -249,29 +246,29 @@ export class DraftBody {
     return [...this.#open.keys()].filter((number) => !this.#storing.has(number));
   }
 
-  get #travelling(): readonly Promise<void>[] {
+  get #inFlight(): readonly Promise<void>[] {
     return [...new Set(this.#storing.values())];
   }
 
-  async #landed(): Promise<void> {
+  async #waitForStores(): Promise<void> {
     await Promise.all(this.#storing.values());
   }
 
   /** The first `length` bytes of a chunk's current content: a view of the buffer if it holds them all. */
-  async #whole(number: number, length: number): Promise<Uint8Array> {
+  async #readChunk(number: number, length: number): Promise<Uint8Array> {
     const open = this.#open.get(number);
     if (open !== undefined && open.from === 0 && open.to >= length) return open.buffer.subarray(0, length);
-    const bytes = await this.#stored(number, length);
+    const bytes = await this.#readStored(number, length);
     if (open !== undefined && open.from < length)
       bytes.set(open.buffer.subarray(open.from, Math.min(open.to, length)), open.from);
     return bytes;
   }
 
-  async #stored(number: number, length: number): Promise<Uint8Array> {
-    const known = this.#recent.get(number);
-    if (known !== undefined) {
+  async #readStored(number: number, length: number): Promise<Uint8Array> {
+    const cached = this.#recent.get(number);
+    if (cached !== undefined) {
       const bytes = new Uint8Array(length);
-      bytes.set(known.subarray(0, length));
+      bytes.set(cached.subarray(0, length));
       return bytes;
     }
     const open = this.#open.get(number);
@@ -281,7 +278,7 @@ export class DraftBody {
     return bytes;
   }
 
-  #enter(number: number, bytes: Uint8Array | undefined, from = 0): OpenChunk {
+  #openChunk(number: number, bytes: Uint8Array | undefined, from = 0): OpenChunk {
     const { chunkBytes } = this.#base;
     if (zeros.length < chunkBytes) zeros = new Uint8Array(chunkBytes);
     const buffer = bytes === undefined ? zeros.subarray(0, chunkBytes) : new Uint8Array(chunkBytes);
@@ -292,7 +289,7 @@ export class DraftBody {
     return open;
   }
 
-  #close(number: number): void {
+  #closeChunk(number: number): void {
     const open = this.#open.get(number);
     if (open === undefined) return;
     this.#deps.memory.bytes -= open.buffer.length;
@@ -305,7 +302,7 @@ export class DraftBody {
     return Math.max(0, Math.min(chunkBytes, this.#bytes - number * chunkBytes));
   }
 
-  #mustBeWell(): void {
+  #throwPendingFailure(): void {
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure.error;

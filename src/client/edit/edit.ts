@@ -6,12 +6,12 @@ import { emptyBytes } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
 import { isRefusal } from '../write/abandon.ts';
 import { BudgetShare } from '../write/budget-share.ts';
-import { cut, withFirst } from '../write/chunk-cutter.ts';
+import { splitIntoChunks, withFirst } from '../write/chunk-cutter.ts';
 import { mustFit } from '../core/chunk-plan.ts';
 import { EditPublisher, type PublishedEdit } from './edit-publisher.ts';
 import { EditedChunks } from './edited-chunks.ts';
 import { type EditContext, type FileBase, openBase } from './file-base.ts';
-import { cutForChange, cutForLength } from './finer-cut.ts';
+import { rechunkForChange, rechunkForLength } from './finer-cut.ts';
 import type { FileEdit, Receipt, UploadOptions, UploadSource } from '../remote-files.ts';
 import { TakenBytes } from './taken-bytes.ts';
 import { untilPublished } from '../write/until-published.ts';
@@ -56,7 +56,7 @@ class EditRound {
 
   async #resize(old: FileBase, bytes: number): Promise<PublishedEdit | 'overtaken'> {
     const { signal } = this.#options;
-    const base = cutForLength(this.#path, old, bytes, this.#context);
+    const base = rechunkForLength(this.#path, old, bytes, this.#context);
     if (bytes <= limits.inlineBytesMax) return this.#publisher.publishInline(base, await base.head(bytes, signal));
     return this.#publisher.publishChunks(base, await EditedChunks.begin(this.#path, base, this.#context, signal), bytes);
   }
@@ -65,11 +65,11 @@ class EditRound {
     const { signal } = this.#options;
     const source = edit.source.kind === 'stream' ? this.#taken.source(signal) ?? edit.source : edit.source;
     const at = edit.at === 'end' ? old.bytes : edit.at;
-    const base = cutForLength(this.#path, old, at + (source.kind === 'file' ? source.bytes : 0), this.#context);
+    const base = rechunkForLength(this.#path, old, at + (source.kind === 'file' ? source.bytes : 0), this.#context);
     const { chunkBytes } = base;
     const skew = at % chunkBytes;
     await this.#mustAllow(at, source.bytes ?? 0, signal);
-    const pieces = cut(source, { path: this.#path, chunkBytes, skew }, budget, signal);
+    const pieces = splitIntoChunks(source, { path: this.#path, chunkBytes, skew }, budget, signal);
     try {
       const first = await pieces.next();
       const head = first.done === true ? emptyBytes : first.value.bytes;
@@ -82,7 +82,7 @@ class EditRound {
         if (head.length > 0) bytes.set(head, at);
         return await this.#publisher.publishInline(base, bytes);
       }
-      const finer = isAll ? cutForChange(base, { spans: [{ start: at, end: at + head.length }], fileBytes: end(head.length) }, this.#context) : base;
+      const finer = isAll ? rechunkForChange(base, { spans: [{ start: at, end: at + head.length }], fileBytes: end(head.length) }, this.#context) : base;
       if (finer !== base) {
         if (source.kind === 'stream') this.#taken.keep(0, { kind: 'memory', bytes: head });
         if (first.done !== true) first.value.release();
@@ -109,7 +109,7 @@ class EditRound {
 
   /** Answers how many bytes there were. */
   async #store(
-    pieces: ReturnType<typeof cut>, to: { readonly source: UploadSource; readonly at: number; readonly base: FileBase; readonly chunks: EditedChunks },
+    pieces: ReturnType<typeof splitIntoChunks>, to: { readonly source: UploadSource; readonly at: number; readonly base: FileBase; readonly chunks: EditedChunks },
   ): Promise<number> {
     const { signal, onProgress, chunksInFlight = limits.chunksInFlightDefault } = this.#options;
     const { source, at, base, chunks } = to;

@@ -84,9 +84,9 @@ export class EditedChunks {
 
   async write(patch: ChunkPatch, signal: AbortSignal): Promise<ManifestEntry> {
     const { number, from, bytes } = patch;
-    const before = this.#base.lengthOf(number);
-    if (from === 0 && bytes.length >= before) return this.put(number, bytes, signal);
-    const whole = await this.#base.chunk(number, Math.max(before, from + bytes.length), signal);
+    const oldLength = this.#base.lengthOf(number);
+    if (from === 0 && bytes.length >= oldLength) return this.put(number, bytes, signal);
+    const whole = await this.#base.chunk(number, Math.max(oldLength, from + bytes.length), signal);
     whole.set(bytes, from);
     return this.put(number, whole, signal);
   }
@@ -107,7 +107,7 @@ export class EditedChunks {
       this.#context,
       signal,
     );
-    this.#note(number, entry, reach, bytesSent);
+    this.#record(number, entry, reach, bytesSent);
     return entry;
   }
 
@@ -116,7 +116,7 @@ export class EditedChunks {
     const chunks: NumberedChunk[] = [];
     for (const each of all) {
       if (each.isBlank === true || isZero(each.bytes))
-        this.#note(each.number, { kind: 'hole', bytes: each.bytes.length }, undefined, 0);
+        this.#record(each.number, { kind: 'hole', bytes: each.bytes.length }, undefined, 0);
       else chunks.push(each);
     }
     if (chunks.length <= limits.chunksSentSingly) {
@@ -124,18 +124,18 @@ export class EditedChunks {
       await Promise.all(chunks.map((chunk) => this.#put(chunk, touches, signal)));
       return;
     }
-    const named = await Promise.all(
+    const hashed = await Promise.all(
       chunks.map(async ({ number, bytes }) => ({ number, bytes, chunk: await this.#context.hasher.name(bytes) })),
     );
-    const packed = new Map(named.map(({ chunk, bytes }) => [chunk, { chunk, bytes }]));
+    const packed = new Map(hashed.map(({ chunk, bytes }) => [chunk, { chunk, bytes }]));
     const states = await makeDurable(packed, this.#grant, this.#context, signal, {
       shortcuts: this.#shortcuts,
       sent: this.#sent,
     });
-    for (const { number, bytes, chunk } of named) {
+    for (const { number, bytes, chunk } of hashed) {
       const state = mustExist(states.get(chunk), 'every chunk has a state');
       if ('error' in state) throw state.error;
-      this.#note(number, { kind: 'chunk', chunk, bytes: bytes.length }, state.reach, state.shared ? 0 : bytes.length);
+      this.#record(number, { kind: 'chunk', chunk, bytes: bytes.length }, state.reach, state.shared ? 0 : bytes.length);
     }
   }
 
@@ -154,7 +154,7 @@ export class EditedChunks {
   }
 
   /** Discards the chunks beyond a new end of file, and the chunk that contains it. */
-  cutTo(bytes: number): void {
+  truncate(bytes: number): void {
     const first = Math.floor(bytes / this.#base.chunkBytes);
     for (const number of this.#written.keys()) if (number >= first) this.#written.delete(number);
     this.#base = this.#base.cutTo(bytes);
@@ -172,13 +172,13 @@ export class EditedChunks {
     for (let number = 0; number < chunkCount(fileBytes, chunkBytes); number += 1) {
       const length = lengthOf(number);
       const written = this.#written.get(number);
-      const kept =
+      const reused =
         written === undefined ? this.#base.kept(number, length) : written.bytes === length ? written : undefined;
-      if (kept === undefined) missing.push(number);
-      else entries[number] = kept;
+      if (reused === undefined) missing.push(number);
+      else entries[number] = reused;
     }
     await forEachLimit(
-      inBatches(missing, this.chunksAtOnce),
+      inBatches(missing, this.batchSize),
       limits.chunksInFlightDefault,
       async (numbers, inner) => {
         await this.putAll(
@@ -196,7 +196,7 @@ export class EditedChunks {
   }
 
   /** The number of chunks in one batch, which has as many bytes as one chunk of the default size. */
-  get chunksAtOnce(): number {
+  get batchSize(): number {
     return Math.max(1, Math.floor(this.#context.chunkBytes / this.#base.chunkBytes));
   }
 
@@ -212,7 +212,7 @@ export class EditedChunks {
     return abandonChunks(this.#sent.splice(0), this.#grant, this.#context);
   }
 
-  #note(number: number, entry: ManifestEntry, reach: Reach | undefined, bytesSent: number): void {
+  #record(number: number, entry: ManifestEntry, reach: Reach | undefined, bytesSent: number): void {
     this.#written.set(number, entry);
     this.bytesSent += bytesSent;
     if (entry.kind === 'chunk') this.#stored.push(entry);

@@ -11,13 +11,13 @@ import type { Ino, LogIndex } from '../../base/ids.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { Expect } from '../../model/operation.ts';
 import type { BundleReader } from '../read/bundle-reader.ts';
-import { placeIn } from '../read/download.ts';
-import type { ChunkedContent } from '../read/manifest-pages.ts';
+import { bundledLocationOf } from '../read/download.ts';
+import type { ChunkedManifestContent } from '../read/manifest-pages.ts';
 import { type ManifestAnswer, manifestAnswer, nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { ChunkReader } from '../read/chunk-reader.ts';
 import { type ByteSpan, isRegularPage } from '../core/chunk-plan.ts';
-import type { KnownManifest } from '../../model/stored-version.ts';
-import { OtherCut } from './other-cut.ts';
+import type { CachedManifest } from '../../model/stored-version.ts';
+import { RechunkSource } from './other-cut.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 
 export interface EditContext extends UploadContext {
@@ -39,7 +39,7 @@ interface BaseFacts {
 type BaseBody =
   | { readonly kind: 'inline'; readonly bytes: Uint8Array }
   | { readonly kind: 'chunked'; readonly entries: readonly ManifestEntry[] }
-  | { readonly kind: 'cut-anew'; readonly from: OtherCut };
+  | { readonly kind: 'cut-anew'; readonly from: RechunkSource };
 
 /** Undefined when the file changed while its manifest was read. */
 export async function openBase(path: string, context: EditContext, signal: AbortSignal): Promise<FileBase | undefined> {
@@ -50,7 +50,7 @@ export async function openBase(path: string, context: EditContext, signal: Abort
   });
   if (first?.content.kind === 'bundled') {
     const { node, content } = first;
-    const bytes = await context.bundles.read(placeIn(path, node, content), signal);
+    const bytes = await context.bundles.read(bundledLocationOf(path, node, content), signal);
     const expect: Expect = { kind: 'version', version: node.version, ino: node.ino };
     return new FileBase({ expect, bytes: node.bytes, chunkBytes: content.chunkBytes, storageClass: content.storageClass, body: { kind: 'inline', bytes } }, path, context);
   }
@@ -69,7 +69,7 @@ export async function openBase(path: string, context: EditContext, signal: Abort
 
 /** Of all pages, asked for a few at a time: those of a large file are many. */
 async function allEntries(
-  path: string, { node, content }: { readonly node: ManifestAnswer['node']; readonly content: ChunkedContent }, { trackers }: EditContext, signal: AbortSignal,
+  path: string, { node, content }: { readonly node: ManifestAnswer['node']; readonly content: ChunkedManifestContent }, { trackers }: EditContext, signal: AbortSignal,
 ): Promise<readonly ManifestEntry[] | undefined> {
   const starts = Array.from({ length: Math.ceil((content.pageCount - content.pages.length) / limits.manifestPagesMax) }, (_, i) => content.pages.length + i * limits.manifestPagesMax);
   const rest = await mapLimit(starts, limits.manifestsInFlight, async (page, inner) => {
@@ -113,7 +113,7 @@ export async function emptyBase(path: string, version: { readonly version: LogIn
 }
 
 /** Of a version whose manifest the caller has. */
-export function knownBase(path: string, version: { readonly version: LogIndex; readonly ino: Ino }, { entries, ...facts }: KnownManifest, context: EditContext): FileBase {
+export function knownBase(path: string, version: { readonly version: LogIndex; readonly ino: Ino }, { entries, ...facts }: CachedManifest, context: EditContext): FileBase {
   return new FileBase({ ...facts, expect: { kind: 'version', ...version }, body: { kind: 'chunked', entries } }, path, context);
 }
 
@@ -150,7 +150,7 @@ export class FileBase {
 
   /** The same in chunks of another size. */
   cutAnew(chunkBytes: number): FileBase {
-    const body = this.#body.kind === 'inline' ? this.#body : { kind: 'cut-anew', from: new OtherCut(this) } as const;
+    const body = this.#body.kind === 'inline' ? this.#body : { kind: 'cut-anew', from: new RechunkSource(this) } as const;
     return new FileBase({ ...this.#facts, chunkBytes, body }, this.#path, this.#context);
   }
 

@@ -10,7 +10,7 @@ import { spansBefore, withSpan } from '../core/written-spans.ts';
 import { DraftBody, type DraftBodyDeps, type DraftMemory } from './draft-body.ts';
 import { EditPublisher, type PublishedEdit } from './edit-publisher.ts';
 import { emptyBase, type EditContext, type FileBase, knownBase, openBase } from './file-base.ts';
-import { cutForChange, cutForLength } from './finer-cut.ts';
+import { rechunkForChange, rechunkForLength } from './finer-cut.ts';
 import type { DraftPublishOptions, DraftStart, FileDraft, QueueVersion, Receipt } from '../remote-files.ts';
 import { fitsOnePage, handOver } from './hand-over.ts';
 import { untilPublished } from '../write/until-published.ts';
@@ -22,25 +22,25 @@ export interface DraftDeps {
 }
 
 /** The changes since the last publish. */
-interface Doings {
+interface PendingChanges {
   readonly spans: readonly ByteSpan[];
   /** The shortest length it was truncated to; no data beyond it comes from the base version. Absent if it only grew. */
   readonly cutTo?: number;
   /** The file was resized to at least this length. The resulting hole does not overwrite another writer's data. */
   readonly bytesMin: number;
   /** `appended`: every write was an append, so it follows the end of the file. */
-  readonly way: 'nothing' | 'appended' | 'placed';
+  readonly mode: 'nothing' | 'appended' | 'placed';
 }
 
-const nothingDone: Doings = { spans: [], bytesMin: 0, way: 'nothing' };
+const noChanges: PendingChanges = { spans: [], bytesMin: 0, mode: 'nothing' };
 
 export class ClusterDraft implements FileDraft {
   readonly #ino: Ino;
   readonly #deps: DraftDeps;
-  readonly #ending = new AbortController();
+  readonly #lifetime = new AbortController();
   #body: DraftBody;
-  #done: Doings = nothingDone;
-  #cutFor: Doings | undefined;
+  #pending: PendingChanges = noChanges;
+  #rechunkDecidedFor: PendingChanges | undefined;
   #merges = 0;
   #check: UploadCheck | undefined;
   /** Bytes written since the last publish. */
@@ -55,7 +55,7 @@ export class ClusterDraft implements FileDraft {
     const base = await baseOf(path, { ino, from }, deps.context, signal);
     const draft = new ClusterDraft(path, ino, base, deps);
     if (hasNoQuota) draft.#check = undefined;
-    if (from.kind === 'nothing') draft.#done = { ...nothingDone, cutTo: 0, way: 'placed' };
+    if (from.kind === 'nothing') draft.#pending = { ...noChanges, cutTo: 0, mode: 'placed' };
     return draft;
   }
 
@@ -88,8 +88,8 @@ export class ClusterDraft implements FileDraft {
     const start = at === 'end' ? this.#body.bytes : at;
     this.#writtenBytes += bytes.length;
     if (this.#writtenBytes > limits.uncheckedBytesMax) await this.#mustBeInQuota(start + bytes.length);
-    await this.#makeRoom(start + bytes.length);
-    this.#noteWrite(at, { start, end: start + bytes.length });
+    await this.#ensureCapacity(start + bytes.length);
+    this.#recordWrite(at, { start, end: start + bytes.length });
     await this.#body.write(start, bytes);
   }
 
@@ -99,31 +99,35 @@ export class ClusterDraft implements FileDraft {
     const end = start + bytes.length;
     const isUnchecked =
       this.#writtenBytes + bytes.length > limits.uncheckedBytesMax && this.#check?.allows(end) === false;
-    if (bytes.length === 0 || isUnchecked || cutForLength(path, base, end, this.#deps.context) !== base) return false;
+    if (bytes.length === 0 || isUnchecked || rechunkForLength(path, base, end, this.#deps.context) !== base)
+      return false;
     if (!this.#body.writeAtOnce(start, bytes)) return false;
     this.#writtenBytes += bytes.length;
-    this.#noteWrite(at, { start, end });
+    this.#recordWrite(at, { start, end });
     return true;
   }
 
   async resize(bytes: number): Promise<void> {
     const before = this.#body.bytes;
-    await this.#makeRoom(bytes);
+    await this.#ensureCapacity(bytes);
     await this.#body.resize(bytes);
-    const { spans, cutTo = Number.POSITIVE_INFINITY } = this.#done;
-    this.#done =
+    const { spans, cutTo = Number.POSITIVE_INFINITY } = this.#pending;
+    this.#pending =
       bytes < before
-        ? { spans: spansBefore(spans, bytes), cutTo: Math.min(cutTo, bytes), bytesMin: bytes, way: 'placed' }
-        : { ...this.#done, bytesMin: bytes, way: 'placed' };
+        ? { spans: spansBefore(spans, bytes), cutTo: Math.min(cutTo, bytes), bytesMin: bytes, mode: 'placed' }
+        : { ...this.#pending, bytesMin: bytes, mode: 'placed' };
   }
 
   async store(): Promise<void> {
     const { base, bytes } = this.#body;
     // Rechunking is randomized, so it is decided once per change.
-    if (this.#cutFor !== this.#done)
-      await this.#moveTo(cutForChange(base, { spans: this.#done.spans, fileBytes: bytes }, this.#deps.context), 0);
-    this.#cutFor = this.#done;
-    if (bytes > limits.inlineBytesMax) await this.#body.settle();
+    if (this.#rechunkDecidedFor !== this.#pending)
+      await this.#rebase(
+        rechunkForChange(base, { spans: this.#pending.spans, fileBytes: bytes }, this.#deps.context),
+        0,
+      );
+    this.#rechunkDecidedFor = this.#pending;
+    if (bytes > limits.inlineBytesMax) await this.#body.flush();
   }
 
   async publish(path: string, options: DraftPublishOptions): Promise<Receipt> {
@@ -133,14 +137,14 @@ export class ClusterDraft implements FileDraft {
       const published = await untilPublished(
         path,
         async (conflicts) => {
-          if (conflicts > 0) await this.#catchUp(path, options.signal);
+          if (conflicts > 0) await this.#rebaseOnLatest(path, options.signal);
           await this.store();
           return this.#publish(publisher, this.#body);
         },
         context,
         options.signal,
       );
-      return this.#follow(path, published);
+      return this.#adoptPublished(path, published);
     } finally {
       await publisher.close();
     }
@@ -152,7 +156,7 @@ export class ClusterDraft implements FileDraft {
     // Storing may have rechunked the file.
     if (!fitsOnePage(this.#body)) return undefined;
     const published = await handOver({ path, ino: this.#ino, body: this.#body }, queue, this.#deps.context, signal);
-    return published === undefined ? undefined : this.#follow(path, published);
+    return published === undefined ? undefined : this.#adoptPublished(path, published);
   }
 
   renumber(version: LogIndex): void {
@@ -160,14 +164,14 @@ export class ClusterDraft implements FileDraft {
   }
 
   drop(): void {
-    this.#ending.abort(new OffshoreError('aborted', { reason: 'draft discarded' }));
+    this.#lifetime.abort(new OffshoreError('aborted', { reason: 'draft discarded' }));
     this.#body.drop();
     void this.#body.abandon();
   }
 
-  #noteWrite(at: number | 'end', span: ByteSpan): void {
-    const way = at === 'end' && this.#done.way !== 'placed' ? 'appended' : 'placed';
-    this.#done = { ...this.#done, spans: withSpan(this.#done.spans, span), way };
+  #recordWrite(at: number | 'end', span: ByteSpan): void {
+    const mode = at === 'end' && this.#pending.mode !== 'placed' ? 'appended' : 'placed';
+    this.#pending = { ...this.#pending, spans: withSpan(this.#pending.spans, span), mode };
   }
 
   /**
@@ -178,7 +182,7 @@ export class ClusterDraft implements FileDraft {
     const check = this.#check;
     if (check === undefined || check.allows(bytes)) return;
     try {
-      await within(this.#ending.signal, limits.layoutPatienceMs, this.#deps.context.clock, (signal) =>
+      await within(this.#lifetime.signal, limits.layoutPatienceMs, this.#deps.context.clock, (signal) =>
         check.mustAllow(bytes, signal),
       );
     } catch (error) {
@@ -194,38 +198,41 @@ export class ClusterDraft implements FileDraft {
   }
 
   /** Continues with the published version as the base. */
-  #follow(path: string, { receipt, base }: PublishedEdit): Receipt {
+  #adoptPublished(path: string, { receipt, base }: PublishedEdit): Receipt {
     const old = this.#body;
     this.#body = new DraftBody(path, base, this.#bodyDeps, old);
     old.drop();
-    this.#done = nothingDone;
+    this.#pending = noChanges;
     this.#writtenBytes = 0;
     return receipt;
   }
 
   /** Replays the uncommitted changes on the newest version. */
-  async #catchUp(path: string, signal: AbortSignal): Promise<void> {
-    const base = await mustLead(path, this.#ino, this.#deps.context, signal);
-    const { cutTo, way, spans } = this.#done;
+  async #rebaseOnLatest(path: string, signal: AbortSignal): Promise<void> {
+    const base = await mustOpenInode(path, this.#ino, this.#deps.context, signal);
+    const { cutTo, mode, spans } = this.#pending;
     const old = this.#body;
-    if (cutTo === 0) return old.moveOver(base.expect);
-    const shift = way === 'appended' ? base.bytes - old.base.bytes : 0;
-    await this.#moveTo(base, shift);
+    if (cutTo === 0) return old.retarget(base.expect);
+    const shift = mode === 'appended' ? base.bytes - old.base.bytes : 0;
+    await this.#rebase(base, shift);
     this.#merges += 1;
-    this.#done = { ...this.#done, spans: spans.map(({ start, end }) => ({ start: start + shift, end: end + shift })) };
+    this.#pending = {
+      ...this.#pending,
+      spans: spans.map(({ start, end }) => ({ start: start + shift, end: end + shift })),
+    };
   }
 
-  async #makeRoom(bytes: number): Promise<void> {
+  async #ensureCapacity(bytes: number): Promise<void> {
     const { base, path } = this.#body;
-    await this.#moveTo(cutForLength(path, base, bytes, this.#deps.context), 0);
+    await this.#rebase(rechunkForLength(path, base, bytes, this.#deps.context), 0);
   }
 
   /** Replays the uncommitted changes on another base. */
-  async #moveTo(base: FileBase, shift: number): Promise<void> {
+  async #rebase(base: FileBase, shift: number): Promise<void> {
     if (base === this.#body.base) return;
     const next = new DraftBody(this.#body.path, base, this.#bodyDeps);
     try {
-      await this.#repeat(next, shift);
+      await this.#replay(next, shift);
     } catch (error) {
       next.drop();
       throw error;
@@ -234,8 +241,8 @@ export class ClusterDraft implements FileDraft {
     this.#body = next;
   }
 
-  async #repeat(next: DraftBody, shift: number): Promise<void> {
-    const { spans, cutTo, bytesMin } = this.#done;
+  async #replay(next: DraftBody, shift: number): Promise<void> {
+    const { spans, cutTo, bytesMin } = this.#pending;
     const partBytes = this.#deps.context.chunkBytes;
     if (cutTo !== undefined && cutTo < next.bytes) await next.resize(cutTo);
     for (const { start, end } of spans) {
@@ -246,7 +253,7 @@ export class ClusterDraft implements FileDraft {
   }
 
   get #bodyDeps(): DraftBodyDeps {
-    return { ...this.#deps, signal: this.#ending.signal };
+    return { ...this.#deps, signal: this.#lifetime.signal };
   }
 }
 
@@ -256,7 +263,7 @@ async function baseOf(
   context: EditContext,
   signal: AbortSignal,
 ): Promise<FileBase> {
-  if (from.kind === 'present') return mustLead(path, ino, context, signal);
+  if (from.kind === 'present') return mustOpenInode(path, ino, context, signal);
   const version = { ino, version: from.version };
   return from.kind === 'known'
     ? knownBase(path, version, from.manifest, context)
@@ -264,7 +271,7 @@ async function baseOf(
 }
 
 /** Throws `changed` if the path no longer refers to this inode. */
-async function mustLead(path: string, ino: Ino, context: EditContext, signal: AbortSignal): Promise<FileBase> {
+async function mustOpenInode(path: string, ino: Ino, context: EditContext, signal: AbortSignal): Promise<FileBase> {
   for (let conflicts = 0; conflicts < limits.editConflictsMax; conflicts += 1) {
     const base = await openBase(path, context, signal);
     if (base === undefined) continue;

@@ -3,12 +3,12 @@
 
 import type { ByteSpan } from '../core/chunk-plan.ts';
 import { fileBytesMax, mustFit } from '../core/chunk-plan.ts';
-import { chanceOfCutting, chunkBytesAfter } from '../core/chunk-size.ts';
+import { rechunkProbability, chunkBytesAfter } from '../core/chunk-size.ts';
 import type { FileBase } from './file-base.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 
 /** The base to apply the change to. `spans` are the modified ranges, sorted and disjoint. */
-export function cutForChange(
+export function rechunkForChange(
   base: FileBase,
   { spans, fileBytes }: { readonly spans: readonly ByteSpan[]; readonly fileBytes: number },
   { chunkBytes, rng }: Pick<UploadContext, 'chunkBytes' | 'rng'>,
@@ -16,14 +16,14 @@ export function cutForChange(
   // An entirely new file counts as written sequentially.
   if (base.bytes === 0 || spans.length === 0) return base;
   const change = { spans, fileBytes, dataBytes: base.dataBytes, chunkBytes: base.chunkBytes };
-  const chance = chanceOfCutting(change, chunkBytes);
-  return chance > 0 && rng() < chance ? base.cutAnew(chunkBytesAfter(change, chunkBytes)) : base;
+  const probability = rechunkProbability(change, chunkBytes);
+  return probability > 0 && rng() < probability ? base.cutAnew(chunkBytesAfter(change, chunkBytes)) : base;
 }
 
 /**
  * The base for a file that will grow to this length. Throws `file-too-large` if even the largest chunks cannot hold it.
  */
-export function cutForLength(
+export function rechunkForLength(
   path: string,
   base: FileBase,
   fileBytes: number,

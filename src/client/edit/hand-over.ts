@@ -30,11 +30,17 @@ export async function handOver(
   if (context.clock.wallMs() - chunks.beganMs > limits.handOverAgeMsMax) return undefined;
   if (!(await base.wasLiveAt(chunks.beganMs, path, signal))) return undefined;
   const contentId = contentIdOf({ bytes, chunkBytes, entries }, context.sha256);
-  const facts = { bytes, chunkBytes, storageClass };
+  const metadata = { bytes, chunkBytes, storageClass };
   const { stamp } = chunks.grant;
-  const content: StoredContent = { kind: 'chunked', ...facts, contentId, pages: [{ kind: 'carried', entries }], stamp };
+  const content: StoredContent = {
+    kind: 'chunked',
+    ...metadata,
+    contentId,
+    pages: [{ kind: 'carried', entries }],
+    stamp,
+  };
   const version = await queue(
-    { content, manifest: { ...facts, entries, knownMs: context.clock.wallMs() } },
+    { content, manifest: { ...metadata, entries, knownMs: context.clock.wallMs() } },
     base.expect,
   );
   if (version === undefined) return undefined;

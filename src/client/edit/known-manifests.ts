@@ -2,18 +2,18 @@
 // without a request to the trackers, which need not know them yet (docs/decisions/0174).
 
 import type { NodeInfo } from '../../model/node-info.ts';
-import type { KnownManifest, StoredContent } from '../../model/stored-version.ts';
+import type { CachedManifest, StoredContent } from '../../model/stored-version.ts';
 import { type DownloadDeps, fileOf } from '../read/download.ts';
 import type { KnownManifests, RemoteFile } from '../remote-files.ts';
-import type { FilePlace } from '../held-tree.ts';
-import type { HeldFileClass } from '../write/held-file-class.ts';
+import type { FileDestination } from '../held-tree.ts';
+import type { LeasedFileClass } from '../write/held-file-class.ts';
 import type { EditContext } from './file-base.ts';
 import { renewChunks } from './renew-chunks.ts';
 
 export interface ClusterManifestsDeps {
   readonly context: EditContext;
   readonly downloads: DownloadDeps;
-  readonly classes: HeldFileClass;
+  readonly classes: LeasedFileClass;
 }
 
 export class ClusterManifests implements KnownManifests {
@@ -23,13 +23,13 @@ export class ClusterManifests implements KnownManifests {
     this.#deps = deps;
   }
 
-  async ofEmpty(place: FilePlace, signal: AbortSignal): Promise<KnownManifest> {
+  async ofEmpty(destination: FileDestination, signal: AbortSignal): Promise<CachedManifest> {
     const { context, classes } = this.#deps;
-    const storageClass = await classes.of(place, signal);
+    const storageClass = await classes.of(destination, signal);
     return { bytes: 0, chunkBytes: context.chunkBytes, storageClass, entries: [], knownMs: context.clock.wallMs() };
   }
 
-  open(path: string, node: NodeInfo, { chunkBytes, storageClass, entries }: KnownManifest): RemoteFile {
+  open(path: string, node: NodeInfo, { chunkBytes, storageClass, entries }: CachedManifest): RemoteFile {
     const content = { kind: 'chunked', chunkBytes, storageClass, pageCount: 1, firstPage: 0 } as const;
     return fileOf({ path }, { node, content: { ...content, pages: [[...entries]] } }, this.#deps.downloads);
   }

@@ -7,18 +7,18 @@ import { LruCache } from '../../base/lru-cache.ts';
 import { type ByteSpan, slicesOfRange } from '../core/chunk-plan.ts';
 
 /** A version with its original chunk size. */
-export interface CutVersion {
+export interface ChunkedVersion {
   readonly bytes: number;
   readonly chunkBytes: number;
   isHole(number: number): boolean;
   chunk(number: number, length: number, signal: AbortSignal): Promise<Uint8Array>;
 }
 
-export class OtherCut {
-  readonly #version: CutVersion;
+export class RechunkSource {
+  readonly #version: ChunkedVersion;
   readonly #recent = new LruCache<number, Promise<Uint8Array>>(limits.chunksInFlightDefault);
 
-  constructor(version: CutVersion) {
+  constructor(version: ChunkedVersion) {
     this.#version = version;
   }
 
@@ -36,7 +36,7 @@ export class OtherCut {
       async ({ number, bytes: length, wanted }, inner) => {
         if (this.#version.isHole(number)) return;
         const chunk = await (bytes.length < chunkBytes
-          ? this.#shared(number, length, signal)
+          ? this.#readCached(number, length, signal)
           : this.#version.chunk(number, length, inner));
         bytes.set(chunk.subarray(wanted.start, wanted.end), number * chunkBytes + wanted.start - range.start);
       },
@@ -45,7 +45,7 @@ export class OtherCut {
     return bytes;
   }
 
-  #shared(number: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
+  #readCached(number: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
     const chunk = this.#recent.get(number) ?? this.#version.chunk(number, length, signal);
     this.#recent.set(number, chunk);
     // Do not cache a failure: the next reader retries.

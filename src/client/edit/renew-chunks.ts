@@ -18,9 +18,9 @@ export async function renewChunks(
   const grant = await layouts.grant(file.storageClass, signal);
   for (let at = 0; at < chunks.length; at += limits.touchChunksMax) {
     const batch = chunks.slice(at, at + limits.touchChunksMax);
-    const held = await writer.touch(batch, grant, signal);
+    const holders = await writer.touch(batch, grant, signal);
     await forEachLimit(
-      batch.filter((each) => !writer.judge(each, held.get(each.chunk) ?? new Set(), grant).enough),
+      batch.filter((each) => !writer.judge(each, holders.get(each.chunk) ?? new Set(), grant).enough),
       limits.chunksInFlightDefault,
       async ({ chunk, bytes }, inner) => {
         await sendChunk({ chunk, bytes: await reader.read({ ...file, chunk, bytes }, inner) }, grant, context, inner);

@@ -17,12 +17,12 @@ import type { ChunkPlace } from '../remote-files.ts';
 import type { SeederClient } from '../wire/seeder-client.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
-interface Held {
+interface ShardHolder {
   readonly name: NodeName;
   readonly shard: number;
 }
 
-export interface PlacesDeps {
+export interface ChunkLocationsDeps {
   readonly trackers: TrackerClient;
   readonly layouts: LayoutCache;
   readonly seeders: SeederClient;
@@ -30,9 +30,9 @@ export interface PlacesDeps {
 }
 
 /** Yields chunks in file order. Holes and inline bytes have no location. */
-export async function* placesOf(
+export async function* locateChunks(
   path: string,
-  deps: PlacesDeps,
+  deps: ChunkLocationsDeps,
   signal: AbortSignal,
 ): AsyncGenerator<ChunkPlace, void, undefined> {
   const { node, content } = await deps.trackers.read(
@@ -45,7 +45,7 @@ export async function* placesOf(
   const layout = await deps.layouts.refresh(signal);
   if (content.kind === 'bundled') {
     yield {
-      ...(await placeOf({ storageClass: content.storageClass, ...content.bundle }, layout, deps, signal)),
+      ...(await locateChunk({ storageClass: content.storageClass, ...content.bundle }, layout, deps, signal)),
       bytes: node.bytes,
     };
     return;
@@ -58,7 +58,7 @@ export async function* placesOf(
     async (slice, inner): Promise<ChunkPlace | undefined> => {
       const entry = await pages.entry(slice.number, inner);
       if (entry.kind === 'hole') return undefined;
-      return placeOf(
+      return locateChunk(
         { storageClass: content.storageClass, chunk: entry.chunk, bytes: entry.bytes },
         layout,
         deps,
@@ -67,31 +67,31 @@ export async function* placesOf(
     },
     signal,
   );
-  for await (const place of found) if (place !== undefined) yield place;
+  for await (const location of found) if (location !== undefined) yield location;
 }
 
-async function placeOf(
+async function locateChunk(
   chunk: Omit<ChunkToRead, 'path'>,
   layout: Layout,
-  deps: PlacesDeps,
+  deps: ChunkLocationsDeps,
   signal: AbortSignal,
 ): Promise<ChunkPlace> {
-  const mayHold = deps.reader.copiesOf(chunk, layout);
-  const answers = await mapLimit(
-    mayHold,
-    mayHold.length + 1,
-    async (seeder, askSignal): Promise<readonly Held[]> => {
+  const candidates = deps.reader.copiesOf(chunk, layout);
+  const responses = await mapLimit(
+    candidates,
+    candidates.length + 1,
+    async (seeder, requestSignal): Promise<readonly ShardHolder[]> => {
       try {
-        const shard = await deps.seeders.held(seeder, chunk, askSignal);
+        const shard = await deps.seeders.held(seeder, chunk, requestSignal);
         return shard === undefined ? [] : [{ name: seeder.name, shard }];
       } catch (error) {
-        if (!isOffshoreError(error) || askSignal.aborted) throw error;
+        if (!isOffshoreError(error) || requestSignal.aborted) throw error;
         return [];
       }
     },
     signal,
   );
-  const holders = answers.flat().sort((left, right) => left.shard - right.shard || (left.name < right.name ? -1 : 1));
+  const holders = responses.flat().sort((left, right) => left.shard - right.shard || (left.name < right.name ? -1 : 1));
   const code = parseStorageClass(chunk.storageClass);
   const shards = code !== undefined && isCut(code, chunk.bytes) ? { shards: holders.map(({ shard }) => shard) } : {};
   return { chunk: chunk.chunk, bytes: chunk.bytes, seeders: holders.map(({ name }) => name), ...shards };

@@ -16,7 +16,7 @@ import { retentionsAnswer } from '../../protocol/namespace-api.ts';
 import type { RemoteFiles } from '../remote-files.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { Query, TrackerClient } from '../../rpc/tracker-client.ts';
-import { runWhole } from './run-whole.ts';
+import { runInTransactions } from './run-whole.ts';
 import { buildTree, type TreeCopyOptions } from './tree-copy.ts';
 
 export interface LogFilter {
@@ -157,7 +157,7 @@ export class ClusterHistory implements FileHistory {
   async runWhole(operations: readonly GroupedOperation[], { signal, operationId }: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<void> {
     const options = { signal, ...(operationId === undefined ? {} : { operationId }) };
     const groupMax = operations.length > 1 && await this.#level.reaches(2, signal) ? limits.togetherOperationsMax : 1;
-    await runWhole(operations, groupMax, (group) => this.#files.run(group, options));
+    await runInTransactions(operations, groupMax, (group) => this.#files.run(group, options));
   }
 
   async lossOf(path: string, retention: Retention | undefined, signal: AbortSignal): Promise<HistoryLoss | undefined> {

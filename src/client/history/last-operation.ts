@@ -5,14 +5,17 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits, minute } from '../../base/limits.ts';
 import type { LoggedChange, UndoPlan } from '../../model/history.ts';
 import type { OperationId, OperationKind } from '../../model/operation.ts';
-import { isOfMachine, isOfSession, makerOf, type OperationOrigin } from '../../model/operation-origin.ts';
+import { isFromMachine, isFromSession, operationSourceOf, type OperationOrigin } from '../../model/operation-origin.ts';
 import type { FileHistory } from './file-history.ts';
 
 /**
  * `beganMs`: wall time at which the session began. `user`: the cluster user, for a client with a key; one local user
  * may have keys of several.
  */
-export type LastOf = Omit<OperationOrigin, 'maker'> & { readonly beganMs: number; readonly user?: string | undefined };
+export type UndoOrigin = Omit<OperationOrigin, 'maker'> & {
+  readonly beganMs: number;
+  readonly user?: string | undefined;
+};
 
 /** Clocks of this machine and of the trackers may differ by this much. */
 const skewMsMax = minute;
@@ -20,24 +23,24 @@ const skewMsMax = minute;
  * The operations of programs on a mount that users want to undo. For overwritten files there are `versions` and
  * `restore`.
  */
-const undoneOfPrograms: ReadonlySet<OperationKind> = new Set(['remove', 'rename']);
+const undoableMountOperations: ReadonlySet<OperationKind> = new Set(['remove', 'rename']);
 
-export async function planLast(history: FileHistory, last: LastOf, signal: AbortSignal): Promise<UndoPlan> {
-  let looked = 0;
-  let ofMachine: UndoPlan | undefined;
+export async function planLastUndo(history: FileHistory, origin: UndoOrigin, signal: AbortSignal): Promise<UndoPlan> {
+  let scanned = 0;
+  let machinePlan: UndoPlan | undefined;
   for await (const change of history.log({ each: 'operation' }, signal)) {
     // Older changes cannot belong to this session.
-    if (ofMachine !== undefined && change.wallMs < last.beganMs - skewMsMax) break;
-    looked += 1;
-    if (looked > limits.undoOperationsLookedMax) break;
-    if (last.user !== undefined && change.user !== last.user) continue;
-    const isOurs = isOfSession(change.operation, { ...last, maker: 'command' });
-    if (!isOurs && (ofMachine !== undefined || !isCandidate(change, last))) continue;
+    if (machinePlan !== undefined && change.wallMs < origin.beganMs - skewMsMax) break;
+    scanned += 1;
+    if (scanned > limits.undoOperationsLookedMax) break;
+    if (origin.user !== undefined && change.user !== origin.user) continue;
+    const isOurs = isFromSession(change.operation, { ...origin, maker: 'command' });
+    if (!isOurs && (machinePlan !== undefined || !isCandidate(change, origin))) continue;
     const plan = await planIfDone(history, change, signal);
     if (plan !== undefined && isOurs) return plan;
-    ofMachine ??= plan;
+    machinePlan ??= plan;
   }
-  if (ofMachine !== undefined) return ofMachine;
+  if (machinePlan !== undefined) return machinePlan;
   throw new OffshoreError(
     'not-found',
     { hint: 'To undo another operation, find its index with `log` and run `undo INDEX`.' },
@@ -45,9 +48,9 @@ export async function planLast(history: FileHistory, last: LastOf, signal: Abort
   );
 }
 
-function isCandidate({ operation, what }: LoggedChange, { machine }: LastOf): boolean {
-  if (isOfMachine(operation, { machine, maker: 'command' })) return true;
-  return isOfMachine(operation, { machine, maker: 'program' }) && undoneOfPrograms.has(what);
+function isCandidate({ operation, what }: LoggedChange, { machine }: UndoOrigin): boolean {
+  if (isFromMachine(operation, { machine, maker: 'command' })) return true;
+  return isFromMachine(operation, { machine, maker: 'program' }) && undoableMountOperations.has(what);
 }
 
 /** Undefined for an undo, for an operation that was already undone, and for one that was pruned from history. */
@@ -59,8 +62,8 @@ async function planIfDone(
   if (what === 'take-back') return undefined;
   try {
     const plan = await history.plan({ kind: 'operation', operation }, signal);
-    const isOnlyNames = plan.changes.every((change) => undoneOfPrograms.has(change.what));
-    return plan.state === 'done' && (makerOf(operation) === 'command' || isOnlyNames) ? plan : undefined;
+    const changesOnlyNames = plan.changes.every((change) => undoableMountOperations.has(change.what));
+    return plan.state === 'done' && (operationSourceOf(operation) === 'command' || changesOnlyNames) ? plan : undefined;
   } catch (error) {
     if (isOffshoreError(error, 'pruned') || isOffshoreError(error, 'not-found')) return undefined;
     throw error;

@@ -14,20 +14,20 @@ export interface RemovedPart {
 }
 
 /** The nodes to restore with a removed node: the node itself first, and each directory before its contents. */
-export async function partsOf(
-  top: RemovedNode,
+export async function removedPartsOf(
+  root: RemovedNode,
   history: FileHistory,
   signal: AbortSignal,
 ): Promise<readonly RemovedPart[]> {
-  const parts: RemovedPart[] = [{ ino: top.ino, below: '' }];
-  if (top.kind !== 'directory' || top.operation === undefined) return parts;
+  const parts: RemovedPart[] = [{ ino: root.ino, below: '' }];
+  if (root.kind !== 'directory' || root.operation === undefined) return parts;
   // The directory itself is removed last, so it precedes its parts in the log, which is newest first. Paths are as of
   // the removal.
   let path: string | undefined;
-  for await (const { ino, index, what, paths } of history.log({ operation: top.operation, each: 'change' }, signal)) {
+  for await (const { ino, index, what, paths } of history.log({ operation: root.operation, each: 'change' }, signal)) {
     const [removed] = paths;
     if (what !== 'remove' || removed === undefined) continue;
-    if (path === undefined && ino === top.ino && index === top.index) path = removed;
+    if (path === undefined && ino === root.ino && index === root.index) path = removed;
     else if (path !== undefined && removed.startsWith(`${path}/`))
       parts.push({ ino, below: removed.slice(path.length) });
   }
@@ -76,6 +76,6 @@ export async function* removedTrees(nodes: AsyncIterable<RemovedNode>): AsyncGen
 }
 
 function isPart(part: RemovedNode, tree: RemovedNode): boolean {
-  const isSameRun = part.operation !== undefined && part.operation === tree.operation;
-  return isSameRun && tree.kind === 'directory' && part.path.startsWith(`${tree.path}/`);
+  const isSameOperation = part.operation !== undefined && part.operation === tree.operation;
+  return isSameOperation && tree.kind === 'directory' && part.path.startsWith(`${tree.path}/`);
 }

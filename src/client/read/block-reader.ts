@@ -24,7 +24,7 @@ export interface BlockReaderDeps extends DataShardsDeps {
 type SizedChunk = ChunkRef & { readonly bytes: number };
 
 /** Expands a range to block boundaries, within a length of `bytes`. */
-export function blocksAround({ start, end }: ByteSpan, bytes: number): ByteSpan {
+export function alignToBlocks({ start, end }: ByteSpan, bytes: number): ByteSpan {
   const { blockBytes } = limits;
   return {
     start: start - (start % blockBytes),
@@ -33,7 +33,7 @@ export function blocksAround({ start, end }: ByteSpan, bytes: number): ByteSpan 
 }
 
 /** Undefined if the first copy to respond has no block checksums, or they do not match. Throws if no copy responded. */
-export async function blocksOfCopies(
+export async function readBlocksFromCopies(
   chunk: SizedChunk,
   { start, end }: ByteSpan,
   copies: readonly SeederInfo[],
@@ -43,14 +43,14 @@ export async function blocksOfCopies(
   if (copies.length === 0) return undefined;
   const { seeders, clock } = deps;
   const part = { offset: start, bytes: end - start };
-  const ask = (copy: SeederInfo, inner: AbortSignal): Promise<Uint8Array | undefined> =>
-    checkedBlocks(copy, chunk, part, deps, inner);
+  const readCopy = (copy: SeederInfo, inner: AbortSignal): Promise<Uint8Array | undefined> =>
+    readVerifiedBlocks(copy, chunk, part, deps, inner);
   const options = { delayMs: seeders.hedgeReadMs, budget: seeders.readHedges };
-  return askHedged(copies, ask, options, { client: seeders, clock }, signal);
+  return askHedged(copies, readCopy, options, { client: seeders, clock }, signal);
 }
 
 /** The same for an erasure-coded chunk. Also throws if a shard's blocks cannot be verified. */
-export async function blocksOfShards(
+export async function readBlocksFromShards(
   chunk: SizedChunk & { readonly code: ErasureCode },
   { start, end }: ByteSpan,
   deps: BlockReaderDeps,
@@ -62,11 +62,11 @@ export async function blocksOfShards(
     chunk,
     { offset: start, bytes: end - start },
     async ({ seeder, shard, ...part }, inner) => {
-      const around = blocksAround({ start: part.offset, end: part.offset + part.bytes }, bodyBytes);
-      const asked = { offset: around.start, bytes: around.end - around.start };
-      const found = await checkedBlocks(seeder, { storageClass, chunk: id, shard }, asked, deps, inner);
+      const aligned = alignToBlocks({ start: part.offset, end: part.offset + part.bytes }, bodyBytes);
+      const alignedPart = { offset: aligned.start, bytes: aligned.end - aligned.start };
+      const found = await readVerifiedBlocks(seeder, { storageClass, chunk: id, shard }, alignedPart, deps, inner);
       if (found === undefined) throw new OffshoreError('chunk-missing', { chunk: id, shard });
-      const from = part.offset - around.start;
+      const from = part.offset - aligned.start;
       return found.subarray(from, from + part.bytes);
     },
     deps,
@@ -78,7 +78,7 @@ function checksumsOf(bytes: Uint8Array, hasher: ChunkHasher): Promise<Uint32Arra
   return hasher.checksums?.(bytes) ?? hasher.hash(bytes).then(({ blockCrcs }) => blockCrcs);
 }
 
-async function checkedBlocks(
+async function readVerifiedBlocks(
   seeder: SeederInfo,
   chunk: ChunkRef & { readonly shard?: number },
   part: ChunkPart,

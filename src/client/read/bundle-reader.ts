@@ -21,7 +21,7 @@ import { readDataShards, type ShardPart } from './data-shards.ts';
 import type { Doubts } from './doubts.ts';
 
 /** The location of a small file, and its expected content id. */
-export interface BundledPlace extends ChunkPart {
+export interface BundledLocation extends ChunkPart {
   readonly path: string;
   readonly storageClass: string;
   readonly bundle: BundleChunk;
@@ -41,7 +41,7 @@ export interface BundleReaderDeps {
 
 export class BundleReader {
   readonly #deps: BundleReaderDeps;
-  readonly #flights = new Coalesce<string, Uint8Array>();
+  readonly #inFlight = new Coalesce<string, Uint8Array>();
   /** The last chunk that was read whole: its other files are often read next. */
   #recent: { readonly name: string; readonly bytes: Uint8Array } | undefined;
 
@@ -50,53 +50,60 @@ export class BundleReader {
   }
 
   /** Throws the same errors as `ChunkReader.read`. */
-  async read(place: BundledPlace, signal: AbortSignal): Promise<Uint8Array> {
-    const parsed = parseStorageClass(place.storageClass);
-    if (this.#recent?.name === nameOf(place)) return this.#fromWhole(place, signal);
-    if (parsed?.kind === 'ec' && isCut(parsed, place.bundle.bytes)) return this.#ofShards(place, parsed, signal);
-    const bundle = { storageClass: place.storageClass, chunk: place.bundle.chunk, bytes: place.bundle.bytes };
-    const shared = await this.#deps.reader.readShared(bundle, place, (found) => this.isRight(place, found), signal);
-    return shared ?? (await this.#ofCopies(place, signal)) ?? this.#fromWhole(place, signal);
+  async read(location: BundledLocation, signal: AbortSignal): Promise<Uint8Array> {
+    const parsed = parseStorageClass(location.storageClass);
+    if (this.#recent?.name === cacheKeyOf(location)) return this.#readFromBundle(location, signal);
+    if (parsed?.kind === 'ec' && isCut(parsed, location.bundle.bytes))
+      return this.#readFromShards(location, parsed, signal);
+    const bundle = { storageClass: location.storageClass, chunk: location.bundle.chunk, bytes: location.bundle.bytes };
+    const shared = await this.#deps.reader.readShared(
+      bundle,
+      location,
+      (found) => this.verify(location, found),
+      signal,
+    );
+    return shared ?? (await this.#readFromCopies(location, signal)) ?? this.#readFromBundle(location, signal);
   }
 
   /** Reads the whole chunk. Concurrent and consecutive readers share the same bytes. */
-  async whole(place: Omit<BundledPlace, 'contentId'>, signal: AbortSignal): Promise<Uint8Array> {
-    const { path, storageClass, bundle } = place;
-    const name = nameOf(place);
+  async readBundle(location: Omit<BundledLocation, 'contentId'>, signal: AbortSignal): Promise<Uint8Array> {
+    const { path, storageClass, bundle } = location;
+    const name = cacheKeyOf(location);
     if (this.#recent?.name === name) return this.#recent.bytes;
-    const bytes = await this.#flights.run(name, signal, (inner) =>
+    const bytes = await this.#inFlight.run(name, signal, (inner) =>
       this.#deps.reader.read({ path, storageClass, ...bundle }, inner),
     );
     this.#recent = { name, bytes };
     return bytes;
   }
 
-  async isRight({ bytes, chunkBytes, contentId }: BundledPlace, found: Uint8Array): Promise<boolean> {
+  async verify({ bytes, chunkBytes, contentId }: BundledLocation, found: Uint8Array): Promise<boolean> {
     if (found.length !== bytes) return false;
     const entries = [{ kind: 'chunk', chunk: await this.#deps.hasher.name(found), bytes } as const];
     return contentIdOf({ bytes, chunkBytes, entries }, this.#deps.sha256) === contentId;
   }
 
-  async #fromWhole(place: BundledPlace, signal: AbortSignal): Promise<Uint8Array> {
-    const { path, bundle, offset, bytes } = place;
-    const part = (await this.whole(place, signal)).slice(offset, offset + bytes);
-    if (!(await this.isRight(place, part))) throw new OffshoreError('chunk-corrupt', { path, chunk: bundle.chunk });
+  async #readFromBundle(location: BundledLocation, signal: AbortSignal): Promise<Uint8Array> {
+    const { path, bundle, offset, bytes } = location;
+    const part = (await this.readBundle(location, signal)).slice(offset, offset + bytes);
+    if (!(await this.verify(location, part))) throw new OffshoreError('chunk-corrupt', { path, chunk: bundle.chunk });
     return part;
   }
 
   /** Undefined if no seeder returned the right bytes at the first attempt. */
-  async #ofCopies(place: BundledPlace, signal: AbortSignal): Promise<Uint8Array | undefined> {
+  async #readFromCopies(location: BundledLocation, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const { layouts, reader, seeders, clock } = this.#deps;
-    const { storageClass, bundle } = place;
+    const { storageClass, bundle } = location;
     try {
       const layout = layouts.peek() ?? (await layouts.current(signal));
       const copies = reader.copiesOf({ storageClass, ...bundle }, layout);
-      const ask = (copy: SeederInfo, inner: AbortSignal): Promise<Uint8Array> => this.#ask(copy, place, inner);
+      const readPart = (copy: SeederInfo, inner: AbortSignal): Promise<Uint8Array> =>
+        this.#readCopy(copy, location, inner);
       return copies.length === 0
         ? undefined
         : await askHedged(
             copies,
-            ask,
+            readPart,
             { delayMs: seeders.hedgeReadMs, budget: seeders.readHedges },
             { client: seeders, clock },
             signal,
@@ -107,14 +114,14 @@ export class BundleReader {
     }
   }
 
-  async #ask(copy: SeederInfo, place: BundledPlace, signal: AbortSignal): Promise<Uint8Array> {
+  async #readCopy(copy: SeederInfo, location: BundledLocation, signal: AbortSignal): Promise<Uint8Array> {
     const { seeders, doubts } = this.#deps;
     const {
       storageClass,
       bundle: { chunk },
-    } = place;
-    const found = await seeders.getPart(copy, { storageClass, chunk }, place, signal);
-    if (await this.isRight(place, found)) return found;
+    } = location;
+    const found = await seeders.getPart(copy, { storageClass, chunk }, location, signal);
+    if (await this.verify(location, found)) return found;
     seeders.blame(copy);
     doubts.tell(copy, { storageClass, chunk });
     throw new OffshoreError('chunk-corrupt', { chunk, node: copy.name });
@@ -123,12 +130,12 @@ export class BundleReader {
   /**
    * Reads only the file's range. If that fails or is slow, reads the whole chunk, which other shards can reconstruct.
    */
-  async #ofShards(place: BundledPlace, code: ErasureCode, signal: AbortSignal): Promise<Uint8Array> {
+  async #readFromShards(location: BundledLocation, code: ErasureCode, signal: AbortSignal): Promise<Uint8Array> {
     const { seeders, clock } = this.#deps;
     let failure: unknown;
-    const part = (inner: AbortSignal): Promise<Uint8Array> => this.#joined(place, code, { signal, inner });
+    const part = (inner: AbortSignal): Promise<Uint8Array> => this.#readShardRanges(location, code, { signal, inner });
     const whole = (inner: AbortSignal): Promise<Uint8Array> =>
-      this.#fromWhole(place, inner).catch((error: unknown) => {
+      this.#readFromBundle(location, inner).catch((error: unknown) => {
         failure = error;
         throw error;
       });
@@ -140,23 +147,23 @@ export class BundleReader {
     }
   }
 
-  async #joined(
-    place: BundledPlace,
+  async #readShardRanges(
+    location: BundledLocation,
     code: ErasureCode,
     signals: { readonly signal: AbortSignal; readonly inner: AbortSignal },
   ): Promise<Uint8Array> {
     const {
       storageClass,
       bundle: { chunk, bytes },
-    } = place;
-    const ask = ({ seeder, shard, ...part }: ShardPart, each: AbortSignal): Promise<Uint8Array> =>
+    } = location;
+    const readPart = ({ seeder, shard, ...part }: ShardPart, each: AbortSignal): Promise<Uint8Array> =>
       this.#deps.seeders.getPart(seeder, { storageClass, chunk, shard }, part, each);
-    const found = await readDataShards({ chunk, bytes, code }, place, ask, this.#deps, signals);
-    if (!(await this.isRight(place, found))) throw new OffshoreError('chunk-corrupt', { chunk });
+    const found = await readDataShards({ chunk, bytes, code }, location, readPart, this.#deps, signals);
+    if (!(await this.verify(location, found))) throw new OffshoreError('chunk-corrupt', { chunk });
     return found;
   }
 }
 
-function nameOf({ storageClass, bundle }: Pick<BundledPlace, 'storageClass' | 'bundle'>): string {
+function cacheKeyOf({ storageClass, bundle }: Pick<BundledLocation, 'storageClass' | 'bundle'>): string {
   return `${storageClass} ${bundle.chunk}`;
 }

@@ -10,7 +10,7 @@ import type { ByteSpan } from '../core/chunk-plan.ts';
 import type { FileSource, ReadOptions, RemoteFile, TransferOptions } from '../remote-files.ts';
 import type { Bandwidth } from '../wire/bandwidth.ts';
 import type { BlockCache } from './block-cache.ts';
-import type { BundledPlace, BundleReader } from './bundle-reader.ts';
+import type { BundledLocation, BundleReader } from './bundle-reader.ts';
 
 export interface BundledFileDeps {
   readonly bundles: BundleReader;
@@ -19,23 +19,23 @@ export interface BundledFileDeps {
   /**
    * Reads the same version from its current location; undefined if it has not moved. Throws `changed` if it is gone.
    */
-  readonly readMoved: (place: BundledPlace, signal: AbortSignal) => Promise<Uint8Array | undefined>;
+  readonly readMoved: (location: BundledLocation, signal: AbortSignal) => Promise<Uint8Array | undefined>;
 }
 
-export class BundledFile implements RemoteFile {
+export class BundledRemoteFile implements RemoteFile {
   readonly node: NodeInfo;
-  readonly #place: BundledPlace;
+  readonly #location: BundledLocation;
   readonly #deps: BundledFileDeps;
   #bytes: Uint8Array | undefined;
 
-  constructor(node: NodeInfo, place: BundledPlace, deps: BundledFileDeps) {
+  constructor(node: NodeInfo, location: BundledLocation, deps: BundledFileDeps) {
     this.node = node;
-    this.#place = place;
+    this.#location = location;
     this.#deps = deps;
   }
 
   get chunkBytes(): number {
-    return this.#place.chunkBytes;
+    return this.#location.chunkBytes;
   }
 
   async *read(range: ByteSpan, options: ReadOptions): AsyncGenerator<Uint8Array, void, undefined> {
@@ -44,7 +44,7 @@ export class BundledFile implements RemoteFile {
     if (start >= end) return;
     const part = (await this.#load(options.signal, options.cache)).slice(start, end);
     options.onProgress?.({
-      path: this.#place.path,
+      path: this.#location.path,
       bytesTotal: part.length,
       bytesDone: part.length,
       bytesShared: 0,
@@ -60,34 +60,41 @@ export class BundledFile implements RemoteFile {
   }
 
   async complete(
-    here: FileSource,
+    local: FileSource,
     write: (offset: number, bytes: Uint8Array) => Promise<void>,
     options: TransferOptions,
   ): Promise<number> {
     const { bytes } = this.node;
-    const isRight = here.bytes >= bytes && (await this.#deps.bundles.isRight(this.#place, await here.read(0, bytes)));
-    if (!isRight) await write(0, await this.#load(options.signal));
-    const bytesShared = isRight ? bytes : 0;
-    options.onProgress?.({ path: this.#place.path, bytesTotal: bytes, bytesDone: bytes, bytesShared, chunksDone: 1 });
+    const matches =
+      local.bytes >= bytes && (await this.#deps.bundles.verify(this.#location, await local.read(0, bytes)));
+    if (!matches) await write(0, await this.#load(options.signal));
+    const bytesShared = matches ? bytes : 0;
+    options.onProgress?.({
+      path: this.#location.path,
+      bytesTotal: bytes,
+      bytesDone: bytes,
+      bytesShared,
+      chunksDone: 1,
+    });
     return bytesShared;
   }
 
   async #load(signal: AbortSignal, cache?: BlockCache): Promise<Uint8Array> {
     if (this.#bytes !== undefined) return this.#bytes;
     const { bytes, contentId } = this.node;
-    const kept = contentId === undefined ? undefined : await cache?.read(contentId, { start: 0, end: bytes });
+    const cached = contentId === undefined ? undefined : await cache?.read(contentId, { start: 0, end: bytes });
     this.#bytes =
-      kept ?? (await this.#deps.bandwidth.run({ bytes, direction: 'down' }, signal, () => this.#read(signal)));
-    if (kept === undefined && contentId !== undefined) cache?.keep(contentId, 0, this.#bytes);
+      cached ?? (await this.#deps.bandwidth.run({ bytes, direction: 'down' }, signal, () => this.#read(signal)));
+    if (cached === undefined && contentId !== undefined) cache?.keep(contentId, 0, this.#bytes);
     return this.#bytes;
   }
 
   async #read(signal: AbortSignal): Promise<Uint8Array> {
     try {
-      return await this.#deps.bundles.read(this.#place, signal);
+      return await this.#deps.bundles.read(this.#location, signal);
     } catch (error) {
       const moved = isOffshoreError(error, 'chunk-unreachable')
-        ? await this.#deps.readMoved(this.#place, signal)
+        ? await this.#deps.readMoved(this.#location, signal)
         : undefined;
       if (moved === undefined) throw error;
       return moved;

@@ -21,7 +21,7 @@ import { type ShardQuestion, shardQuestions } from '../../erasure/shard-order.ts
 import { joinVerified, type ShardSource } from '../../erasure/join-verified.ts';
 import type { ByteSpan } from '../core/chunk-plan.ts';
 import { PageReader } from './page-reader.ts';
-import { blocksOfCopies, blocksOfShards } from './block-reader.ts';
+import { readBlocksFromCopies, readBlocksFromShards } from './block-reader.ts';
 import type { Doubts } from './doubts.ts';
 import type { LayoutCache } from '../wire/layout-cache.ts';
 import type { SeederClient } from '../wire/seeder-client.ts';
@@ -94,8 +94,8 @@ export class ChunkReader {
     const storageClass = parseStorageClass(chunk.storageClass);
     try {
       return await within(signal, seeders.readHedges.lateMs(seeders.hedgeReadMs), clock, async (inner) => {
-        if (storageClass?.kind === 'ec' && isCut(storageClass, chunk.bytes)) return blocksOfShards({ ...chunk, code: storageClass }, blocks, this.#deps, { signal, inner });
-        return blocksOfCopies(chunk, blocks, this.copiesOf(chunk, layouts.peek() ?? (await layouts.current(inner))), this.#deps, inner);
+        if (storageClass?.kind === 'ec' && isCut(storageClass, chunk.bytes)) return readBlocksFromShards({ ...chunk, code: storageClass }, blocks, this.#deps, { signal, inner });
+        return readBlocksFromCopies(chunk, blocks, this.copiesOf(chunk, layouts.peek() ?? (await layouts.current(inner))), this.#deps, inner);
       });
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;

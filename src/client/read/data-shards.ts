@@ -14,7 +14,7 @@ import { failedLately } from '../core/copy-rank.ts';
 import type { LayoutCache } from '../wire/layout-cache.ts';
 import type { SeederClient } from '../wire/seeder-client.ts';
 
-export interface CutChunk {
+export interface ErasureCodedChunk {
   readonly chunk: ChunkId;
   readonly bytes: number;
   readonly code: ErasureCode;
@@ -37,9 +37,9 @@ export interface DataShardsDeps {
  * shards can reconstruct. `inner` also aborts when a hedged read has won.
  */
 export async function readDataShards(
-  { chunk, bytes, code }: CutChunk,
+  { chunk, bytes, code }: ErasureCodedChunk,
   part: ChunkPart,
-  ask: (part: ShardPart, signal: AbortSignal) => Promise<Uint8Array>,
+  readPart: (part: ShardPart, signal: AbortSignal) => Promise<Uint8Array>,
   { layouts, seeders, clock }: DataShardsDeps,
   { signal, inner }: { readonly signal: AbortSignal; readonly inner: AbortSignal },
 ): Promise<Uint8Array> {
@@ -52,14 +52,14 @@ export async function readDataShards(
       throw new OffshoreError('chunk-missing', { chunk, shard: each.shard });
     return { ...each, seeder };
   });
-  const timed = async (each: ShardPart, reading: AbortSignal): Promise<Uint8Array> => {
+  const timed = async (each: ShardPart, readSignal: AbortSignal): Promise<Uint8Array> => {
     const startedMs = clock.monotonicMs();
     try {
-      return await ask(each, reading);
+      return await readPart(each, readSignal);
     } catch (error) {
       // As in `askHedged`: a seeder that loses a hedged read after this long is demoted for a while.
-      const isOvertaken = inner.aborted && !signal.aborted;
-      if (isOvertaken && clock.monotonicMs() - startedMs >= limits.overtakenMsMin) seeders.blame(each.seeder);
+      const hasLostHedge = inner.aborted && !signal.aborted;
+      if (hasLostHedge && clock.monotonicMs() - startedMs >= limits.overtakenMsMin) seeders.blame(each.seeder);
       throw error;
     }
   };

@@ -13,13 +13,13 @@ import type { NodeInfo } from '../../model/node-info.ts';
 import { type ManifestAnswer, manifestAnswer } from '../../protocol/namespace-api.ts';
 import type { Bandwidth } from '../wire/bandwidth.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
-import { blocksAround } from './block-reader.ts';
+import { alignToBlocks } from './block-reader.ts';
 import type { ChunkReader, ChunkToRead } from './chunk-reader.ts';
 import { slicesOfRange, type ByteSpan, type ChunkSlice } from '../core/chunk-plan.ts';
 import { inOrder } from './in-order.ts';
-import type { BundledPlace, BundleReader } from './bundle-reader.ts';
-import { BundledFile } from './bundled-file.ts';
-import { type BundledContent, isGone, ManifestPages } from './manifest-pages.ts';
+import type { BundledLocation, BundleReader } from './bundle-reader.ts';
+import { BundledRemoteFile } from './bundled-file.ts';
+import { type BundledManifestContent, isGone, ManifestPages } from './manifest-pages.ts';
 import type { FileSource, ReadOptions, RemoteFile, TransferOptions } from '../remote-files.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
@@ -57,12 +57,12 @@ export function fileOf(
   if (content.kind === 'inline') return new InlineFile(path, node, mustDecode(path, content.base64, node));
   if (content.kind === 'chunked')
     return new ChunkedFile(path, node, new ManifestPages({ path, follow, node, content }, deps), deps);
-  return new BundledFile(node, placeIn(path, node, content), {
+  return new BundledRemoteFile(node, bundledLocationOf(path, node, content), {
     bundles: deps.bundles,
     hasher: deps.hasher,
     bandwidth: deps.bandwidth,
-    readMoved: async (place, inner) => {
-      const now = await deps.trackers
+    readMoved: async (location, inner) => {
+      const current = await deps.trackers
         .read(
           'manifest',
           { path, follow, version: node.version, page: 0, pages: 1, bundled: 'too' },
@@ -73,26 +73,26 @@ export function fileOf(
           throw isGone(error, deps.trackers) ? new OffshoreError('changed', { path }, { cause: error }) : error;
         });
       // This route does not name bundles to users.
-      if (now.content.kind === 'inline') return mustDecode(path, now.content.base64, node);
-      if (now.content.kind === 'bundled')
-        return now.content.bundle.chunk === place.bundle.chunk
+      if (current.content.kind === 'inline') return mustDecode(path, current.content.base64, node);
+      if (current.content.kind === 'bundled')
+        return current.content.bundle.chunk === location.bundle.chunk
           ? undefined
-          : deps.bundles.read(placeIn(path, node, now.content), inner);
-      const entry = now.content.kind === 'chunked' ? now.content.pages[0]?.[0] : undefined;
-      if (now.content.kind !== 'chunked' || entry?.kind !== 'chunk') return undefined;
+          : deps.bundles.read(bundledLocationOf(path, node, current.content), inner);
+      const entry = current.content.kind === 'chunked' ? current.content.pages[0]?.[0] : undefined;
+      if (current.content.kind !== 'chunked' || entry?.kind !== 'chunk') return undefined;
       return deps.reader.read(
-        { path, storageClass: now.content.storageClass, chunk: entry.chunk, bytes: entry.bytes },
+        { path, storageClass: current.content.storageClass, chunk: entry.chunk, bytes: entry.bytes },
         inner,
       );
     },
   });
 }
 
-export function placeIn(
+export function bundledLocationOf(
   path: string,
   node: NodeInfo,
-  { storageClass, bundle, offset, chunkBytes }: BundledContent,
-): BundledPlace {
+  { storageClass, bundle, offset, chunkBytes }: BundledManifestContent,
+): BundledLocation {
   return { path, storageClass, bundle, offset, bytes: node.bytes, chunkBytes, contentId: node.contentId };
 }
 
@@ -131,14 +131,14 @@ class InlineFile implements RemoteFile {
   async *entries(): AsyncGenerator<ManifestEntry, void, undefined> {}
 
   async complete(
-    here: FileSource,
+    local: FileSource,
     write: (offset: number, bytes: Uint8Array) => Promise<void>,
     options: TransferOptions,
   ): Promise<number> {
     const { length } = this.#bytes;
-    const isRight = here.bytes >= length && equalBytes(await here.read(0, length), this.#bytes);
-    if (!isRight && length > 0) await write(0, this.#bytes);
-    const bytesShared = isRight ? length : 0;
+    const matches = local.bytes >= length && equalBytes(await local.read(0, length), this.#bytes);
+    if (!matches && length > 0) await write(0, this.#bytes);
+    const bytesShared = matches ? length : 0;
     options.onProgress?.({ path: this.#path, bytesTotal: length, bytesDone: length, bytesShared, chunksDone: 0 });
     return bytesShared;
   }
@@ -165,17 +165,18 @@ class ChunkedFile implements RemoteFile {
 
   async *read(range: ByteSpan, options: ReadOptions): AsyncGenerator<Uint8Array, void, undefined> {
     const { chunkBytes } = this.#pages;
-    const ahead = this.#ahead(options.chunksInFlight);
+    const concurrency = this.#concurrency(options.chunksInFlight);
     const slices = slicesOfRange(range, { bytes: this.node.bytes, chunkBytes });
     const bytesTotal = Math.max(0, Math.min(range.end, this.node.bytes) - Math.max(0, range.start));
     let bytesDone = 0;
     let chunksDone = 0;
-    const read = (slice: ChunkSlice, signal: AbortSignal): Promise<Uint8Array> => this.#slice(slice, signal, options);
+    const read = (slice: ChunkSlice, signal: AbortSignal): Promise<Uint8Array> =>
+      this.#readSlice(slice, signal, options);
     // A file of one chunk has nothing to read ahead.
     const parts =
       this.node.bytes <= chunkBytes
         ? [...slices].map((slice) => read(slice, options.signal))
-        : inOrder(slices, ahead, read, options.signal);
+        : inOrder(slices, concurrency, read, options.signal);
     for await (const part of parts) {
       bytesDone += part.length;
       chunksDone += 1;
@@ -205,7 +206,7 @@ class ChunkedFile implements RemoteFile {
   }
 
   async complete(
-    here: FileSource,
+    local: FileSource,
     write: (offset: number, bytes: Uint8Array) => Promise<void>,
     options: TransferOptions,
   ): Promise<number> {
@@ -214,14 +215,14 @@ class ChunkedFile implements RemoteFile {
     const progress = { path: this.#path, bytesTotal, bytesDone: 0, bytesShared: 0, chunksDone: 0 };
     await forEachLimit(
       slicesOfRange({ start: 0, end: bytesTotal }, { bytes: bytesTotal, chunkBytes }),
-      this.#ahead(options.chunksInFlight),
+      this.#concurrency(options.chunksInFlight),
       async (slice, signal) => {
         const offset = slice.number * chunkBytes;
         const entry = await this.#pages.entry(slice.number, signal);
-        const isRight = await this.#isRight(entry, offset, here);
-        if (!isRight) await write(offset, await this.#slice(slice, signal));
+        const matches = await this.#matchesLocal(entry, offset, local);
+        if (!matches) await write(offset, await this.#readSlice(slice, signal));
         progress.bytesDone += slice.bytes;
-        progress.bytesShared += isRight ? slice.bytes : 0;
+        progress.bytesShared += matches ? slice.bytes : 0;
         progress.chunksDone += 1;
         options.onProgress?.({ ...progress });
       },
@@ -231,24 +232,24 @@ class ChunkedFile implements RemoteFile {
   }
 
   /** Whether the local file already has this chunk. Bytes beyond its end count as zeros. */
-  async #isRight(entry: ManifestEntry, offset: number, here: FileSource): Promise<boolean> {
-    if (offset >= here.bytes) return entry.kind === 'hole';
-    if (offset + entry.bytes > here.bytes) return false;
-    const bytes = await here.read(offset, entry.bytes);
+  async #matchesLocal(entry: ManifestEntry, offset: number, local: FileSource): Promise<boolean> {
+    if (offset >= local.bytes) return entry.kind === 'hole';
+    if (offset + entry.bytes > local.bytes) return false;
+    const bytes = await local.read(offset, entry.bytes);
     // Zeros are ranges that were not written yet; they need no hash.
     if (isZero(bytes)) return entry.kind === 'hole';
     return entry.kind === 'chunk' && (await this.#deps.hasher.name(bytes)) === entry.chunk;
   }
 
   /** The number of chunks to process concurrently. */
-  #ahead(wish: number | undefined): number {
+  #concurrency(requested: number | undefined): number {
     return Math.max(
       1,
-      Math.min(wish ?? limits.chunksAheadDefault, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)),
+      Math.min(requested ?? limits.chunksAheadDefault, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)),
     );
   }
 
-  async #slice(
+  async #readSlice(
     slice: ChunkSlice,
     signal: AbortSignal,
     { fetch, cache }: Pick<ReadOptions, 'fetch' | 'cache'> = {},
@@ -259,9 +260,9 @@ class ChunkedFile implements RemoteFile {
     const entry = await this.#pages.entry(slice.number, signal);
     if (entry.kind === 'hole') return new Uint8Array(end - start);
     const chunk = { path: this.#path, storageClass: this.#pages.storageClass, chunk: entry.chunk, bytes: entry.bytes };
-    const part = fetch === 'blocks' ? await this.#blocks(chunk, slice.wanted, cache, signal) : undefined;
+    const part = fetch === 'blocks' ? await this.#readBlocks(chunk, slice.wanted, cache, signal) : undefined;
     if (part !== undefined) return part;
-    const bytes = await this.#chunk(chunk, signal);
+    const bytes = await this.#readChunk(chunk, signal);
     if (fetch === 'blocks') cache?.keep(chunk.chunk, 0, bytes);
     if (isWhole) return cache === undefined || cache.keepsCopies === true ? chunkBuffers.handOver(bytes) : bytes;
     this.#recent = { number: slice.number, bytes };
@@ -269,26 +270,26 @@ class ChunkedFile implements RemoteFile {
   }
 
   /** Reads a range from its enclosing blocks, from the cache or a seeder. Undefined if the whole chunk is needed. */
-  async #blocks(
+  async #readBlocks(
     chunk: ChunkToRead,
-    wanted: ByteSpan,
+    range: ByteSpan,
     cache: ReadOptions['cache'],
     signal: AbortSignal,
   ): Promise<Uint8Array | undefined> {
-    const blocks = blocksAround(wanted, chunk.bytes);
+    const blocks = alignToBlocks(range, chunk.bytes);
     const bytes = blocks.end - blocks.start;
-    const kept = await cache?.read(chunk.chunk, blocks);
-    if (kept === undefined && bytes === chunk.bytes) return undefined;
+    const cached = await cache?.read(chunk.chunk, blocks);
+    if (cached === undefined && bytes === chunk.bytes) return undefined;
     const found =
-      kept ??
+      cached ??
       (await this.#deps.bandwidth.run({ bytes, direction: 'down' }, signal, () =>
         this.#deps.reader.readBlocks(chunk, blocks, signal),
       ));
-    if (kept === undefined && found !== undefined) cache?.keep(chunk.chunk, blocks.start, found);
-    return found?.subarray(wanted.start - blocks.start, wanted.end - blocks.start);
+    if (cached === undefined && found !== undefined) cache?.keep(chunk.chunk, blocks.start, found);
+    return found?.subarray(range.start - blocks.start, range.end - blocks.start);
   }
 
-  async #chunk(chunk: ChunkToRead, signal: AbortSignal): Promise<Uint8Array> {
+  async #readChunk(chunk: ChunkToRead, signal: AbortSignal): Promise<Uint8Array> {
     try {
       return await this.#deps.bandwidth.run({ bytes: chunk.bytes, direction: 'down' }, signal, () =>
         this.#deps.reader.read(chunk, signal),
@@ -297,7 +298,7 @@ class ChunkedFile implements RemoteFile {
       // A version that was pruned meanwhile loses its chunks: that is `changed`, not damage.
       const moved = isOffshoreError(error, 'chunk-unreachable') ? await this.#pages.check(signal) : undefined;
       if (moved === undefined) throw error;
-      return this.#deps.bundles.read(placeIn(this.#path, this.node, moved), signal);
+      return this.#deps.bundles.read(bundledLocationOf(this.#path, this.node, moved), signal);
     }
   }
 }

@@ -15,8 +15,8 @@ import { type ManifestAnswer, manifestAnswer } from '../../protocol/namespace-ap
 import { isRegularPage, pageOfChunk } from '../core/chunk-plan.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
-export type ChunkedContent = Extract<ManifestAnswer['content'], { kind: 'chunked' }>;
-export type BundledContent = Extract<ManifestAnswer['content'], { kind: 'bundled' }>;
+export type ChunkedManifestContent = Extract<ManifestAnswer['content'], { kind: 'chunked' }>;
+export type BundledManifestContent = Extract<ManifestAnswer['content'], { kind: 'bundled' }>;
 type Page = readonly ManifestEntry[];
 
 const goneCodes: ReadonlySet<ErrorCodeName> = new Set([
@@ -39,9 +39,9 @@ export class ManifestPages {
   readonly #path: string;
   readonly #follow: 'none' | undefined;
   readonly #node: NodeInfo;
-  readonly #content: Omit<ChunkedContent, 'pages' | 'firstPage'>;
+  readonly #content: Omit<ChunkedManifestContent, 'pages' | 'firstPage'>;
   readonly #trackers: TrackerClient;
-  readonly #kept = new LruCache<number, Page>(limits.manifestPagesKept);
+  readonly #cache = new LruCache<number, Page>(limits.manifestPagesKept);
   readonly #fetches = new Coalesce<number, void>();
 
   constructor(
@@ -49,7 +49,7 @@ export class ManifestPages {
       readonly path: string;
       readonly follow?: 'none' | undefined;
       readonly node: NodeInfo;
-      readonly content: ChunkedContent;
+      readonly content: ChunkedManifestContent;
     },
     deps: { readonly trackers: TrackerClient },
   ) {
@@ -60,7 +60,7 @@ export class ManifestPages {
     this.#trackers = deps.trackers;
     const storageClass = parseStorageClass(options.content.storageClass);
     this.copiesCode = storageClass?.kind === 'copies' ? classCode(storageClass) : undefined;
-    this.#keep(options.content);
+    this.#cachePages(options.content);
   }
 
   get chunkBytes(): number {
@@ -74,7 +74,7 @@ export class ManifestPages {
   /** Like `entry`, but only if the page is cached. */
   peek(number: number): ManifestEntry | undefined {
     const { page, entry } = pageOfChunk(number);
-    return this.#kept.peek(page)?.[entry];
+    return this.#cache.peek(page)?.[entry];
   }
 
   /** The entry of the chunk with this number. */
@@ -88,7 +88,7 @@ export class ManifestPages {
    * Throws `changed` if the version no longer exists. Returns the new location of a small file that has been moved into
    * a bundle.
    */
-  async check(signal: AbortSignal): Promise<BundledContent | undefined> {
+  async check(signal: AbortSignal): Promise<BundledManifestContent | undefined> {
     // The holder of a lease numbers its uncommitted versions itself.
     if (!Number.isInteger(this.#node.version)) return undefined;
     const { node, content } = await this.#read(
@@ -101,8 +101,8 @@ export class ManifestPages {
   }
 
   async #page(number: number, signal: AbortSignal): Promise<Page> {
-    if (!this.#kept.has(number)) await this.#fetches.run(number, signal, (inner) => this.#fetch(number, inner));
-    const page = this.#kept.get(number);
+    if (!this.#cache.has(number)) await this.#fetches.run(number, signal, (inner) => this.#fetch(number, inner));
+    const page = this.#cache.get(number);
     if (page === undefined) throw new OffshoreError('bad-answer', { path: this.#path, page: number });
     return page;
   }
@@ -115,11 +115,11 @@ export class ManifestPages {
       page: number,
       pages: limits.manifestPagesPerRead,
     };
-    const answer = await this.#read(query, signal);
-    const { content } = answer;
-    if (answer.node.version !== this.#node.version || content.kind !== 'chunked')
+    const response = await this.#read(query, signal);
+    const { content } = response;
+    if (response.node.version !== this.#node.version || content.kind !== 'chunked')
       throw new OffshoreError('changed', { path: this.#path });
-    this.#keep(content);
+    this.#cachePages(content);
   }
 
   async #read(
@@ -135,13 +135,13 @@ export class ManifestPages {
     }
   }
 
-  #keep(content: ChunkedContent): void {
+  #cachePages(content: ChunkedManifestContent): void {
     content.pages.forEach((page, i) => {
       const number = content.firstPage + i;
       const at = { page: number, fileBytes: this.#node.bytes, chunkBytes: this.#content.chunkBytes };
       if (!isRegularPage(page, at))
         throw new OffshoreError('bad-answer', { path: this.#path, page: number, reason: 'malformed manifest page' });
-      this.#kept.set(number, page);
+      this.#cache.set(number, page);
     });
   }
 }

@@ -5,7 +5,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { type Layout, listsOf, seederById, type SeederInfo } from '../../model/layout.ts';
-import type { PageLine, PagesRequest } from '../../protocol/page-frame.ts';
+import type { PageConnection, PagesRequest } from '../../protocol/page-frame.ts';
 import type { LayoutCache } from '../wire/layout-cache.ts';
 import { SeederAffinity } from '../wire/seeder-affinity.ts';
 import type { SeederClient } from '../wire/seeder-client.ts';
@@ -19,8 +19,8 @@ export interface PageReaderDeps {
 }
 
 /** The connections to one seeder. */
-interface Lines {
-  readonly idle: PageLine[];
+interface ConnectionPool {
+  readonly idle: PageConnection[];
   busy: number;
   /** A seeder of an earlier release refuses these connections, and is not retried before this time. */
   retryMs: number;
@@ -31,7 +31,7 @@ export class PageReader {
   readonly #deps: PageReaderDeps;
   readonly #affinity: SeederAffinity;
   /** By URL. */
-  readonly #lines = new Map<string, Lines>();
+  readonly #pools = new Map<string, ConnectionPool>();
 
   constructor({ zone }: { readonly zone?: string }, deps: PageReaderDeps) {
     this.#zone = zone;
@@ -44,19 +44,19 @@ export class PageReader {
     const layout = layouts.peek() ?? (await layouts.current(signal));
     const seeder = this.#preferredFor(request, layout) ?? best(request, layout);
     if (seeder === undefined) return undefined;
-    const lines = this.#linesTo(seeder);
-    if (lines.busy >= limits.pageLinesMax) return undefined;
-    lines.busy += 1;
+    const pool = this.#poolFor(seeder);
+    if (pool.busy >= limits.pageConnectionsMax) return undefined;
+    pool.busy += 1;
     try {
-      let line = lines.idle.pop();
-      while (line?.isOpen === false) line = lines.idle.pop();
-      line ??= await this.#open(seeder, lines, signal);
-      if (line === undefined) return undefined;
+      let connection = pool.idle.pop();
+      while (connection?.isOpen === false) connection = pool.idle.pop();
+      connection ??= await this.#open(seeder, pool, signal);
+      if (connection === undefined) return undefined;
       const sentMs = clock.monotonicMs();
-      const pages = await line.read(request);
-      lines.idle.push(line);
+      const pages = await connection.read(request);
+      pool.idle.push(connection);
       if (pages === undefined) this.#affinity.drop(seeder.id);
-      else this.#affinity.noteResponse(seeder.id, sentMs);
+      else this.#affinity.recordResponse(seeder.id, sentMs);
       return pages;
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
@@ -65,22 +65,22 @@ export class PageReader {
       this.#affinity.drop(seeder.id);
       return undefined;
     } finally {
-      lines.busy -= 1;
+      pool.busy -= 1;
     }
   }
 
-  async #open(seeder: SeederInfo, lines: Lines, signal: AbortSignal): Promise<PageLine | undefined> {
+  async #open(seeder: SeederInfo, pool: ConnectionPool, signal: AbortSignal): Promise<PageConnection | undefined> {
     const { seeders, clock } = this.#deps;
-    if (clock.monotonicMs() < lines.retryMs) return undefined;
-    const line = await seeders.openPageLine(seeder, signal);
-    if (line === undefined) lines.retryMs = clock.monotonicMs() + limits.pageLineRetryMs;
-    return line;
+    if (clock.monotonicMs() < pool.retryMs) return undefined;
+    const connection = await seeders.openPageLine(seeder, signal);
+    if (connection === undefined) pool.retryMs = clock.monotonicMs() + limits.pageConnectionRetryMs;
+    return connection;
   }
 
-  #linesTo({ url }: SeederInfo): Lines {
-    const lines = this.#lines.get(url) ?? { idle: [], busy: 0, retryMs: 0 };
-    this.#lines.set(url, lines);
-    return lines;
+  #poolFor({ url }: SeederInfo): ConnectionPool {
+    const pool = this.#pools.get(url) ?? { idle: [], busy: 0, retryMs: 0 };
+    this.#pools.set(url, pool);
+    return pool;
   }
 
   /** Saves ranking the copies for each read. */

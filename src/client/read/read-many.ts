@@ -11,7 +11,7 @@ import { isCut, parseStorageClass } from '../../model/storage-class.ts';
 import { type ManifestsAnswer, manifestsAnswer } from '../../protocol/namespace-api.ts';
 import type { Bandwidth } from '../wire/bandwidth.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
-import type { BundledPlace, BundleReader } from './bundle-reader.ts';
+import type { BundledLocation, BundleReader } from './bundle-reader.ts';
 import type { ChunkReader } from './chunk-reader.ts';
 import type { LayoutCache } from '../wire/layout-cache.ts';
 import type { ListedFile } from '../remote-files.ts';
@@ -40,7 +40,7 @@ interface Question {
 export async function readMany(files: readonly ListedFile[], deps: ReadManyDeps, signal: AbortSignal): Promise<ReadonlyMap<string, Uint8Array>> {
   const found = new Map<string, Uint8Array>();
   const questions = new Map<string, Question>();
-  const bundles = new Map<ChunkId, BundledPlace[]>();
+  const bundles = new Map<ChunkId, BundledLocation[]>();
   const layout = await deps.layouts.current(signal);
   const manifests = await manifestsOf(files, deps.trackers, signal);
   for (const { path, node } of files) {
@@ -76,8 +76,8 @@ export async function readMany(files: readonly ListedFile[], deps: ReadManyDeps,
 }
 
 /** Cuts the files of a bundle where many others lie between two of them. */
-function neighbours(places: readonly BundledPlace[]): readonly (readonly BundledPlace[])[] {
-  const runs: BundledPlace[][] = [];
+function neighbours(places: readonly BundledLocation[]): readonly (readonly BundledLocation[])[] {
+  const runs: BundledLocation[][] = [];
   let end = -Infinity;
   for (const place of [...places].sort((left, right) => left.offset - right.offset)) {
     if (place.offset - end > limits.bundledBytesMax) runs.push([]);
@@ -88,7 +88,7 @@ function neighbours(places: readonly BundledPlace[]): readonly (readonly Bundled
 }
 
 /** Files of one bundle lie side by side as their directory does: one request brings what lies between the first and the last of them. */
-async function readBundle(places: readonly BundledPlace[], layout: Layout, deps: ReadManyDeps, signal: AbortSignal): Promise<readonly { readonly path: string; readonly bytes: Uint8Array }[]> {
+async function readBundle(places: readonly BundledLocation[], layout: Layout, deps: ReadManyDeps, signal: AbortSignal): Promise<readonly { readonly path: string; readonly bytes: Uint8Array }[]> {
   const [first] = places;
   if (first === undefined) return [];
   const { storageClass, bundle } = first;
@@ -98,12 +98,12 @@ async function readBundle(places: readonly BundledPlace[], layout: Layout, deps:
   const [seeder] = parsed === undefined || isCut(parsed, bundle.bytes) ? [] : deps.reader.copiesOf({ storageClass, ...bundle }, layout);
   try {
     const bytes = await deps.bandwidth.run({ bytes: part.bytes, direction: 'down' }, signal, async () => (seeder === undefined
-      ? (await deps.bundles.whole(first, signal)).subarray(start, start + part.bytes)
+      ? (await deps.bundles.readBundle(first, signal)).subarray(start, start + part.bytes)
       : deps.seeders.getPart(seeder, { storageClass, chunk: bundle.chunk }, part, signal)));
     const right: { readonly path: string; readonly bytes: Uint8Array }[] = [];
     for (const place of places) {
       const own = bytes.slice(place.offset - start, place.offset - start + place.bytes);
-      if (await deps.bundles.isRight(place, own)) right.push({ path: place.path, bytes: own });
+      if (await deps.bundles.verify(place, own)) right.push({ path: place.path, bytes: own });
     }
     return right;
   } catch (error) {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ManualClock } from '../../../test/support/manual-clock.ts';
-import { releaseSpareMemory } from '../../async/spare-memory.ts';
+import { reclaimMemory } from '../../async/spare-memory.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import { RecentBodies } from './recent-bodies.ts';
@@ -12,7 +12,7 @@ const start = { offset: 0, bytes: 1 };
 test('neither the writer nor a reader can modify the cached bytes', () => {
   const recent = new RecentBodies({ clock: new ManualClock() });
   const written = Buffer.from([1, 2, 3, 4]);
-  recent.keep(id(1), written);
+  recent.put(id(1), written);
   written.fill(0);
   recent.read(id(1), { offset: 0, bytes: 4 })?.fill(0);
   assert.equal(recent.read(id(1), { offset: 1, bytes: 2 }), Uint8Array.of(2, 3));
@@ -24,16 +24,16 @@ test('the cache keeps the newest chunks and stays within its size limit', () => 
   const bytes = new Uint8Array(64 * KiB);
   const fitting = limits.recentBodiesBytesMax / bytes.length;
   const all = Array.from({ length: 3 * fitting + 5 }, (_, number) => id(number));
-  for (const chunk of all) recent.keep(chunk, bytes);
-  const kept = all.filter((chunk) => recent.read(chunk, start) !== undefined);
-  assert.ok(kept.length >= fitting / 2 && kept.length <= fitting, `${kept.length} are kept`);
-  assert.equal(kept, all.slice(-kept.length));
+  for (const chunk of all) recent.put(chunk, bytes);
+  const cached = all.filter((chunk) => recent.read(chunk, start) !== undefined);
+  assert.ok(cached.length >= fitting / 2 && cached.length <= fitting, `${cached.length} are kept`);
+  assert.equal(cached, all.slice(-cached.length));
 });
 
 test('a chunk expires, however often it is read', async () => {
   const clock = new ManualClock();
   const recent = new RecentBodies({ clock });
-  recent.keep(id(1), Uint8Array.of(7));
+  recent.put(id(1), Uint8Array.of(7));
   const found = [];
   for (let quarter = 1; quarter <= 4; quarter += 1) {
     await clock.advance(limits.recentBodiesMs / 4);
@@ -45,7 +45,7 @@ test('a chunk expires, however often it is read', async () => {
 test('a read just before expiry does not extend the lifetime of a chunk', async () => {
   const clock = new ManualClock();
   const recent = new RecentBodies({ clock });
-  recent.keep(id(1), Uint8Array.of(7));
+  recent.put(id(1), Uint8Array.of(7));
   await clock.advance(limits.recentBodiesMs - 1);
   assert.ok(recent.read(id(1), start));
   await clock.advance(1);
@@ -54,8 +54,8 @@ test('a read just before expiry does not extend the lifetime of a chunk', async 
 
 test('an idle process empties the cache', async () => {
   const recent = new RecentBodies({ clock: new ManualClock() });
-  recent.keep(id(1), Uint8Array.of(7));
-  await releaseSpareMemory();
+  recent.put(id(1), Uint8Array.of(7));
+  await reclaimMemory();
   assert.is(recent.read(id(1), start), undefined);
 });
 

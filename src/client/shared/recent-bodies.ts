@@ -1,7 +1,7 @@
 // The small chunks that the clients of this process have just stored. Programs often read what they have just written, and
 // such a read then needs no seeder. It still gets the chunk's id from a tracker, and verifies the bytes (docs/decisions/0293).
 
-import { registerSpareMemory } from '../../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../../async/spare-memory.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -10,7 +10,7 @@ import type { ChunkPart } from '../../model/chunk-parts.ts';
 /** Chunks that are evicted together. */
 interface Generation {
   readonly chunks: Map<ChunkId, Uint8Array>;
-  readonly beganMs: number;
+  readonly startedMs: number;
   bytes: number;
 }
 
@@ -21,33 +21,34 @@ export class RecentBodies {
 
   constructor(deps: { readonly clock: Clock }) {
     this.#clock = deps.clock;
-    registerSpareMemory(this);
+    registerReclaimableMemory(this);
   }
 
   /** Keeps a copy. */
-  keep(chunk: ChunkId, bytes: Uint8Array): void {
-    const newest = this.#withRoomFor(bytes.length);
+  put(chunk: ChunkId, bytes: Uint8Array): void {
+    const newest = this.#generationFor(bytes.length);
     newest.chunks.set(chunk, new Uint8Array(bytes));
     newest.bytes += bytes.length;
   }
 
   /** Returns a copy. */
   read(chunk: ChunkId, { offset, bytes }: ChunkPart): Uint8Array | undefined {
-    const holding = this.#generations.find(({ chunks }) => chunks.has(chunk));
-    if (holding === undefined || this.#clock.monotonicMs() - holding.beganMs >= limits.recentBodiesMs) return undefined;
-    return holding.chunks.get(chunk)?.slice(offset, offset + bytes);
+    const generation = this.#generations.find(({ chunks }) => chunks.has(chunk));
+    if (generation === undefined || this.#clock.monotonicMs() - generation.startedMs >= limits.recentBodiesMs)
+      return undefined;
+    return generation.chunks.get(chunk)?.slice(offset, offset + bytes);
   }
 
   releaseMemory(): void {
     this.#generations = [];
   }
 
-  #withRoomFor(bytes: number): Generation {
+  #generationFor(bytes: number): Generation {
     const nowMs = this.#clock.monotonicMs();
     const [newest] = this.#generations;
-    const isYoung = newest !== undefined && nowMs - newest.beganMs < limits.recentBodiesMs / 2;
+    const isYoung = newest !== undefined && nowMs - newest.startedMs < limits.recentBodiesMs / 2;
     if (isYoung && newest.bytes + bytes <= limits.recentBodiesBytesMax / 2) return newest;
-    const next: Generation = { chunks: new Map(), beganMs: nowMs, bytes: 0 };
+    const next: Generation = { chunks: new Map(), startedMs: nowMs, bytes: 0 };
     this.#generations = newest === undefined ? [next] : [next, newest];
     return next;
   }

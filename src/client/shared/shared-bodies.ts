@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 import type { FileContent } from '../../model/operation.ts';
 import type { Reach } from '../core/reach.ts';
 import { abandonChunks } from '../write/abandon.ts';
-import { type FileToJoin, joinFiles } from '../write/join-files.ts';
+import { type FileToBundle, bundleFiles } from '../write/join-files.ts';
 import { toContent } from '../write/small-contents.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 import type { RecentBodies } from './recent-bodies.ts';
@@ -70,18 +70,18 @@ export class SharedBodies {
     const grant = await layouts.grant(storageClass, signal, 'recent');
     const files = await Promise.all(bodies.map(async (bytes) => ({ bytes, chunk: await hasher.name(bytes) })));
     const pace = bodies.every(({ length }) => length <= limits.bundledBytesMax) ? 'small' : 'usual';
-    const send = async (chunk: FileToJoin, holding: number): Promise<Omit<StoredBody, 'content'>> => {
+    const send = async (chunk: FileToBundle, fileCount: number): Promise<Omit<StoredBody, 'content'>> => {
       const named = { chunk: chunk.chunk, bytes: chunk.bytes.length };
       const { reach } = writer.judge(named, await writer.send(chunk, grant, signal, pace), grant);
-      if (pace === 'small') this.#recent?.keep(chunk.chunk, chunk.bytes);
-      let left = holding;
+      if (pace === 'small') this.#recent?.put(chunk.chunk, chunk.bytes);
+      let remaining = fileCount;
       const abandon = async (): Promise<void> => {
-        left -= 1;
-        if (left === 0) await abandonChunks([named], grant, context);
+        remaining -= 1;
+        if (remaining === 0) await abandonChunks([named], grant, context);
       };
       return { reach, abandon };
     };
-    const [joined] = files.length > 1 && (await level.reaches(2, signal)) ? joinFiles(files) : [];
+    const [joined] = files.length > 1 && (await level.reaches(2, signal)) ? bundleFiles(files) : [];
     if (joined === undefined)
       return Promise.all(
         files.map(async (file) => ({ content: toContent(file, undefined, grant, context), ...(await send(file, 1)) })),

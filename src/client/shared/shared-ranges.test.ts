@@ -34,7 +34,7 @@ test('a fast response makes a seeder preferred until it is repeatedly slow, fail
   assert.is(await after(3, 1), 3);
   assert.is(await after(3, 'fails'), undefined);
   assert.is(await after(1, 1), 1);
-  nowMs += limits.latencyBelievedMs;
+  nowMs += limits.latencyExpiryMs;
   assert.is(await after(2, 1), 2);
 });
 

@@ -14,7 +14,7 @@ import type { SeederClient } from '../wire/seeder-client.ts';
 
 type Range = ReadRangesRequest['ranges'][number];
 
-interface Lane {
+interface SeederQueue {
   readonly calls: SharedCalls<Range, Uint8Array>;
   /** A seeder of an earlier release lacks the route. */
   unknownUntilMs: number;
@@ -22,7 +22,7 @@ interface Lane {
 
 export class SharedRanges {
   readonly #deps: { readonly seeders: SeederClient; readonly clock: Clock };
-  readonly #lanes = new Map<string, Lane>();
+  readonly #queues = new Map<string, SeederQueue>();
   readonly #affinity: SeederAffinity;
 
   constructor(deps: { readonly seeders: SeederClient; readonly clock: Clock }) {
@@ -42,27 +42,27 @@ export class SharedRanges {
     signal: AbortSignal,
   ): Promise<Uint8Array | undefined> {
     const { clock } = this.#deps;
-    const lane = this.#laneTo(seeder, storageClass);
-    if (lane.unknownUntilMs > 0 && clock.monotonicMs() < lane.unknownUntilMs) return undefined;
+    const queue = this.#queueFor(seeder, storageClass);
+    if (queue.unknownUntilMs > 0 && clock.monotonicMs() < queue.unknownUntilMs) return undefined;
     try {
-      return await lane.calls.run(range, signal);
+      return await queue.calls.run(range, signal);
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
       this.#affinity.drop(seeder.id);
-      if (error.code === 'no-such-route') lane.unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
+      if (error.code === 'no-such-route') queue.unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
       return undefined;
     }
   }
 
-  #laneTo(seeder: SeederInfo, storageClass: string): Lane {
-    const name = `${seeder.id} ${seeder.url} ${storageClass}`;
-    const known = this.#lanes.get(name);
-    if (known !== undefined) return known;
+  #queueFor(seeder: SeederInfo, storageClass: string): SeederQueue {
+    const key = `${seeder.id} ${seeder.url} ${storageClass}`;
+    const existing = this.#queues.get(key);
+    if (existing !== undefined) return existing;
     const { seeders, clock } = this.#deps;
     const call = async (ranges: readonly Range[], signal: AbortSignal): Promise<readonly Uint8Array[]> => {
-      const beganMs = clock.monotonicMs();
+      const startedMs = clock.monotonicMs();
       const body = await seeders.getRanges(seeder, { storageClass, ranges }, signal);
-      this.#affinity.noteResponse(seeder.id, beganMs);
+      this.#affinity.recordResponse(seeder.id, startedMs);
       let end = 0;
       return ranges.map(({ bytes }) => {
         end += bytes;
@@ -74,8 +74,8 @@ export class SharedRanges {
       { ...bounds, gathering: 'after-turn', bytesOf: ({ bytes }) => bytes },
       { clock, call },
     );
-    const lane = { calls, unknownUntilMs: 0 };
-    this.#lanes.set(name, lane);
-    return lane;
+    const queue = { calls, unknownUntilMs: 0 };
+    this.#queues.set(key, queue);
+    return queue;
   }
 }

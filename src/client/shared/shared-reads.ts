@@ -3,7 +3,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { fits } from '../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../protocol/schema/fits.ts';
 import type { TypeOf } from '../../protocol/schema/typed.ts';
 import { readResults, readsAnswer, type SharedRead } from '../../protocol/shared-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
@@ -25,7 +25,7 @@ export class SharedReads {
     signal: AbortSignal,
   ): Promise<TypeOf<(typeof readResults)[Read['route']]> | undefined> {
     const value = await this.#route.read(read, signal);
-    if (value === undefined || fits(value, readResults[read.route as Read['route']])) return value;
+    if (value === undefined || matchesSchema(value, readResults[read.route as Read['route']])) return value;
     throw new OffshoreError('bad-answer', { path: read.path });
   }
 }

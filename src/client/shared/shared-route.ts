@@ -8,12 +8,12 @@ import { limits } from '../../base/limits.ts';
 import { fromProblem } from '../../protocol/problem.ts';
 import type { SharedResult } from '../../protocol/shared-api.ts';
 
-const alone = {};
+const noResult = {};
 
 export class SharedRoute<Item, Value> {
   readonly #calls: SharedCalls<Item, SharedResult<Value>>;
   readonly #clock: Clock;
-  #unknownUntilMs = Number.NEGATIVE_INFINITY;
+  #unsupportedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     options: Pick<SharedCallsOptions<Item>, 'itemsMax' | 'bytesOf'>,
@@ -27,8 +27,8 @@ export class SharedRoute<Item, Value> {
         throw new OffshoreError('bad-answer', { results: results.length, expected: items.length });
       } catch (error) {
         if (!isOffshoreError(error, 'no-such-route')) throw error;
-        this.#unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
-        return items.map(() => alone);
+        this.#unsupportedUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
+        return items.map(() => noResult);
       }
     };
     const bounds = { ...options, gathering: 'linger', bytesMax: limits.sharedCallBytesMax } as const;
@@ -36,7 +36,9 @@ export class SharedRoute<Item, Value> {
   }
 
   result(item: Item, signal: AbortSignal): Promise<SharedResult<Value>> {
-    return this.#clock.monotonicMs() < this.#unknownUntilMs ? Promise.resolve(alone) : this.#calls.run(item, signal);
+    return this.#clock.monotonicMs() < this.#unsupportedUntilMs
+      ? Promise.resolve(noResult)
+      : this.#calls.run(item, signal);
   }
 
   /** Undefined if the request must be sent separately, for example after a retryable error. */

@@ -6,13 +6,13 @@ import { emptyBytes } from '../../base/bytes.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
 import type { JournalOperation } from '../../model/operation.ts';
 import type { JournaledFile } from '../../model/tree-lease.ts';
-import type { JournalStream } from '../held-tree.ts';
+import type { JournalWriter } from '../held-tree.ts';
 import type { Witnesses } from './witnesses.ts';
 
 export interface ClusterStreamDeps {
   readonly top: Ino;
   /** Aborts when the lease is lost or released. */
-  readonly ending: AbortSignal;
+  readonly leaseSignal: AbortSignal;
   readonly witnesses: Witnesses;
   /** Returns the index of the entry if it has opened a witnessed stream. */
   readonly log: (
@@ -21,7 +21,7 @@ export interface ClusterStreamDeps {
   ) => Promise<LogIndex | undefined>;
 }
 
-export class ClusterStream implements JournalStream {
+export class ClusterStream implements JournalWriter {
   readonly #deps: ClusterStreamDeps;
   #records = 0;
   #opened: LogIndex | undefined;
@@ -31,20 +31,23 @@ export class ClusterStream implements JournalStream {
   }
 
   async append(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void> {
-    const { top, ending, witnesses, log } = this.#deps;
+    const { top, leaseSignal, witnesses, log } = this.#deps;
     const [opened, number] = [this.#opened, this.#records];
-    mustNotBeAborted(ending);
+    mustNotBeAborted(leaseSignal);
     if (opened === undefined) {
       const isWitnessed = number === 0 && witnesses.areReachable;
       this.#opened = await log({ record, ...(file && { file }), ...(isWitnessed && { witnessed: true }) }, signal);
     } else {
-      await orAborted(witnesses.store({ top, file: file?.ino ?? (0 as Ino), opened, number, record }, ending), signal);
+      await orAborted(
+        witnesses.store({ top, file: file?.ino ?? (0 as Ino), opened, number, record }, leaseSignal),
+        signal,
+      );
     }
     this.#records += 1;
   }
 
   async clear(signal: AbortSignal): Promise<void> {
-    mustNotBeAborted(this.#deps.ending);
+    mustNotBeAborted(this.#deps.leaseSignal);
     await this.#deps.log({ record: emptyBytes }, signal);
   }
 }

@@ -12,14 +12,14 @@ import { limits } from '../../base/limits.ts';
 import { randomId } from '../../base/random-id.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { GroupedOperation, Operation, OperationId, Outcome } from '../../model/operation.ts';
-import type { DoneBefore } from '../../model/tree-lease.ts';
+import type { WriteBackInfo } from '../../model/tree-lease.ts';
 import { leaseAnswer } from '../../protocol/lease-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { HeldTree, JournalStream } from '../held-tree.ts';
+import type { TreeLeaseHandle, JournalWriter } from '../held-tree.ts';
 import type { ClientSession } from '../wire/session.ts';
 import { ClusterStream } from './cluster-stream.ts';
-import { LeasedNumbers } from './leased-numbers.ts';
-import { type Moment, momentOf, msBetween } from './moment.ts';
+import { ReservedInodes } from './leased-numbers.ts';
+import { type ClockReading, readClocks, msBetween } from './moment.ts';
 import type { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreeDeps {
@@ -40,37 +40,37 @@ export interface TreeGrant {
   readonly firstIno: Ino;
   readonly hasJournal: boolean;
   /** The time just before the request was sent. */
-  readonly sent: Moment;
+  readonly sent: ClockReading;
 }
 
-export class ClusterTree implements HeldTree {
+export class ClusterTree implements TreeLeaseHandle {
   readonly #grant: TreeGrant;
   readonly #deps: ClusterTreeDeps;
-  readonly #numbers: LeasedNumbers;
+  readonly #inodes: ReservedInodes;
   readonly #recalled = new AbortController();
   readonly #lost = new AbortController();
   /** Aborts when the lease is lost or released. */
-  readonly #ending = new AbortController();
+  readonly #lifetime = new AbortController();
   /** The send times of the last request that renewed the lease, and of the last that showed it was not recalled. */
-  #renewed: Moment;
-  #unrecalled: Moment;
+  #renewed: ClockReading;
+  #unrecalled: ClockReading;
   #isForfeited = false;
-  #keptUntilMs = Number.NEGATIVE_INFINITY;
-  #telling: Promise<unknown> | undefined;
-  #over: Promise<void> = Promise.resolve();
+  #pinnedUntilMs = Number.NEGATIVE_INFINITY;
+  #committing: Promise<unknown> | undefined;
+  #closed: Promise<void> = Promise.resolve();
 
   private constructor(grant: TreeGrant, deps: ClusterTreeDeps) {
     this.#grant = grant;
     this.#deps = deps;
     this.#renewed = grant.sent;
     this.#unrecalled = grant.sent;
-    this.#numbers = new LeasedNumbers(grant.firstIno);
+    this.#inodes = new ReservedInodes(grant.firstIno);
   }
 
   /** Starts to renew and watch the lease. */
   static hold(grant: TreeGrant, deps: ClusterTreeDeps): ClusterTree {
     const tree = new ClusterTree(grant, deps);
-    tree.#over = tree.#live();
+    tree.#closed = tree.#run();
     return tree;
   }
 
@@ -86,13 +86,13 @@ export class ClusterTree implements HeldTree {
     return this.#lost.signal;
   }
 
-  get isEnding(): boolean {
-    return this.#ending.signal.aborted;
+  get isClosing(): boolean {
+    return this.#lifetime.signal.aborted;
   }
 
   /** Settles when no more requests will be sent for this lease. */
-  get over(): Promise<void> {
-    return this.#over;
+  get closed(): Promise<void> {
+    return this.#closed;
   }
 
   get hasJournal(): boolean {
@@ -101,7 +101,7 @@ export class ClusterTree implements HeldTree {
 
   get isSilent(): boolean {
     if (this.#isForfeited) return true;
-    const now = momentOf(this.#deps.clock);
+    const now = readClocks(this.#deps.clock);
     const leftMs = Math.min(
       limits.treeLeaseMs - msBetween(this.#renewed, now),
       limits.treeRecallMs - msBetween(this.#unrecalled, now),
@@ -110,60 +110,60 @@ export class ClusterTree implements HeldTree {
   }
 
   async heard(signal: AbortSignal): Promise<void> {
-    mustNotBeAborted(this.#ending.signal);
-    while (this.isSilent) await this.#rest(signal);
+    mustNotBeAborted(this.#lifetime.signal);
+    while (this.isSilent) await this.#pause(signal);
   }
 
   async nextIno(signal: AbortSignal): Promise<Ino> {
     for (;;) {
       await this.heard(signal);
-      const ino = this.#numbers.next();
+      const ino = this.#inodes.next();
       if (ino !== undefined) return ino;
-      await this.#rest(signal);
+      await this.#pause(signal);
     }
   }
 
   maybeNextIno(): Ino | undefined {
-    return this.#numbers.next();
+    return this.#inodes.next();
   }
 
   async tell(
     operations: readonly GroupedOperation[],
-    done: readonly DoneBefore[],
+    done: readonly WriteBackInfo[],
     signal: AbortSignal,
     operationId?: OperationId,
   ): Promise<LogIndex> {
-    mustNotBeAborted(this.#ending.signal);
+    mustNotBeAborted(this.#lifetime.signal);
     const group = { kind: 'together', operations, done } as const;
-    const telling = runOne(group, this.#deps, signal, {
+    const committing = runOne(group, this.#deps, signal, {
       until: 'answered',
       ...(operationId === undefined ? {} : { operationId }),
     });
-    this.#telling = telling.catch(() => undefined);
-    return this.#mustBeDone(await telling).index;
+    this.#committing = committing.catch(() => undefined);
+    return this.#mustSucceed(await committing).index;
   }
 
-  journalStream(): JournalStream {
+  journalStream(): JournalWriter {
     const { top, version: granted } = this.#grant;
-    const ending = this.#ending.signal;
+    const leaseSignal = this.#lifetime.signal;
     return new ClusterStream({
       top,
-      ending,
+      leaseSignal,
       witnesses: this.#deps.witnesses,
       log: async (append, signal) => {
         const operation = { kind: 'journal', top, granted, ...append } as const;
-        return this.#mustBeDone(await runOne(operation, this.#deps, signal, { until: 'answered' })).version;
+        return this.#mustSucceed(await runOne(operation, this.#deps, signal, { until: 'answered' })).version;
       },
     });
   }
 
-  keepFor(ms: number): void {
-    this.#keptUntilMs = Math.max(this.#keptUntilMs, this.#deps.clock.monotonicMs() + ms);
+  pinFor(ms: number): void {
+    this.#pinnedUntilMs = Math.max(this.#pinnedUntilMs, this.#deps.clock.monotonicMs() + ms);
   }
 
   async kept(): Promise<void> {
     const { clock } = this.#deps;
-    const leftMs = this.#keptUntilMs - clock.monotonicMs();
+    const leftMs = this.#pinnedUntilMs - clock.monotonicMs();
     if (leftMs > 0) await sleep(leftMs, clock, new AbortController().signal);
   }
 
@@ -172,34 +172,37 @@ export class ClusterTree implements HeldTree {
     await before?.catch(() => undefined);
     await this.kept();
     // Retry until the trackers confirm: until then they would show this client the tree without its journal.
-    while (!this.isEnding) {
+    while (!this.isClosing) {
       try {
-        this.#mustBeDone(await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, this.#ending.signal));
-        this.#lose(reason);
+        this.#mustSucceed(await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, this.#lifetime.signal));
+        this.#markLost(reason);
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
-        if (error.code === 'key-refused') this.#lose(reason);
-        await this.#rest(this.#ending.signal).catch(() => undefined);
+        if (error.code === 'key-refused') this.#markLost(reason);
+        await this.#pause(this.#lifetime.signal).catch(() => undefined);
       }
     }
   }
 
   async release(): Promise<void> {
-    this.#ending.abort(notNeeded);
-    await this.#over;
+    this.#lifetime.abort(notNeeded);
+    await this.#closed;
   }
 
-  #mustBeDone(outcome: Outcome): Extract<Outcome, { ok: true }> {
+  #mustSucceed(outcome: Outcome): Extract<Outcome, { ok: true }> {
     if (outcome.ok) return outcome;
     const error = new OffshoreError(outcome.code, outcome.details);
-    if (outcome.code === 'lease-lost') this.#lose(error);
+    if (outcome.code === 'lease-lost') this.#markLost(error);
     throw error;
   }
 
-  async #live(): Promise<void> {
-    await Promise.all([this.#untilEnd(() => this.#keepRenewed()), this.#untilEnd(() => this.#listen())]);
+  async #run(): Promise<void> {
+    await Promise.all([
+      this.#runUntilClosed(() => this.#keepRenewed()),
+      this.#runUntilClosed(() => this.#watchForRecall()),
+    ]);
     // A group that is in flight may still commit under the lease.
-    await this.#telling;
+    await this.#committing;
     await this.kept();
     try {
       await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, new AbortController().signal);
@@ -209,12 +212,12 @@ export class ClusterTree implements HeldTree {
     }
   }
 
-  async #untilEnd(work: () => Promise<void>): Promise<void> {
+  async #runUntilClosed(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
-      this.#lose(error);
+      this.#markLost(error);
     }
   }
 
@@ -222,22 +225,26 @@ export class ClusterTree implements HeldTree {
   async #keepRenewed(): Promise<never> {
     const { clock } = this.#deps;
     for (;;) {
-      await this.#rest(this.#ending.signal);
-      if (msBetween(this.#renewed, momentOf(clock)) >= limits.treeRenewMs || this.#needsNumbers) await this.#renew();
+      await this.#pause(this.#lifetime.signal);
+      if (msBetween(this.#renewed, readClocks(clock)) >= limits.treeRenewMs || this.#needsInodes) await this.#renew();
     }
   }
 
   async #renew(): Promise<void> {
     const { top, version: granted } = this.#grant;
-    const sent = momentOf(this.#deps.clock);
-    const more = this.#needsNumbers ? { after: this.#numbers.largest } : {};
+    const sent = readClocks(this.#deps.clock);
+    const reservation = this.#needsInodes ? { after: this.#inodes.largest } : {};
     try {
-      const outcome = await runOne({ kind: 'renew-lease', top, granted, ...more }, this.#deps, this.#ending.signal);
+      const outcome = await runOne(
+        { kind: 'renew-lease', top, granted, ...reservation },
+        this.#deps,
+        this.#lifetime.signal,
+      );
       if (outcome.ok) {
         this.#renewed = sent;
-        if (outcome.ino !== undefined) this.#numbers.add(outcome.ino);
+        if (outcome.ino !== undefined) this.#inodes.add(outcome.ino);
       } else if (outcome.code === 'lease-lost') {
-        this.#lose(this.#leaseLost());
+        this.#markLost(this.#leaseLostError());
       }
     } catch (error) {
       // Unresponsive trackers may respond to the next attempt.
@@ -245,41 +252,41 @@ export class ClusterTree implements HeldTree {
     }
   }
 
-  async #listen(): Promise<void> {
+  async #watchForRecall(): Promise<void> {
     const { trackers, clock } = this.#deps;
-    const { signal } = this.#ending;
+    const { signal } = this.#lifetime;
     while (!this.#recalled.signal.aborted) {
-      const sent = momentOf(clock);
-      const answer = await trackers.read('lease', { top: this.top }, leaseAnswer, signal).catch((error: unknown) => {
+      const sent = readClocks(clock);
+      const response = await trackers.read('lease', { top: this.top }, leaseAnswer, signal).catch((error: unknown) => {
         if (!isOffshoreError(error) || signal.aborted) throw error;
         return undefined;
       });
-      if (answer === undefined) await this.#rest(signal);
-      else if (answer.state === 'held') this.#unrecalled = sent;
-      else if (answer.state === 'recalled')
+      if (response === undefined) await this.#pause(signal);
+      else if (response.state === 'held') this.#unrecalled = sent;
+      else if (response.state === 'recalled')
         this.#recalled.abort(new OffshoreError('leased', { path: this.#grant.path }));
-      else throw this.#leaseLost();
+      else throw this.#leaseLostError();
     }
   }
 
-  get #needsNumbers(): boolean {
-    return this.#numbers.left < limits.leasedInosMin;
+  get #needsInodes(): boolean {
+    return this.#inodes.remaining < limits.leasedInosMin;
   }
 
   /** Throws if the lease is lost or released meanwhile. */
-  #rest(signal: AbortSignal): Promise<void> {
-    return orAborted(sleep(limits.changePollMs, this.#deps.clock, this.#ending.signal), signal);
+  #pause(signal: AbortSignal): Promise<void> {
+    return orAborted(sleep(limits.changePollMs, this.#deps.clock, this.#lifetime.signal), signal);
   }
 
-  #leaseLost(): OffshoreError {
+  #leaseLostError(): OffshoreError {
     return new OffshoreError('lease-lost', { path: this.#grant.path });
   }
 
   /** Does nothing if the lease is already released or lost. */
-  #lose(error: OffshoreError): void {
-    if (this.isEnding) return;
+  #markLost(error: OffshoreError): void {
+    if (this.isClosing) return;
     this.#lost.abort(error);
-    this.#ending.abort(error);
+    this.#lifetime.abort(error);
   }
 }
 

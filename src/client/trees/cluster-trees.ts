@@ -11,11 +11,11 @@ import type { Rng } from '../../base/rng.ts';
 import { discardJournalsAnswer } from '../../protocol/lease-api.ts';
 import { nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { HeldTree, TreeLeases } from '../held-tree.ts';
+import type { TreeLeaseHandle, TreeLeases } from '../held-tree.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { ClientSession } from '../wire/session.ts';
 import { ClusterTree, runOne } from './cluster-tree.ts';
-import { momentOf } from './moment.ts';
+import { readClocks } from './moment.ts';
 import { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreesDeps {
@@ -30,7 +30,7 @@ export interface ClusterTreesDeps {
 export class ClusterTrees implements TreeLeases {
   readonly #deps: ClusterTreesDeps;
   /** By path, from before the lease is requested until the trackers know that it was released. */
-  readonly #held = new Map<string, ClusterTree | 'requested'>();
+  readonly #leases = new Map<string, ClusterTree | 'requested'>();
   readonly #witnesses: Witnesses;
   #holder: string | undefined;
 
@@ -39,21 +39,21 @@ export class ClusterTrees implements TreeLeases {
     this.#witnesses = new Witnesses(deps);
   }
 
-  async take(path: string, signal: AbortSignal): Promise<HeldTree | undefined> {
+  async take(path: string, signal: AbortSignal): Promise<TreeLeaseHandle | undefined> {
     const { trackers, level } = this.#deps;
     if (trackers.showsPast || !(await level.reaches(3, signal))) return undefined;
-    if (!(await this.#untilGivenBack(signal))) return undefined;
-    if (this.#held.has(path)) {
+    if (!(await this.#waitForReleases(signal))) return undefined;
+    if (this.#leases.has(path)) {
       throw new OffshoreError('busy', { path }, { message: 'This client already holds a lease on the directory' });
     }
-    this.#held.set(path, 'requested');
+    this.#leases.set(path, 'requested');
     let tree: ClusterTree | undefined;
     try {
-      tree = await this.#ask(path, signal);
+      tree = await this.#requestLease(path, signal);
       return tree;
     } finally {
-      if (tree === undefined) this.#held.delete(path);
-      else this.#keep(path, tree);
+      if (tree === undefined) this.#leases.delete(path);
+      else this.#track(path, tree);
     }
   }
 
@@ -71,11 +71,11 @@ export class ClusterTrees implements TreeLeases {
    * Waits for pending releases, which could otherwise drop the next lease. Returns false if the trackers do not
    * respond, so that the caller is not blocked for a whole outage.
    */
-  async #untilGivenBack(signal: AbortSignal): Promise<boolean> {
-    const ending = this.#trees().flatMap((tree) => (tree.isEnding ? [tree.over] : []));
-    if (ending.length === 0) return true;
+  async #waitForReleases(signal: AbortSignal): Promise<boolean> {
+    const releases = this.#trees().flatMap((tree) => (tree.isClosing ? [tree.closed] : []));
+    if (releases.length === 0) return true;
     try {
-      await within(signal, limits.treeRenewMs, this.#deps.clock, (inner) => orAborted(Promise.all(ending), inner));
+      await within(signal, limits.treeRenewMs, this.#deps.clock, (inner) => orAborted(Promise.all(releases), inner));
       return true;
     } catch (error) {
       if (!isOffshoreError(error, 'timeout') || signal.aborted) throw error;
@@ -83,14 +83,14 @@ export class ClusterTrees implements TreeLeases {
     }
   }
 
-  async #ask(path: string, signal: AbortSignal): Promise<ClusterTree | undefined> {
+  async #requestLease(path: string, signal: AbortSignal): Promise<ClusterTree | undefined> {
     const { trackers, level, clock, rng } = this.#deps;
     const hasJournal = await level.reaches(5, signal);
     if (this.#holder === undefined) {
       this.#holder = randomId(rng);
       trackers.holdAs(this.#holder);
     }
-    const sent = momentOf(clock);
+    const sent = readClocks(clock);
     const outcome = await runOne({ kind: 'take-lease', path }, this.#deps, signal);
     if (!outcome.ok && outcome.code === 'locked') return undefined;
     if (!outcome.ok) throw new OffshoreError(outcome.code, { path, ...outcome.details });
@@ -102,12 +102,12 @@ export class ClusterTrees implements TreeLeases {
     return ClusterTree.hold(grant, { ...this.#deps, witnesses: this.#witnesses });
   }
 
-  #keep(path: string, tree: ClusterTree): void {
-    this.#held.set(path, tree);
-    void tree.over.then(() => this.#held.delete(path));
+  #track(path: string, tree: ClusterTree): void {
+    this.#leases.set(path, tree);
+    void tree.closed.then(() => this.#leases.delete(path));
   }
 
   #trees(): readonly ClusterTree[] {
-    return [...this.#held.values()].filter((each) => each !== 'requested');
+    return [...this.#leases.values()].filter((each) => each !== 'requested');
   }
 }

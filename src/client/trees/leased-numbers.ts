@@ -4,7 +4,7 @@
 import type { Ino } from '../../base/ids.ts';
 import { leasedInos } from '../../model/tree-lease.ts';
 
-export class LeasedNumbers {
+export class ReservedInodes {
   readonly #ranges: { next: number; readonly end: number }[] = [];
   #largest: number;
 
@@ -14,7 +14,7 @@ export class LeasedNumbers {
   }
 
   /** The count of unused numbers. */
-  get left(): number {
+  get remaining(): number {
     return this.#ranges.reduce((sum, { next, end }) => sum + end - next, 0);
   }
 

@@ -3,15 +3,15 @@
 
 import type { Clock } from '../../base/clock.ts';
 
-export interface Moment {
+export interface ClockReading {
   readonly monotonicMs: number;
   readonly wallMs: number;
 }
 
-export function momentOf(clock: Clock): Moment {
+export function readClocks(clock: Clock): ClockReading {
   return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
 }
 
-export function msBetween({ monotonicMs, wallMs }: Moment, now: Moment): number {
+export function msBetween({ monotonicMs, wallMs }: ClockReading, now: ClockReading): number {
   return Math.max(now.monotonicMs - monotonicMs, now.wallMs - wallMs);
 }

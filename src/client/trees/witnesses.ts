@@ -32,7 +32,7 @@ export class Witnesses {
   store(request: WitnessRequest, signal: AbortSignal): Promise<void> {
     const { trackers, clock } = this.#deps;
     const post = { body: witnessRequest.encode(request), schema: witnessAnswer, timeoutMs: limits.witnessRequestMs };
-    const asked = new Set<string>();
+    const contacted = new Set<string>();
     /** Addresses by id, because a tracker may have several. */
     const stored = new Map<number, string>();
     const failures: unknown[] = [];
@@ -51,33 +51,33 @@ export class Witnesses {
         if (2 * stored.set(id, url).size > voters.length) {
           this.#winners = [...stored.values()];
           finish(resolve);
-        } else if (phase === 'all' || pending === 0) askAll();
+        } else if (phase === 'all' || pending === 0) sendToAll();
       };
       const onFailed = (error: unknown): void => {
         pending -= 1;
         failures.push(error);
         if (!isOffshoreError(error)) finish(() => reject(error));
-        else if (phase !== 'done') askAll();
+        else if (phase !== 'done') sendToAll();
       };
-      const ask = (url: string): void => {
-        if (asked.has(url)) return;
-        asked.add(url);
+      const send = (url: string): void => {
+        if (contacted.has(url)) return;
+        contacted.add(url);
         pending += 1;
-        trackers.post(url, 'witness', post, signal).then((answer) => onStored(url, answer), onFailed);
+        trackers.post(url, 'witness', post, signal).then((response) => onStored(url, response), onFailed);
       };
-      const askAll = (): void => {
+      const sendToAll = (): void => {
         phase = 'all';
-        for (const url of this.#voters ?? trackers.trackers) ask(url);
-        if (pending === 0) finish(() => reject(this.#noteFailure(failures)));
+        for (const url of this.#voters ?? trackers.trackers) send(url);
+        if (pending === 0) finish(() => reject(this.#recordFailure(failures)));
       };
-      const cancelTimer = clock.schedule(limits.witnessLateMs, askAll);
-      if (phase === 'all') askAll();
-      else this.#winners.forEach(ask);
+      const cancelTimer = clock.schedule(limits.witnessHedgeMs, sendToAll);
+      if (phase === 'all') sendToAll();
+      else this.#winners.forEach(send);
     });
   }
 
   /** A refusal concerns only one stream. */
-  #noteFailure(failures: readonly unknown[]): OffshoreError {
+  #recordFailure(failures: readonly unknown[]): OffshoreError {
     this.#voters = undefined;
     if (!failures.some((error) => isOffshoreError(error, 'busy') || isOffshoreError(error, 'aborted')))
       this.#retryMs = this.#deps.clock.monotonicMs() + limits.witnessRetryMs;

@@ -33,9 +33,9 @@ test('mkdir with group inheritance is allowed at level 1, but a transaction requ
   const layouts = { level: 1, refresh: async () => undefined };
   const level = new ClusterLevel({ layouts, clock: new ManualClock() } as never);
   const mkdir = { kind: 'make-directory', path: '/a', mode: 0o755, parents: 'must-exist', inherit: 'group' } as const;
-  await level.mustTake([mkdir], signal);
+  await level.mustSupport([mkdir], signal);
   const refusal: unknown = await level
-    .mustTake([{ kind: 'together', operations: [mkdir] }], signal)
+    .mustSupport([{ kind: 'together', operations: [mkdir] }], signal)
     .catch((error: unknown) => error);
   assert.ok(isOffshoreError(refusal, 'version-unsupported') && refusal.details['needed'] === 2);
 });

@@ -152,15 +152,15 @@ export class LayoutCache {
     signal: AbortSignal,
   ): Promise<{ readonly layout: Layout; readonly index: LogIndex }> {
     return this.#reads.run(storageClass ?? '', signal, async (inner) => {
-      const answer = await this.#trackers.read(
+      const response = await this.#trackers.read(
         'layout',
         { known: this.#layout?.version, class: storageClass },
         layoutAnswer,
         inner,
       );
-      this.#identity.learn(answer.cluster, 'layout');
-      this.#level = Math.max(this.#level, answer.level ?? 1);
-      return { layout: this.#adopt(answer.layout), index: answer.index };
+      this.#identity.learn(response.cluster, 'layout');
+      this.#level = Math.max(this.#level, response.level ?? 1);
+      return { layout: this.#adopt(response.layout), index: response.index };
     });
   }
 

@@ -23,13 +23,13 @@ export class SeederAffinity {
   }
 
   /** A preference expires unless it is renewed: its seeder may have left the cluster. */
-  noteResponse(seeder: SeederId, sentMs: number): void {
+  recordResponse(seeder: SeederId, sentMs: number): void {
     const isSlow = this.#clock.monotonicMs() - sentMs > limits.affinityReadMsMax;
     if (this.#preferred === seeder) this.#slowShare += ((isSlow ? 1 : 0) - this.#slowShare) / 8;
     if (this.#slowShare > slowShareMax) this.drop(seeder);
     if (isSlow) return;
     if (this.#preferred === undefined || sentMs >= this.#untilMs) this.#preferred = seeder;
-    if (this.#preferred === seeder) this.#untilMs = sentMs + limits.latencyBelievedMs;
+    if (this.#preferred === seeder) this.#untilMs = sentMs + limits.latencyExpiryMs;
   }
 
   drop(seeder: SeederId): void {

@@ -16,7 +16,7 @@ import type { ErasureCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
 import { midstatesHeader, packMidstatesHeader } from '../../protocol/midstates.ts';
-import { type PageLine, pagesProtocol } from '../../protocol/page-frame.ts';
+import { type PageConnection, pagesProtocol } from '../../protocol/page-frame.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type ReadRangesRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
@@ -199,10 +199,10 @@ export class SeederClient {
   }
 
   /** Undefined if the seeder refuses, as one of an earlier release does. */
-  async openPageLine(seeder: SeederInfo, signal: AbortSignal): Promise<PageLine | undefined> {
+  async openPageLine(seeder: SeederInfo, signal: AbortSignal): Promise<PageConnection | undefined> {
     const headers = { ...this.#identity.headers(), connection: 'Upgrade', upgrade: pagesProtocol };
     const message: Message = { to: seeder.url, method: 'GET', path: pathTo('readPages'), headers, body: [] };
-    return (await sendWithin(message, limits.pagesLateMs, { send: this.#send, clock: this.#clock }, signal)).line;
+    return (await sendWithin(message, limits.pageReadTimeoutMs, { send: this.#send, clock: this.#clock }, signal)).line;
   }
 
   async #read(seeder: SeederInfo, chunk: ChunkRef, shard: number | undefined, signal: AbortSignal): Promise<Uint8Array> {
@@ -255,7 +255,7 @@ export class SeederClient {
 }
 
 function smallLateMs(latency: Latency): number {
-  return Math.max(limits.smallCallLateMsMin, 4 * (latency.p95() ?? limits.hedgeReadMsUnknown / 4));
+  return Math.max(limits.smallCallFailoverMsMin, 4 * (latency.p95() ?? limits.hedgeReadMsUnknown / 4));
 }
 
 /** Refusals of a seeder that is well: the layout moved on, it never had the chunk, the others are away. */

@@ -12,20 +12,20 @@ import { type ClusterStatus, clusterStatus } from '../../protocol/status-api.ts'
 import { mustParse } from '../../protocol/schema/fits.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';
 
-export interface SilentTracker {
+export interface UnresponsiveTracker {
   readonly url: string;
   readonly reason: string;
 }
 
-export type ClusterLook =
+export type ClusterProbe =
   /** The status from one tracker, preferably one that knows the leader. */
   | { readonly kind: 'status'; readonly status: ClusterStatus }
   /** No tracker responds. */
-  | { readonly kind: 'silent'; readonly trackers: readonly SilentTracker[] };
+  | { readonly kind: 'silent'; readonly trackers: readonly UnresponsiveTracker[] };
 
 export class TrackerContact {
   readonly #clock: Clock;
-  #ask: ((signal: AbortSignal) => Promise<ClusterLook>) | undefined;
+  #probe: ((signal: AbortSignal) => Promise<ClusterProbe>) | undefined;
   /** The time of the first request since a tracker last served one. */
   #waitingSinceMs: number | undefined;
 
@@ -34,14 +34,14 @@ export class TrackerContact {
   }
 
   /** Wraps `send` to observe its requests. */
-  through(trackers: readonly string[], send: Send): Send {
-    this.#ask = (signal) => lookAt(trackers, { send, clock: this.#clock }, signal);
+  wrap(trackers: readonly string[], send: Send): Send {
+    this.#probe = (signal) => probeTrackers(trackers, { send, clock: this.#clock }, signal);
     return async (message, signal) => {
       if (!isForTracker(message)) return send(message, signal);
       this.#waitingSinceMs ??= this.#clock.monotonicMs();
-      const answer = await send(message, signal);
-      if (isDone(answer)) this.#waitingSinceMs = undefined;
-      return answer;
+      const response = await send(message, signal);
+      if (isServed(response)) this.#waitingSinceMs = undefined;
+      return response;
     };
   }
 
@@ -51,8 +51,8 @@ export class TrackerContact {
   }
 
   /** Undefined if this client has not been connected to trackers yet. */
-  async look(signal: AbortSignal): Promise<ClusterLook | undefined> {
-    return this.#ask?.(signal);
+  async probe(signal: AbortSignal): Promise<ClusterProbe | undefined> {
+    return this.#probe?.(signal);
   }
 }
 
@@ -61,21 +61,21 @@ function isForTracker({ path }: Message): boolean {
 }
 
 /** 421: the tracker is not the leader. 5xx: it is unavailable. Any other error counts as served. */
-function isDone({ status }: Answer): boolean {
+function isServed({ status }: Answer): boolean {
   return status < 500 && status !== 421;
 }
 
-async function lookAt(
+async function probeTrackers(
   trackers: readonly string[],
   deps: { readonly send: Send; readonly clock: Clock },
   signal: AbortSignal,
-): Promise<ClusterLook> {
-  const silent: SilentTracker[] = [];
-  const found: ClusterStatus[] = [];
-  const ask = async (url: string, inner: AbortSignal): Promise<void> => {
+): Promise<ClusterProbe> {
+  const unresponsive: UnresponsiveTracker[] = [];
+  const statuses: ClusterStatus[] = [];
+  const fetchStatus = async (url: string, inner: AbortSignal): Promise<void> => {
     try {
       const message = { to: url, method: 'GET', path: pathTo('status'), headers: {}, body: [] } as const;
-      found.push(
+      statuses.push(
         mustParse(
           mustSucceed(await sendWithin(message, limits.clusterLookMsMax, deps, inner), url),
           clusterStatus,
@@ -85,10 +85,10 @@ async function lookAt(
     } catch (error) {
       if (!isOffshoreError(error) || inner.aborted) throw error;
       const { reason } = error.details;
-      silent.push({ url, reason: typeof reason === 'string' ? reason : error.message });
+      unresponsive.push({ url, reason: typeof reason === 'string' ? reason : error.message });
     }
   };
-  await mapLimit(trackers, limits.pingsInFlight, ask, signal);
-  const status = found.find(({ leader }) => leader !== undefined) ?? found[0];
-  return status === undefined ? { kind: 'silent', trackers: silent } : { kind: 'status', status };
+  await mapLimit(trackers, limits.pingsInFlight, fetchStatus, signal);
+  const status = statuses.find(({ leader }) => leader !== undefined) ?? statuses[0];
+  return status === undefined ? { kind: 'silent', trackers: unresponsive } : { kind: 'status', status };
 }

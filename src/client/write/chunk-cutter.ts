@@ -9,15 +9,15 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { BudgetShare } from './budget-share.ts';
 import type { FileSource, UploadSource } from '../remote-files.ts';
-import type { PieceMemory } from './piece-memory.ts';
+import type { UploadBufferPool } from './piece-memory.ts';
 
-export interface Piece {
+export interface SourceChunk {
   readonly number: number;
   readonly bytes: Uint8Array;
   readonly release: Release;
 }
 
-export interface CutOptions {
+export interface ChunkerOptions {
   readonly path: string;
   readonly chunkBytes: number;
   /** The source's offset within its first chunk. The first piece is shorter by this much. */
@@ -25,26 +25,26 @@ export interface CutOptions {
   /** Numbers of the file's chunks to skip. The set may grow meanwhile. */
   readonly settled?: ReadonlySet<number>;
   /** Buffers for the pieces of a file. If set, any piece may be overwritten after its `release`, even a stream's. */
-  readonly memory?: PieceMemory;
+  readonly memory?: UploadBufferPool;
 }
 
-export function cut(
+export function splitIntoChunks(
   source: UploadSource,
-  options: CutOptions,
+  options: ChunkerOptions,
   budget: BudgetShare,
   signal: AbortSignal,
-): AsyncGenerator<Piece> {
+): AsyncGenerator<SourceChunk> {
   return source.kind === 'file'
-    ? cutFile(source, options, budget, signal)
-    : cutStream(source.stream, options, budget, signal);
+    ? splitFile(source, options, budget, signal)
+    : splitStream(source.stream, options, budget, signal);
 }
 
 /** Puts a peeked piece back in front of the rest, unless it has been settled since. */
 export async function* withFirst(
-  first: IteratorResult<Piece, unknown>,
-  rest: AsyncGenerator<Piece>,
+  first: IteratorResult<SourceChunk, unknown>,
+  rest: AsyncGenerator<SourceChunk>,
   settled: ReadonlySet<number> = new Set(),
-): AsyncGenerator<Piece> {
+): AsyncGenerator<SourceChunk> {
   if (first.done !== true) {
     if (settled.has(first.value.number)) first.value.release();
     else yield first.value;
@@ -63,12 +63,12 @@ export async function readPiece(
   return bytes;
 }
 
-async function* cutFile(
+async function* splitFile(
   source: FileSource,
-  options: CutOptions,
+  options: ChunkerOptions,
   budget: BudgetShare,
   signal: AbortSignal,
-): AsyncGenerator<Piece> {
+): AsyncGenerator<SourceChunk> {
   const { chunkBytes, skew = 0, settled } = options;
   const memory = source.bytes > chunkBytes ? options.memory : undefined;
   const leave = memory?.join();
@@ -78,11 +78,11 @@ async function* cutFile(
       const bytes = end - offset;
       if (settled?.has(number) !== true) {
         const release = await budget.acquire(bytes, signal);
-        const place = memory?.take(release);
+        const pooled = memory?.take(release);
         yield {
           number,
-          bytes: await readPiece(source, { path: options.path, offset, bytes }, place?.into),
-          release: place?.release ?? release,
+          bytes: await readPiece(source, { path: options.path, offset, bytes }, pooled?.into),
+          release: pooled?.release ?? release,
         };
       }
       offset = end;
@@ -96,51 +96,52 @@ async function* cutFile(
  * The unfinished chunk is not charged to the budget, or slow streams would exhaust it and none could finish. Its buffer
  * grows as bytes arrive; once a stream has delivered a whole chunk, it gets full-size buffers.
  */
-async function* cutStream(
+async function* splitStream(
   stream: AsyncIterable<Uint8Array>,
-  options: CutOptions,
+  options: ChunkerOptions,
   budget: BudgetShare,
   signal: AbortSignal,
-): AsyncGenerator<Piece> {
-  let open: Uint8Array = emptyBytes;
+): AsyncGenerator<SourceChunk> {
+  let buffer: Uint8Array = emptyBytes;
   let filled = 0;
   let number = 0;
-  let room = options.chunkBytes - (options.skew ?? 0);
+  let capacity = options.chunkBytes - (options.skew ?? 0);
   for await (const part of stream) {
     for (let at = 0; at < part.length; ) {
-      const taken = Math.min(part.length - at, room - filled);
-      if (filled + taken > open.length) {
-        const wanted = number > 0 ? room : Math.max(limits.streamBufferBytesMin, 4 * open.length, filled + taken);
-        const pooled = wanted >= room && options.memory !== undefined ? chunkBuffers.take(room) : undefined;
-        const grown = pooled ?? new Uint8Array(Math.min(room, wanted));
-        grown.set(open.subarray(0, filled));
-        open = grown;
+      const taken = Math.min(part.length - at, capacity - filled);
+      if (filled + taken > buffer.length) {
+        const newSize =
+          number > 0 ? capacity : Math.max(limits.streamBufferBytesMin, 4 * buffer.length, filled + taken);
+        const pooled = newSize >= capacity && options.memory !== undefined ? chunkBuffers.take(capacity) : undefined;
+        const grown = pooled ?? new Uint8Array(Math.min(capacity, newSize));
+        grown.set(buffer.subarray(0, filled));
+        buffer = grown;
       }
-      open.set(part.subarray(at, at + taken), filled);
+      buffer.set(part.subarray(at, at + taken), filled);
       filled += taken;
       at += taken;
-      if (filled < room) continue;
-      yield { number, bytes: open, release: returning(open, await budget.acquire(room, signal)) };
-      open = emptyBytes;
+      if (filled < capacity) continue;
+      yield { number, bytes: buffer, release: releaseWithBuffer(buffer, await budget.acquire(capacity, signal)) };
+      buffer = emptyBytes;
       filled = 0;
       number += 1;
-      room = options.chunkBytes;
+      capacity = options.chunkBytes;
     }
   }
   if (filled > 0)
     yield {
       number,
-      bytes: open.subarray(0, filled),
-      release: returning(open, await budget.acquire(open.length, signal)),
+      bytes: buffer.subarray(0, filled),
+      release: releaseWithBuffer(buffer, await budget.acquire(buffer.length, signal)),
     };
 }
 
 /** A release may be called twice, and by then the buffer may belong to another reader. */
-function returning(bytes: Uint8Array, release: Release): Release {
-  let held: Uint8Array | undefined = bytes;
+function releaseWithBuffer(bytes: Uint8Array, release: Release): Release {
+  let owned: Uint8Array | undefined = bytes;
   return () => {
-    if (held !== undefined) chunkBuffers.giveBack(held);
-    held = undefined;
+    if (owned !== undefined) chunkBuffers.release(owned);
+    owned = undefined;
     release();
   };
 }

@@ -4,18 +4,18 @@ import { KiB, limits } from '../../base/limits.ts';
 import type { FileContent, Operation, Outcome } from '../../model/operation.ts';
 import { refused } from '../../../test/contract/file-outcomes.ts';
 import { type FakeWorld, fakeWorld, patternBytes, readAll } from '../../../test/support/fake-client.ts';
-import type { SmallFile } from '../held-tree.ts';
+import type { SmallFileToStore } from '../held-tree.ts';
 import { allShortcuts } from './shortcuts.ts';
 
 const pack = 'POST /v1/chunks/pack';
 
-function store(world: FakeWorld, files: readonly SmallFile[]): Promise<readonly FileContent[]> {
+function store(world: FakeWorld, files: readonly SmallFileToStore[]): Promise<readonly FileContent[]> {
   return world.drive(world.files.contents.storeSmall(files, world.signal));
 }
 
 function publish(
   world: FakeWorld,
-  files: readonly SmallFile[],
+  files: readonly SmallFileToStore[],
   contents: readonly FileContent[],
 ): Promise<readonly Outcome[]> {
   const operations = files.map(({ path }, at): Operation => {
@@ -26,7 +26,7 @@ function publish(
   return world.drive(world.files.run(operations, { signal: world.signal }));
 }
 
-function filesOf(sizes: readonly number[], directory = '/t'): readonly SmallFile[] {
+function filesOf(sizes: readonly number[], directory = '/t'): readonly SmallFileToStore[] {
   return sizes.map((size, i) => ({ path: `${directory}/f${i}`, bytes: patternBytes(size, i + 1) }));
 }
 

@@ -10,41 +10,41 @@ import { limits } from '../../base/limits.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { FileContent } from '../../model/operation.ts';
 import { planPacks } from '../core/pack-plan.ts';
-import type { ContentStore, SmallFile } from '../held-tree.ts';
+import type { ContentStore, SmallFileToStore } from '../held-tree.ts';
 import { BudgetShare } from './budget-share.ts';
-import type { HeldFileClass } from './held-file-class.ts';
+import type { LeasedFileClass } from './held-file-class.ts';
 import { noShortcuts, type Shortcuts } from './shortcuts.ts';
-import { type NamedBytes, nameBytes, storeContents } from './small-contents.ts';
-import { contentOfBytes, contentOfChunk } from './source-content.ts';
+import { type HashedBytes, hashBytes, storeContents } from './small-contents.ts';
+import { contentIdOfBytes, contentIdOfChunk } from './source-content.ts';
 import type { UploadContext } from './upload-context.ts';
 
 const groupBounds = { bytes: limits.treeGroupBytesMax, chunks: limits.treeGroupFilesMax } as const;
 
 export class ClusterContents implements ContentStore {
   readonly #context: UploadContext;
-  readonly #classes: HeldFileClass;
+  readonly #classes: LeasedFileClass;
   /** Memoizes hashes, because `idOf` and `storeSmall` hash the same bytes. */
-  readonly #naming: UploadContext;
-  readonly #names = new WeakMap<Uint8Array, ChunkId>();
+  readonly #memoizedContext: UploadContext;
+  readonly #chunkIds = new WeakMap<Uint8Array, ChunkId>();
 
-  constructor(deps: { readonly context: UploadContext; readonly classes: HeldFileClass }) {
+  constructor(deps: { readonly context: UploadContext; readonly classes: LeasedFileClass }) {
     this.#context = deps.context;
     this.#classes = deps.classes;
-    this.#naming = { ...deps.context, hasher: memoized(deps.context.hasher, this.#names) };
+    this.#memoizedContext = { ...deps.context, hasher: memoized(deps.context.hasher, this.#chunkIds) };
   }
 
   async storeSmall(
-    files: readonly SmallFile[],
+    files: readonly SmallFileToStore[],
     signal: AbortSignal,
     shortcuts = noShortcuts,
   ): Promise<readonly FileContent[]> {
     const { chunkBytes } = this.#context;
-    const long = files.find(({ bytes }) => bytes.length > chunkBytes);
-    if (long !== undefined) {
+    const oversized = files.find(({ bytes }) => bytes.length > chunkBytes);
+    if (oversized !== undefined) {
       const message = `Cannot store a file larger than ${chunkBytes} bytes without publishing it`;
       throw new OffshoreError(
         'file-too-large',
-        { path: long.path, hint: 'Use a regular upload instead.' },
+        { path: oversized.path, hint: 'Use a regular upload instead.' },
         { message },
       );
     }
@@ -59,19 +59,19 @@ export class ClusterContents implements ContentStore {
   }
 
   idOf(bytes: Uint8Array): Promise<ContentId> {
-    return contentOfBytes(bytes, this.#naming);
+    return contentIdOfBytes(bytes, this.#memoizedContext);
   }
 
   maybeIdAtOnce(bytes: Uint8Array): ContentId | undefined {
     const { chunkBytes, sha256 } = this.#context;
     if (bytes.length === 0 || bytes.length > Math.min(chunkBytes, limits.hashInlineBytesMax)) return undefined;
     const chunk = toHex(sha256([bytes])) as ChunkId;
-    this.#names.set(bytes, chunk);
-    return contentOfChunk(bytes, chunk, this.#context);
+    this.#chunkIds.set(bytes, chunk);
+    return contentIdOfChunk(bytes, chunk, this.#context);
   }
 
   async #storeGroup(
-    files: readonly SmallFile[],
+    files: readonly SmallFileToStore[],
     shortcuts: Shortcuts,
     signal: AbortSignal,
   ): Promise<readonly FileContent[]> {
@@ -85,18 +85,18 @@ export class ClusterContents implements ContentStore {
         ),
         signal,
       );
-      const named = await mapLimit(
+      const hashed = await mapLimit(
         files,
         limits.smallReadsMax,
-        (file, inner) => nameBytes(file.bytes, () => this.#classes.of(file, inner), this.#naming),
+        (file, inner) => hashBytes(file.bytes, () => this.#classes.of(file, inner), this.#memoizedContext),
         signal,
       );
-      const contents = new Map<NamedBytes, FileContent>();
-      for (const attempted of await storeContents(named, this.#context, signal, shortcuts)) {
-        if ('error' in attempted) throw attempted.error;
-        contents.set(attempted.loaded, attempted.content);
+      const contents = new Map<HashedBytes, FileContent>();
+      for (const result of await storeContents(hashed, this.#context, signal, shortcuts)) {
+        if ('error' in result) throw result.error;
+        contents.set(result.loaded, result.content);
       }
-      return named.map((each) => mustExist(contents.get(each), 'every file has content'));
+      return hashed.map((each) => mustExist(contents.get(each), 'every file has content'));
     } finally {
       budget[Symbol.dispose]();
     }
@@ -104,13 +104,13 @@ export class ClusterContents implements ContentStore {
 }
 
 /** For arrays that never change. */
-function memoized(hasher: ChunkHasher, names: WeakMap<Uint8Array, ChunkId>): ChunkHasher {
+function memoized(hasher: ChunkHasher, chunkIds: WeakMap<Uint8Array, ChunkId>): ChunkHasher {
   return {
     hash: (bytes) => hasher.hash(bytes),
     name: async (bytes) => {
-      const name = names.get(bytes) ?? (await hasher.name(bytes));
-      names.set(bytes, name);
-      return name;
+      const chunkId = chunkIds.get(bytes) ?? (await hasher.name(bytes));
+      chunkIds.set(bytes, chunkId);
+      return chunkId;
     },
   };
 }

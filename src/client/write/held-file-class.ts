@@ -9,50 +9,50 @@ import { limits } from '../../base/limits.ts';
 import { defaultClass, formatStorageClass } from '../../model/storage-class.ts';
 import { nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { FilePlace } from '../held-tree.ts';
+import type { FileDestination } from '../held-tree.ts';
 import { parentOf } from './new-file-class.ts';
 
-interface Believed {
+interface CachedClass {
   readonly storageClass: string;
   readonly isKnown: boolean;
   readonly untilMs: number;
 }
 
-export class HeldFileClass {
+export class LeasedFileClass {
   readonly #trackers: TrackerClient;
   readonly #clock: Clock;
-  readonly #believed = new Map<string, Believed>();
-  readonly #asking = new Coalesce<string, Believed>();
+  readonly #cache = new Map<string, CachedClass>();
+  readonly #inFlight = new Coalesce<string, CachedClass>();
 
   constructor(deps: { readonly trackers: TrackerClient; readonly clock: Clock }) {
     this.#trackers = deps.trackers;
     this.#clock = deps.clock;
   }
 
-  async of({ path, classDirectory = parentOf(path) }: FilePlace, signal: AbortSignal): Promise<string> {
-    return (await this.#inside(classDirectory, signal)).storageClass;
+  async of({ path, classDirectory = parentOf(path) }: FileDestination, signal: AbortSignal): Promise<string> {
+    return (await this.#lookup(classDirectory, signal)).storageClass;
   }
 
-  async #inside(directory: string, signal: AbortSignal): Promise<Believed> {
-    const believed = this.#believed.get(directory);
-    if (believed !== undefined && believed.untilMs > this.#clock.monotonicMs()) return believed;
-    return this.#asking.run(directory, signal, async (inner) => {
-      const above = directory === '/' ? undefined : await this.#inside(parentOf(directory), inner);
-      const found = above?.isKnown === false ? above : await this.#ask(directory, above, inner);
-      if (this.#believed.size >= limits.newFileClassesKept) this.#believed.clear();
-      this.#believed.set(directory, found);
+  async #lookup(directory: string, signal: AbortSignal): Promise<CachedClass> {
+    const cached = this.#cache.get(directory);
+    if (cached !== undefined && cached.untilMs > this.#clock.monotonicMs()) return cached;
+    return this.#inFlight.run(directory, signal, async (inner) => {
+      const parent = directory === '/' ? undefined : await this.#lookup(parentOf(directory), inner);
+      const found = parent?.isKnown === false ? parent : await this.#fetch(directory, parent, inner);
+      if (this.#cache.size >= limits.newFileClassesKept) this.#cache.clear();
+      this.#cache.set(directory, found);
       return found;
     });
   }
 
-  async #ask(directory: string, above: Believed | undefined, signal: AbortSignal): Promise<Believed> {
+  async #fetch(directory: string, parent: CachedClass | undefined, signal: AbortSignal): Promise<CachedClass> {
     const untilMs = this.#clock.monotonicMs() + limits.newFileClassMs;
-    const inherited = above?.storageClass ?? formatStorageClass(defaultClass);
+    const inherited = parent?.storageClass ?? formatStorageClass(defaultClass);
     try {
-      const answer = await this.#trackers.read('node', { path: directory, follow: 'never' }, nodeAnswer, signal);
+      const response = await this.#trackers.read('node', { path: directory, follow: 'never' }, nodeAnswer, signal);
       // The trackers still see a previous entry of that name.
-      if (answer.node.kind !== 'directory') return { storageClass: inherited, isKnown: false, untilMs };
-      return { storageClass: answer.newFileClass ?? inherited, isKnown: true, untilMs };
+      if (response.node.kind !== 'directory') return { storageClass: inherited, isKnown: false, untilMs };
+      return { storageClass: response.newFileClass ?? inherited, isKnown: true, untilMs };
     } catch (error) {
       if (!isOffshoreError(error, 'not-found')) throw error;
       return { storageClass: inherited, isKnown: false, untilMs };

@@ -6,21 +6,21 @@ import type { FileSource, RemoteFile } from '../../client/remote-files.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import { concatBytes } from '../../base/bytes.ts';
 
-export interface Piece extends ByteRange {
+export interface SourceRange extends ByteRange {
   readonly file: RemoteFile;
 }
 
-export function joinedSource(pieces: readonly Piece[], signal: AbortSignal): FileSource {
+export function joinedSource(ranges: readonly SourceRange[], signal: AbortSignal): FileSource {
   const offsets: number[] = [];
   let bytes = 0;
-  for (const { start, end } of pieces) {
+  for (const { start, end } of ranges) {
     offsets.push(bytes);
     bytes += end - start;
   }
   const read = async (offset: number, length: number): Promise<Uint8Array> => {
     const parts: Uint8Array[] = [];
     for (let at = offsets.findLastIndex((each) => each <= offset); (offsets[at] ?? bytes) < offset + length; at += 1) {
-      const { file, start, end } = pieces[at] as Piece;
+      const { file, start, end } = ranges[at] as SourceRange;
       const shift = start - (offsets[at] ?? 0);
       for await (const part of file.read(
         { start: Math.max(start, offset + shift), end: Math.min(end, offset + length + shift) },
@@ -31,17 +31,17 @@ export function joinedSource(pieces: readonly Piece[], signal: AbortSignal): Fil
     return concatBytes(parts);
   };
   const recall = async (chunkBytes: number): Promise<ReadonlyMap<number, ManifestEntry>> => {
-    const known = new Map<number, ManifestEntry>();
-    for (const [at, { file, start, end }] of pieces.entries()) {
+    const reusable = new Map<number, ManifestEntry>();
+    for (const [at, { file, start, end }] of ranges.entries()) {
       let from = 0;
       for await (const entry of file.entries(signal)) {
         if (from + entry.bytes > end) break;
         const offset = (offsets[at] ?? 0) + from - start;
-        if (from >= start && offset % chunkBytes === 0) known.set(offset / chunkBytes, entry);
+        if (from >= start && offset % chunkBytes === 0) reusable.set(offset / chunkBytes, entry);
         from += entry.bytes;
       }
     }
-    return known;
+    return reusable;
   };
   return { kind: 'file', bytes, read, memory: { recall, note: () => undefined } };
 }

@@ -6,19 +6,19 @@ import { isZero } from '../../base/bytes.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
-import type { Piece } from './chunk-cutter.ts';
+import type { SourceChunk } from './chunk-cutter.ts';
 import type { UploadContext } from './upload-context.ts';
 
 /** Calls `mustFit` with the growing sum, so that reading stops as soon as it is too large. */
 export async function measureNewBytes(
-  pieces: AsyncIterable<Piece>,
+  pieces: AsyncIterable<SourceChunk>,
   { grant, mustFit }: { readonly grant: WriteGrant; readonly mustFit: (bytes: number) => void },
   { hasher, writer }: Pick<UploadContext, 'hasher' | 'writer'>,
   signal: AbortSignal,
 ): Promise<void> {
   const seen = new Set<ChunkId>();
   let newBytes = 0;
-  const measure = async ({ bytes, release }: Piece, inner: AbortSignal): Promise<void> => {
+  const measure = async ({ bytes, release }: SourceChunk, inner: AbortSignal): Promise<void> => {
     const chunk = await (isZero(bytes) ? undefined : hasher.name(bytes));
     release();
     if (chunk === undefined || seen.has(chunk)) return;

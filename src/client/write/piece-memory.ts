@@ -4,7 +4,7 @@
 
 import type { Release } from '../../async/semaphore.ts';
 
-export class PieceMemory {
+export class UploadBufferPool {
   readonly #bytes: number;
   readonly #free: Uint8Array[] = [];
   #users = 0;

@@ -2,11 +2,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Ino, LogIndex } from '../../base/ids.ts';
 import type { Expect, Operation, OperationId, Outcome } from '../../model/operation.ts';
-import { type Publish, publishFiles } from './publish-file.ts';
+import { type PublishFileOperation, publishFiles } from './publish-file.ts';
 import type { UploadContext } from './upload-context.ts';
 
 const path = '/f';
-const file: Publish = {
+const file: PublishFileOperation = {
   ...{ kind: 'publish', path, content: { kind: 'inline', bytes: new Uint8Array(1) }, attributes: {}, parents: 'make' },
   extended: [{ name: 'a', value: '' }, { name: 'gone' }, { name: 'b', value: '' }, { name: 'c', value: '' }],
 };

@@ -4,7 +4,7 @@
 import type { Expect, ExtendedChange, Operation, OperationId, Outcome } from '../../model/operation.ts';
 import type { UploadContext } from './upload-context.ts';
 
-export type Publish = Extract<Operation, { readonly kind: 'publish' }>;
+export type PublishFileOperation = Extract<Operation, { readonly kind: 'publish' }>;
 
 interface PublishOptions {
   readonly operationId: OperationId;
@@ -19,8 +19,8 @@ interface PublishOptions {
 
 /** Returns one outcome per file, in order: the file's own, or the outcome of a refused attribute. */
 export async function publishFiles(
-  files: readonly Publish[],
-  { after = [], labels: need = 'must-fit', ...options }: PublishOptions,
+  files: readonly PublishFileOperation[],
+  { after = [], labels: attributePolicy = 'must-fit', ...options }: PublishOptions,
   { session, level }: Pick<UploadContext, 'session' | 'level'>,
 ): Promise<readonly Outcome[]> {
   const isPlain = files.every(({ extended }) => extended === undefined);
@@ -28,40 +28,46 @@ export async function publishFiles(
     return (await session.run([...files, ...after], options)).slice(0, files.length);
   }
   const plain = files.map(({ extended: _later, ...file }) => file);
-  if (need === 'may-fail') {
-    const beside = files.flatMap(({ path, extended = [] }) => extended.map((change) => setExtended(path, change)));
-    return (await session.run([...plain, ...beside, ...after], options)).slice(0, files.length);
+  if (attributePolicy === 'may-fail') {
+    const attributeOperations = files.flatMap(({ path, extended = [] }) =>
+      extended.map((change) => setExtended(path, change)),
+    );
+    return (await session.run([...plain, ...attributeOperations, ...after], options)).slice(0, files.length);
   }
   const outcomes = (await session.run([...plain, ...after], options)).slice(0, files.length);
-  return labelled(files, outcomes, (labels) => session.run(labels, options));
+  return applyAttributes(files, outcomes, (updates) => session.run(updates, options));
 }
 
 /**
  * Sets one attribute per file in each round, conditional on the version that the previous round left: another writer
  * may have replaced the file.
  */
-async function labelled(
-  files: readonly Publish[],
+async function applyAttributes(
+  files: readonly PublishFileOperation[],
   published: readonly Outcome[],
-  run: (labels: readonly Operation[]) => Promise<readonly Outcome[]>,
+  run: (updates: readonly Operation[]) => Promise<readonly Outcome[]>,
 ): Promise<readonly Outcome[]> {
   const newest = [...published];
   for (let round = 0; ; round += 1) {
-    const labels = files.flatMap((file, at) => {
-      const operation = labelOf(file, round, newest[at]);
+    const updates = files.flatMap((file, at) => {
+      const operation = attributeOperationOf(file, round, newest[at]);
       return operation === undefined ? [] : [{ at, operation }];
     });
-    if (labels.length === 0) return published.map((outcome, at) => (newest[at]?.ok === false ? newest[at] : outcome));
-    const outcomes = await run(labels.map(({ operation }) => operation));
-    for (const [label, { at }] of labels.entries()) {
-      const outcome = outcomes[label];
+    if (updates.length === 0) return published.map((outcome, at) => (newest[at]?.ok === false ? newest[at] : outcome));
+    const outcomes = await run(updates.map(({ operation }) => operation));
+    for (const [position, { at }] of updates.entries()) {
+      const outcome = outcomes[position];
       // An attribute that is to be removed may not exist.
       if (outcome !== undefined && (outcome.ok || outcome.code !== 'no-attribute')) newest[at] = outcome;
     }
   }
 }
 
-function labelOf({ path, extended = [] }: Publish, round: number, newest: Outcome | undefined): Operation | undefined {
+function attributeOperationOf(
+  { path, extended = [] }: PublishFileOperation,
+  round: number,
+  newest: Outcome | undefined,
+): Operation | undefined {
   const change = extended[round];
   if (change === undefined || newest?.ok !== true || newest.version === undefined) return undefined;
   const { version, ino } = newest;

@@ -11,14 +11,14 @@ import type { ChunkRef } from '../core/chunk-standing.ts';
 import { readPiece } from './chunk-cutter.ts';
 import { toFileFailure } from '../file-failure.ts';
 import type { Receipt, TreeFile, TreeOutcome, UploadOptions } from '../remote-files.ts';
-import { type Publish, publishFiles } from './publish-file.ts';
-import { type Attempted, nameBytes, type NamedBytes, storeContents, type StoredFile } from './small-contents.ts';
+import { type PublishFileOperation, publishFiles } from './publish-file.ts';
+import { type FileStoreResult, hashBytes, type HashedBytes, storeContents, type StoredFile } from './small-contents.ts';
 import { publishOperation } from './upload.ts';
 import type { UploadContext } from './upload-context.ts';
 
 export type SmallFileOptions = UploadOptions & { readonly operationId: string };
 
-type LoadedFile = NamedBytes & { readonly file: TreeFile };
+type LoadedFile = HashedBytes & { readonly file: TreeFile };
 
 /** The caller must have reserved memory for all files of the group. Each is at most one chunk long. */
 export async function uploadSmallFiles(
@@ -33,20 +33,20 @@ export async function uploadSmallFiles(
     options.signal,
   );
   const outcomes: TreeOutcome[] = [];
-  let left: LoadedFile[] = [];
+  let pending: LoadedFile[] = [];
   for (const each of loaded) {
     if ('error' in each) outcomes.push({ path: each.path, ok: false, error: each.error });
-    else left.push(each);
+    else pending.push(each);
   }
-  for (let round = 0; left.length > 0; round += 1) {
-    const attempted = await storeContents(left, context, options.signal);
-    const again: LoadedFile[] = [];
-    for (const [each, outcome] of await publishAll(attempted, options, context)) {
+  for (let round = 0; pending.length > 0; round += 1) {
+    const results = await storeContents(pending, context, options.signal);
+    const toRetry: LoadedFile[] = [];
+    for (const [each, outcome] of await publishAll(results, options, context)) {
       // The trackers require a newer stamp. The bytes are still in memory, so store them again.
-      if (!outcome.ok && isOffshoreError(outcome.error, 'reupload') && round < context.retries) again.push(each);
+      if (!outcome.ok && isOffshoreError(outcome.error, 'reupload') && round < context.retries) toRetry.push(each);
       else outcomes.push(outcome);
     }
-    left = again;
+    pending = toRetry;
   }
   return outcomes;
 }
@@ -58,18 +58,18 @@ async function load(
 ): Promise<LoadedFile | { readonly path: string; readonly error: Error }> {
   try {
     const bytes = await readPiece(file.source, { path: file.path, offset: 0, bytes: file.source.bytes });
-    return { file, ...(await nameBytes(bytes, () => context.classes.of(file.path, signal), context)) };
+    return { file, ...(await hashBytes(bytes, () => context.classes.of(file.path, signal), context)) };
   } catch (error) {
     return { path: file.path, error: toFileFailure(error, signal) };
   }
 }
 
 async function publishAll(
-  attempted: readonly Attempted<LoadedFile>[],
+  results: readonly FileStoreResult<LoadedFile>[],
   options: SmallFileOptions,
   context: UploadContext,
 ): Promise<readonly (readonly [LoadedFile, TreeOutcome])[]> {
-  const stored = attempted.filter((each): each is StoredFile<LoadedFile> => !('error' in each));
+  const stored = results.filter((each): each is StoredFile<LoadedFile> => !('error' in each));
   const extended = await options.extended;
   const operations = stored.map(({ loaded: { file }, content }) =>
     publishOperation(file.path, content, {
@@ -80,7 +80,7 @@ async function publishAll(
   );
   const published = await publishBatch(operations, options, context);
   const done = stored.map((each, i) => [each.loaded, toTreeOutcome(each, published[i], options)] as const);
-  const failed = attempted.flatMap((each) =>
+  const failed = results.flatMap((each) =>
     'error' in each ? [[each.loaded, { path: each.loaded.file.path, ok: false, error: each.error }] as const] : [],
   );
   return [...done, ...failed];
@@ -88,7 +88,7 @@ async function publishAll(
 
 /** A failed batch fails only its own files, not the whole tree. */
 async function publishBatch(
-  operations: readonly Publish[],
+  operations: readonly PublishFileOperation[],
   options: SmallFileOptions,
   context: UploadContext,
 ): Promise<readonly Outcome[]> {
@@ -111,9 +111,9 @@ function toTreeOutcome(
 ): TreeOutcome {
   const { path } = stored.loaded.file;
   const { bytes } = stored.loaded;
-  const known = mustExist(outcome, 'every operation has an outcome');
-  if (!known.ok) return { path, ok: false, error: new OffshoreError(known.code, { path, ...known.details }) };
-  const contentId = stored.content.kind === 'inline' ? known.contentId : stored.content.contentId;
+  const result = mustExist(outcome, 'every operation has an outcome');
+  if (!result.ok) return { path, ok: false, error: new OffshoreError(result.code, { path, ...result.details }) };
+  const contentId = stored.content.kind === 'inline' ? result.contentId : stored.content.contentId;
   if (contentId === undefined)
     return { path, ok: false, error: new OffshoreError('bad-answer', { path, reason: 'missing content id' }) };
   const bytesShared = stored.shared ? bytes.length : 0;
@@ -124,7 +124,7 @@ function toTreeOutcome(
     bytesShared,
     chunksDone: stored.loaded.chunk === undefined ? 0 : 1,
   });
-  const receipt: Receipt = { path, bytes: bytes.length, contentId, index: known.index, ...stored.reach, bytesShared };
+  const receipt: Receipt = { path, bytes: bytes.length, contentId, index: result.index, ...stored.reach, bytesShared };
   return { path, ok: true, receipt, ...bundleOf(stored.content) };
 }
 

@@ -7,24 +7,24 @@ import type { ChunkId, ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import { BudgetShare } from './budget-share.ts';
-import { cut, type Piece } from './chunk-cutter.ts';
+import { splitIntoChunks, type SourceChunk } from './chunk-cutter.ts';
 import type { FileSource } from '../remote-files.ts';
 import type { UploadContext } from './upload-context.ts';
 
-export async function contentOfSource(
+export async function contentIdOfSource(
   source: FileSource,
   context: UploadContext,
   signal: AbortSignal,
 ): Promise<ContentId> {
   const chunkBytes = chunkBytesOf(source.bytes, context);
   const budget = new BudgetShare(context.budget);
-  const name = ({ bytes, release }: Piece): Promise<ManifestEntry> =>
+  const toEntry = ({ bytes, release }: SourceChunk): Promise<ManifestEntry> =>
     entryOf(bytes, source.bytes, context).finally(release);
   try {
     const entries = await mapLimit(
-      cut(source, { path: '', chunkBytes }, budget, signal),
+      splitIntoChunks(source, { path: '', chunkBytes }, budget, signal),
       limits.chunksInFlightDefault,
-      name,
+      toEntry,
       signal,
     );
     return contentIdOf({ bytes: source.bytes, chunkBytes, entries }, context.sha256);
@@ -34,7 +34,7 @@ export async function contentOfSource(
 }
 
 /** The same for a file that is in memory. */
-export async function contentOfBytes(bytes: Uint8Array, context: UploadContext): Promise<ContentId> {
+export async function contentIdOfBytes(bytes: Uint8Array, context: UploadContext): Promise<ContentId> {
   const chunkBytes = chunkBytesOf(bytes.length, context);
   const entries: ManifestEntry[] = [];
   for (let at = 0; at < bytes.length; at += chunkBytes)
@@ -45,7 +45,7 @@ export async function contentOfBytes(bytes: Uint8Array, context: UploadContext):
 }
 
 /** The same without waiting, for a file of exactly one chunk. */
-export function contentOfChunk(bytes: Uint8Array, chunk: ChunkId, context: UploadContext): ContentId {
+export function contentIdOfChunk(bytes: Uint8Array, chunk: ChunkId, context: UploadContext): ContentId {
   const { length } = bytes;
   const entry: ManifestEntry = isHole(bytes, length)
     ? { kind: 'hole', bytes: length }

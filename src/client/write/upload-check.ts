@@ -22,7 +22,7 @@ export class UploadCheck {
   readonly #context: Pick<UploadContext, 'trackers' | 'classes'>;
   /** Lengths up to this need no new request. */
   #allowedBytes: number = limits.uncheckedBytesMax;
-  #roomBytes = Number.POSITIVE_INFINITY;
+  #freeBytes = Number.POSITIVE_INFINITY;
 
   constructor(options: UploadCheckOptions, context: Pick<UploadContext, 'trackers' | 'classes'>) {
     this.#options = options;
@@ -30,8 +30,8 @@ export class UploadCheck {
   }
 
   /** New bytes that the seeders could take, as of the last request. */
-  get roomBytes(): number {
-    return this.#roomBytes;
+  get freeBytes(): number {
+    return this.#freeBytes;
   }
 
   /** Checks without a request. */
@@ -44,27 +44,27 @@ export class UploadCheck {
     if (this.allows(bytes)) return;
     const { path, scope, ino } = this.#options;
     mustFit(path, bytes, limits.chunkBytesMax);
-    const answer = await this.#ask(signal);
-    const outcome = answer?.outcome;
+    const response = await this.#requestCheck(signal);
+    const outcome = response?.outcome;
     if (outcome?.ok === false && (scope === 'all' || (outcome.code === 'quota-exceeded' && ino === undefined)))
       throw new OffshoreError(outcome.code, { path, ...outcome.details });
-    const quota = ino === undefined || (outcome?.ok === true && outcome.ino === ino) ? answer?.quota : undefined;
+    const quota = ino === undefined || (outcome?.ok === true && outcome.ino === ino) ? response?.quota : undefined;
     if (quota !== undefined && bytes > quota.fileBytesMax) {
       const hint = `${quota.tree} is limited to ${quota.bytes} bytes: see \`quota\`.`;
       throw new OffshoreError('quota-exceeded', { path, bytes: quota.bytes, tree: quota.tree, hint });
     }
     this.#allowedBytes = quota?.fileBytesMax ?? limits.fileBytesMax;
-    this.#roomBytes = answer?.roomBytes ?? Number.POSITIVE_INFINITY;
+    this.#freeBytes = response?.roomBytes ?? Number.POSITIVE_INFINITY;
   }
 
   /** Call after `mustAllow`. Throws `disk-full` if the seeders have no space for this many new bytes. */
   mustFit(bytes: number): void {
-    if (bytes <= this.#roomBytes) return;
+    if (bytes <= this.#freeBytes) return;
     const message = 'No space left on device: the file is larger than the free space on the seeders';
-    throw new OffshoreError('disk-full', { path: this.#options.path, roomBytes: this.#roomBytes }, { message });
+    throw new OffshoreError('disk-full', { path: this.#options.path, roomBytes: this.#freeBytes }, { message });
   }
 
-  async #ask(signal: AbortSignal): Promise<CheckUploadAnswer | undefined> {
+  async #requestCheck(signal: AbortSignal): Promise<CheckUploadAnswer | undefined> {
     const { path, parents = 'must-exist', expect, follow } = this.#options;
     const storageClass = this.#options.storageClass ?? (await this.#context.classes.of(path, signal));
     const request: CheckUploadRequest = {

@@ -13,7 +13,7 @@ import type { Reach } from '../core/reach.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { LayoutCache } from '../wire/layout-cache.ts';
 import type { NewFileClass } from './new-file-class.ts';
-import type { PieceMemory } from './piece-memory.ts';
+import type { UploadBufferPool } from './piece-memory.ts';
 import type { ClientSession } from '../wire/session.ts';
 
 export interface UploadContext {
@@ -33,7 +33,7 @@ export interface UploadContext {
   /** Limits the bytes of chunks in memory across all uploads. */
   readonly budget: Semaphore;
   /** The buffers for chunks of large files. */
-  readonly memory: PieceMemory;
+  readonly memory: UploadBufferPool;
   readonly chunkBytes: number;
   /** How often chunks are sent again after `reupload`. */
   readonly retries: number;

@@ -10,7 +10,7 @@ import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import type { ExtendedChange, FileContent, Operation, OperationId, Outcome } from '../../model/operation.ts';
 import { abandonChunks, isRefusal } from './abandon.ts';
 import { BudgetShare } from './budget-share.ts';
-import { cut, readPiece, type Piece, withFirst } from './chunk-cutter.ts';
+import { splitIntoChunks, readPiece, type SourceChunk, withFirst } from './chunk-cutter.ts';
 import type { Holders, NamedChunk } from './chunk-writer.ts';
 import { closeUpload } from './close-upload.ts';
 import { chunkCount, pageOfChunk } from '../core/chunk-plan.ts';
@@ -20,7 +20,7 @@ import { measureNewBytes } from './new-bytes.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import { randomId } from '../../base/random-id.ts';
 import type { Receipt, UploadOptions, UploadSource } from '../remote-files.ts';
-import { type Publish, publishFiles } from './publish-file.ts';
+import { type PublishFileOperation, publishFiles } from './publish-file.ts';
 import { mustBeDone } from '../wire/session.ts';
 import { sendChunk, storeChunk, type StoredEntry } from './store-chunk.ts';
 import { TouchQueue } from './touch-queue.ts';
@@ -34,7 +34,7 @@ export async function upload(source: UploadSource, path: string, options: Upload
   if (quick !== undefined) return quick;
   const budget = new BudgetShare(context.budget);
   const settled = new Set<number>();
-  const pieces = cut(source, { path, chunkBytes: context.chunkBytes, settled, memory: context.memory }, budget, options.signal);
+  const pieces = splitIntoChunks(source, { path, chunkBytes: context.chunkBytes, settled, memory: context.memory }, budget, options.signal);
   try {
     // All of its chunks may be known, and then none is read.
     const isJoined = source.kind === 'file' && source.memory !== undefined && source.bytes > limits.inlineBytesMax && options.publish !== undefined;
@@ -87,14 +87,14 @@ async function mustBeStorable(
   const { signal } = options;
   const { bytes = 0 } = source;
   await check.mustAllow(bytes, signal);
-  if (source.kind === 'stream' || bytes <= check.roomBytes) return check.mustFit(bytes);
+  if (source.kind === 'stream' || bytes <= check.freeBytes) return check.mustFit(bytes);
   const grant = await context.layouts.grant(options.storageClass ?? await context.classes.of(path, signal), signal);
-  const pieces = cut(source, { path, chunkBytes: context.chunkBytes, memory: context.memory }, budget, signal);
+  const pieces = splitIntoChunks(source, { path, chunkBytes: context.chunkBytes, memory: context.memory }, budget, signal);
   await measureNewBytes(pieces, { grant, mustFit: (newBytes) => check.mustFit(newBytes) }, context, signal);
 }
 
 /** Stops a stream of unknown length at its quota. */
-async function* checked(pieces: AsyncGenerator<Piece>, check: UploadCheck, signal: AbortSignal): AsyncGenerator<Piece> {
+async function* checked(pieces: AsyncGenerator<SourceChunk>, check: UploadCheck, signal: AbortSignal): AsyncGenerator<SourceChunk> {
   let bytes = 0;
   for await (const piece of pieces) {
     bytes += piece.bytes.length;
@@ -106,7 +106,7 @@ async function* checked(pieces: AsyncGenerator<Piece>, check: UploadCheck, signa
 /** The operation that makes a file of this content visible. */
 export function publishOperation(
   path: string, content: FileContent, options: Pick<UploadOptions, 'attributes' | 'parents' | 'expect' | 'follow'> & { readonly extended?: readonly ExtendedChange[] | undefined },
-): Publish {
+): PublishFileOperation {
   const { attributes = {}, parents = 'must-exist', expect, follow, extended = [] } = options;
   return {
     kind: 'publish', path, content, attributes, parents,
@@ -148,7 +148,7 @@ class Upload {
   }
 
   /** `settled` is told which chunks need not be read, before the first piece is asked for. */
-  async run(pieces: AsyncGenerator<Piece>, settled: Set<number>, budget: BudgetShare): Promise<Receipt> {
+  async run(pieces: AsyncGenerator<SourceChunk>, settled: Set<number>, budget: BudgetShare): Promise<Receipt> {
     const { signal } = this.#options;
     try {
       const storageClass = this.#options.storageClass ?? await this.#context.classes.of(this.#path, signal);
@@ -178,7 +178,7 @@ class Upload {
   }
 
   /** One chunk from bytes to durable. */
-  async #take(piece: Piece, budget: BudgetShare, signal: AbortSignal): Promise<void> {
+  async #take(piece: SourceChunk, budget: BudgetShare, signal: AbortSignal): Promise<void> {
     const { bytes, number } = piece;
     let stored: Awaited<ReturnType<typeof storeChunk>>;
     try {

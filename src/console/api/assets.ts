@@ -8,7 +8,7 @@ import type { HttpReply } from '../../http/reply.ts';
 /** Set by scripts/build/console.mjs: JSON that maps each file's path to its brotli-compressed content in base64. */
 declare const OFFSHORE_CONSOLE: string | undefined;
 
-const types: Readonly<Record<string, string>> = {
+const contentTypes: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
   js: 'text/javascript; charset=utf-8',
   css: 'text/css; charset=utf-8',
@@ -16,7 +16,7 @@ const types: Readonly<Record<string, string>> = {
 };
 
 /** Allows only our own scripts, and no conversion of strings to HTML: attackers choose file names. */
-const policy = [
+const contentSecurityPolicy = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self'",
@@ -31,8 +31,8 @@ const policy = [
   "trusted-types 'none'",
 ].join('; ');
 
-let packed: Map<string, string> | undefined;
-const encoded = new Map<string, Buffer>();
+let embeddedAssets: Map<string, string> | undefined;
+const encodedCache = new Map<string, Buffer>();
 
 export function isPagePath(path: string): boolean {
   return /^\/(?:$|(?:browse|search|activity|trash|links|connect|cluster)(?:\/|$))/.test(path);
@@ -40,46 +40,46 @@ export function isPagePath(path: string): boolean {
 
 /** Undefined if the path is not an asset of the console. */
 export function assetReply({ path, header, base }: HttpRequest): HttpReply | undefined {
-  packed ??= new Map(
+  embeddedAssets ??= new Map(
     Object.entries(
       JSON.parse(typeof OFFSHORE_CONSOLE === 'string' ? OFFSHORE_CONSOLE : '{}') as Record<string, string>,
     ),
   );
   const name = isPagePath(path) ? '/page.html' : path;
-  const base64 = packed.get(name);
+  const base64 = embeddedAssets.get(name);
   if (base64 === undefined) return undefined;
   // Browsers accept brotli only over TLS and from localhost.
-  const coding = ['br', 'gzip'].find((each) => header('accept-encoding')?.includes(each));
-  const isMoved = name === '/page.html' && base !== '';
-  const bytes = isMoved
-    ? pageBelow(base, base64)
-    : (encoded.get(`${coding} ${name}`) ?? inCoding(Buffer.from(base64, 'base64'), coding));
-  if (!isMoved) encoded.set(`${coding} ${name}`, bytes);
-  const keeping =
+  const encoding = ['br', 'gzip'].find((each) => header('accept-encoding')?.includes(each));
+  const needsBasePath = name === '/page.html' && base !== '';
+  const bytes = needsBasePath
+    ? pageWithBasePath(base, base64)
+    : (encodedCache.get(`${encoding} ${name}`) ?? transcode(Buffer.from(base64, 'base64'), encoding));
+  if (!needsBasePath) encodedCache.set(`${encoding} ${name}`, bytes);
+  const extraHeaders =
     name === '/page.html'
-      ? { 'content-security-policy': policy }
+      ? { 'content-security-policy': contentSecurityPolicy }
       : { 'cache-control': 'public, max-age=31536000, immutable' };
   return {
     status: 200,
     headers: {
-      'content-type': types[name.replace(/^.*\./, '')],
-      'content-encoding': isMoved ? undefined : coding,
+      'content-type': contentTypes[name.replace(/^.*\./, '')],
+      'content-encoding': needsBasePath ? undefined : encoding,
       'content-length': String(bytes.length),
       vary: 'accept-encoding',
-      ...keeping,
+      ...extraHeaders,
     },
     body: [bytes],
   };
 }
 
 /** The scripts find the base path in their own URL, so only the HTML needs it. */
-function pageBelow(base: string, base64: string): Buffer {
-  const escaped = base.replace(/[&"<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+function pageWithBasePath(base: string, base64: string): Buffer {
+  const escaped = base.replace(/[&"<>]/g, (character) => `&#${character.charCodeAt(0)};`);
   const page = brotliDecompressSync(Buffer.from(base64, 'base64')).toString();
   return Buffer.from(page.replaceAll('"/assets/', () => `"${escaped}/assets/`));
 }
 
-function inCoding(brotli: Buffer, coding: string | undefined): Buffer {
-  if (coding === 'br') return brotli;
-  return coding === 'gzip' ? gzipSync(brotliDecompressSync(brotli)) : brotliDecompressSync(brotli);
+function transcode(brotli: Buffer, encoding: string | undefined): Buffer {
+  if (encoding === 'br') return brotli;
+  return encoding === 'gzip' ? gzipSync(brotliDecompressSync(brotli)) : brotliDecompressSync(brotli);
 }

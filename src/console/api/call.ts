@@ -8,9 +8,9 @@ import { isWellFormed } from '../../base/utf8.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
-import type { Minute } from '../../observe/last-day.ts';
+import type { MinuteMetrics } from '../../observe/last-day.ts';
 
-export interface Me {
+export interface CurrentUser {
   readonly name: string;
   readonly uid: number;
   readonly gid: number;
@@ -20,51 +20,51 @@ export interface Me {
   readonly key: string | undefined;
 }
 
-export interface Caller {
+export interface ConsoleCallContext {
   readonly files: RemoteFiles;
-  readonly me: Me;
+  readonly me: CurrentUser;
   readonly signal: AbortSignal;
   /** Charges memory to the user until the call ends. Throws `overloaded`. */
   readonly reserve: (bytes: number) => void;
   /** The name of this gateway, and its requests of the last day. */
-  readonly ownLoad: () => { readonly name: string; readonly minutes: readonly Minute[] };
+  readonly gatewayLoad: () => { readonly name: string; readonly minutes: readonly MinuteMetrics[] };
   /** Identifies this call's changes in the log. */
   readonly operationId: string;
-  readonly drawKey: () => KeyPair & { readonly hash: string };
+  readonly generateKey: () => KeyPair & { readonly hash: string };
   /** The files at a point in time, or the current files without one. Valid until the call completes. */
   readonly filesAt: (moment: string | undefined) => Promise<RemoteFiles>;
 }
 
-export interface Call<Ask, Line> {
-  readonly who: Me['rank'];
+export interface ConsoleCall<Ask, Line> {
+  readonly who: CurrentUser['rank'];
   /** Throws `bad-request` for an invalid body. */
-  run(ask: Ask, caller: Caller): AsyncIterable<Line>;
+  run(params: Ask, context: ConsoleCallContext): AsyncIterable<Line>;
 }
 
 /** Defines a call that responds with many lines. */
-export function lines<const Entries extends v.ObjectEntries, Line>(
-  who: Me['rank'],
+export function streamingCall<const Entries extends v.ObjectEntries, Line>(
+  who: CurrentUser['rank'],
   entries: Entries,
-  run: (ask: v.InferOutput<v.ObjectSchema<Entries, undefined>>, caller: Caller) => AsyncIterable<Line>,
-): Call<v.InferInput<v.ObjectSchema<Entries, undefined>>, Line> {
+  run: (params: v.InferOutput<v.ObjectSchema<Entries, undefined>>, context: ConsoleCallContext) => AsyncIterable<Line>,
+): ConsoleCall<v.InferInput<v.ObjectSchema<Entries, undefined>>, Line> {
   const schema = v.object(entries);
-  return { who, run: (ask, caller) => run(mustFit(schema, ask), caller) };
+  return { who, run: (params, context) => run(parseParams(schema, params), context) };
 }
 
-export function one<const Entries extends v.ObjectEntries, Line>(
-  who: Me['rank'],
+export function unaryCall<const Entries extends v.ObjectEntries, Line>(
+  who: CurrentUser['rank'],
   entries: Entries,
-  run: (ask: v.InferOutput<v.ObjectSchema<Entries, undefined>>, caller: Caller) => Promise<Line>,
-): Call<v.InferInput<v.ObjectSchema<Entries, undefined>>, Line> {
-  return lines(who, entries, async function* only(ask, caller) {
-    yield await run(ask, caller);
+  run: (params: v.InferOutput<v.ObjectSchema<Entries, undefined>>, context: ConsoleCallContext) => Promise<Line>,
+): ConsoleCall<v.InferInput<v.ObjectSchema<Entries, undefined>>, Line> {
+  return streamingCall(who, entries, async function* only(params, context) {
+    yield await run(params, context);
   });
 }
 
-export function mustFit<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> {
-  const read = v.safeParse(schema, value, { abortEarly: true });
-  if (read.success) return read.output;
-  const [{ path: steps = [], message }] = read.issues;
+export function parseParams<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> {
+  const parsed = v.safeParse(schema, value, { abortEarly: true });
+  if (parsed.success) return parsed.output;
+  const [{ path: steps = [], message }] = parsed.issues;
   const field = steps.map(({ key }) => key).findLast((key) => typeof key === 'string') ?? 'request';
   throw new OffshoreError('bad-request', {}, { message: `The ${field} ${message}` });
 }
@@ -78,26 +78,26 @@ export const name = v.pipe(text, v.check(isName, 'cannot be empty, "." or "..", 
 export const path = v.pipe(
   text,
   v.check(
-    (given) => given === '/' || (given.startsWith('/') && given.split('/').slice(1).every(isName)),
+    (input) => input === '/' || (input.startsWith('/') && input.split('/').slice(1).every(isName)),
     'must be an absolute path',
   ),
 );
 export const names = v.pipe(v.array(name), v.maxLength(limits.consoleNamesMax));
 export const moment = v.optional(text);
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-export const drawnId = v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/));
+export const hexId = v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/));
 
 /** Items that fail the test do not count. */
-export async function* firstOf<Item>(
+export async function* takeFirst<Item>(
   items: AsyncIterable<Item>,
-  most: number,
-  test: (item: Item) => boolean = () => true,
+  limit: number,
+  predicate: (item: Item) => boolean = () => true,
 ): AsyncGenerator<Item, void, undefined> {
-  let left = most;
+  let remaining = limit;
   for await (const item of items) {
-    if (!test(item)) continue;
+    if (!predicate(item)) continue;
     yield item;
-    left -= 1;
-    if (left <= 0) return;
+    remaining -= 1;
+    if (remaining <= 0) return;
   }
 }

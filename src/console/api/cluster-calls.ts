@@ -13,68 +13,86 @@ import { steerJobRequest } from '../../protocol/job-api.ts';
 import { seederChangeRequest } from '../../protocol/seeder-admin-api.ts';
 import { settingChangeRequest } from '../../protocol/settings-api.ts';
 import { shareUrl } from '../../protocol/share-api.ts';
-import { count, firstOf, lines, one, path, text } from './call.ts';
+import { count, takeFirst, streamingCall, unaryCall, path, text } from './call.ts';
 import { events } from '../../observe/catalogue.ts';
-import { cureOf } from '../core/cures.ts';
+import { suggestedFixFor } from '../core/cures.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 
 const nodes = v.pipe(v.array(text), v.maxLength(limits.nodesMax));
 
 export const clusterCalls = {
-  me: one('user', {}, async (_, { me }) => me),
+  me: unaryCall('user', {}, async (_, { me }) => me),
   /** The folder that the console opens first. */
-  home: one('user', {}, async (_, { me, files, signal }) => {
+  home: unaryCall('user', {}, async (_, { me, files, signal }) => {
     const home = `/home/${me.name}`;
     return me.uid !== 0 && (await statIfThere(files, home, 'final-symlink', signal)) !== undefined ? home : '/';
   }),
 
   /** The returned `path` is the link's URL path on a gateway. */
-  share: one('user', { path, kind: v.picklist(['read', 'add']), lastsMs: count }, async (ask, { files, signal }) => {
-    const node = await files.stat(ask.path, 'final-symlink', signal);
-    const { token, endsMs, gateway } = await files.shares.make({ kind: ask.kind, path: ask.path }, ask.lastsMs, signal);
-    return {
-      gateway,
-      path: shareUrl({ gateway: '', token }, node.kind === 'directory' ? '' : baseName(ask.path)),
-      endsMs,
-    };
-  }),
-  links: lines('user', {}, (_, { files, signal }) => files.access.links(signal)),
-  endLink: one('user', { id: text }, ({ id }, { files, signal }) => files.access.removeLink(id, signal)),
-  endAllLinks: one('root', {}, (_, { files, signal }) => files.shares.revokeAll(signal)),
+  share: unaryCall(
+    'user',
+    { path, kind: v.picklist(['read', 'add']), lastsMs: count },
+    async (params, { files, signal }) => {
+      const node = await files.stat(params.path, 'final-symlink', signal);
+      const { token, endsMs, gateway } = await files.shares.make(
+        { kind: params.kind, path: params.path },
+        params.lastsMs,
+        signal,
+      );
+      return {
+        gateway,
+        path: shareUrl({ gateway: '', token }, node.kind === 'directory' ? '' : baseName(params.path)),
+        endsMs,
+      };
+    },
+  ),
+  links: streamingCall('user', {}, (_, { files, signal }) => files.access.links(signal)),
+  endLink: unaryCall('user', { id: text }, ({ id }, { files, signal }) => files.access.removeLink(id, signal)),
+  endAllLinks: unaryCall('root', {}, (_, { files, signal }) => files.shares.revokeAll(signal)),
 
-  keys: one('user', { user: v.optional(text) }, ({ user }, { files, signal }) => files.access.keys(user, signal)),
-  addKey: one(
+  keys: unaryCall('user', { user: v.optional(text) }, ({ user }, { files, signal }) => files.access.keys(user, signal)),
+  addKey: unaryCall(
     'user',
     { name: text, path, mayWrite: v.boolean(), s3: v.boolean() },
-    async (ask, { files, signal, drawKey }) => {
-      const { id, secret, hash } = drawKey();
-      const scopes = [{ path: ask.path, rights: ask.mayWrite ? rights : (['read', 'list'] as const) }];
+    async (params, { files, signal, generateKey }) => {
+      const { id, secret, hash } = generateKey();
+      const scopes = [{ path: params.path, rights: params.mayWrite ? rights : (['read', 'list'] as const) }];
       const { endsMs } = await files.access.addKey(
-        { key: { id, hash }, name: ask.name, use: 'files', scopes, ...(ask.s3 ? { s3Secret: secret } : {}) },
+        { key: { id, hash }, name: params.name, use: 'files', scopes, ...(params.s3 ? { s3Secret: secret } : {}) },
         signal,
       );
       return { id, secret, endsMs };
     },
   ),
-  endKey: one('user', { id: text }, ({ id }, { files, signal }) => files.access.removeKey(id, signal)),
-  addDevice: one('user', {}, async (_, { files, signal }) => toInvited(await files.access.inviteSelf(signal))),
+  endKey: unaryCall('user', { id: text }, ({ id }, { files, signal }) => files.access.removeKey(id, signal)),
+  addDevice: unaryCall('user', {}, async (_, { files, signal }) =>
+    withLoginCode(await files.access.inviteSelf(signal)),
+  ),
 
-  users: one('operator', {}, (_, { files, signal }) => files.access.users(signal)),
-  changeUser: one('root', { change: userChangeRequest }, ({ change }, { files, signal }) =>
+  users: unaryCall('operator', {}, (_, { files, signal }) => files.access.users(signal)),
+  changeUser: unaryCall('root', { change: userChangeRequest }, ({ change }, { files, signal }) =>
     files.access.changeUser(change, signal),
   ),
-  invite: one('root', { role: v.picklist(['user', ...nodeRoles]), name: text }, async (ask, { files, signal }) =>
-    toInvited(
-      await files.access.invite(
-        { ...ask, lastsMs: ask.role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault },
-        signal,
+  invite: unaryCall(
+    'root',
+    { role: v.picklist(['user', ...nodeRoles]), name: text },
+    async (params, { files, signal }) =>
+      withLoginCode(
+        await files.access.invite(
+          {
+            ...params,
+            lastsMs: params.role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault,
+          },
+          signal,
+        ),
       ),
-    ),
   ),
-  nodes: one('operator', {}, (_, { files, signal }) => files.access.nodes(signal)),
-  deeds: lines('operator', {}, (_, { files, signal }) => firstOf(files.access.deeds(signal), limits.consoleRowsMax)),
+  nodes: unaryCall('operator', {}, (_, { files, signal }) => files.access.nodes(signal)),
+  deeds: streamingCall('operator', {}, (_, { files, signal }) =>
+    takeFirst(files.access.deeds(signal), limits.consoleRowsMax),
+  ),
 
-  overview: one('operator', {}, async (_, { files, signal }) => {
+  overview: unaryCall('operator', {}, async (_, { files, signal }) => {
     const [status, jobs, space] = await Promise.all([
       files.status(signal),
       files.jobs.list(signal),
@@ -82,24 +100,24 @@ export const clusterCalls = {
     ]);
     return { jobs, freeBytes: space.freeBytes, historyBytes: historyBytes(status) };
   }),
-  steerJob: one('operator', { request: steerJobRequest }, ({ request }, { files, signal }) =>
+  steerJob: unaryCall('operator', { request: steerJobRequest }, ({ request }, { files, signal }) =>
     files.jobs.steer(request, signal),
   ),
-  seeders: one('operator', {}, (_, { files, signal }) => files.seeders.list(signal)),
-  changeSeeder: one('operator', { request: seederChangeRequest }, ({ request }, { files, signal }) =>
+  seeders: unaryCall('operator', {}, (_, { files, signal }) => files.seeders.list(signal)),
+  changeSeeder: unaryCall('operator', { request: seederChangeRequest }, ({ request }, { files, signal }) =>
     files.seeders.change(request, signal),
   ),
-  whatIf: one('operator', { lose: nodes }, ({ lose }, { files, signal }) => files.checks.glance(lose, signal)),
-  filesAtRisk: lines('operator', { lose: nodes }, async function* atRisk({ lose }, { files, signal }) {
+  whatIf: unaryCall('operator', { lose: nodes }, ({ lose }, { files, signal }) => files.checks.glance(lose, signal)),
+  filesAtRisk: streamingCall('operator', { lose: nodes }, async function* atRisk({ lose }, { files, signal }) {
     for await (const event of files.checks.whatIf(lose, signal))
       if (event.kind === 'file' && event.outlook === 'lost') yield event;
   }),
 
   /** `story`: cluster events. `troubles`: the warnings and errors of each node. */
-  events: one('operator', { of: v.picklist(['story', 'troubles']) }, async ({ of }, { files, signal }) => {
-    const wanted =
+  events: unaryCall('operator', { of: v.picklist(['story', 'troubles']) }, async ({ of }, { files, signal }) => {
+    const filter =
       of === 'story' ? ({ scope: 'cluster', level: 'info' } as const) : ({ scope: 'node', level: 'warn' } as const);
-    const logs = await files.nodes.logs({ ...wanted, limit: limits.consoleRowsMax, marks: new Map() }, signal);
+    const logs = await files.nodes.logs({ ...filter, limit: limits.consoleRowsMax, marks: new Map() }, signal);
     const records = logs
       .flatMap((log) => log.records ?? [])
       .sort((left, right) => right.time.localeCompare(left.time))
@@ -109,33 +127,33 @@ export const clusterCalls = {
       level,
       node,
       event,
-      about: aboutEvent(event),
-      cure: cureOf(event),
+      about: describeEvent(event),
+      cure: suggestedFixFor(event),
       fields,
     }));
   }),
   /** Trackers do not know the addresses of gateways, so this gateway is the only one included. */
-  load: one('operator', {}, async (_, { files, signal, ownLoad }) => [
+  load: unaryCall('operator', {}, async (_, { files, signal, gatewayLoad }) => [
     ...(await files.nodes.day(signal)),
-    { ...ownLoad(), role: 'gateway' },
+    { ...gatewayLoad(), role: 'gateway' },
   ]),
 
-  settings: one('user', {}, (_, { files, signal }) => files.settings.list(signal)),
-  changeSetting: one('operator', { request: settingChangeRequest }, ({ request }, { files, signal }) =>
+  settings: unaryCall('user', {}, (_, { files, signal }) => files.settings.list(signal)),
+  changeSetting: unaryCall('operator', { request: settingChangeRequest }, ({ request }, { files, signal }) =>
     files.settings.change(request, signal),
   ),
 };
 
-function toInvited({ invitation, endsMs }: { readonly invitation: string; readonly endsMs: number }): {
+function withLoginCode({ invitation, endsMs }: { readonly invitation: string; readonly endsMs: number }): {
   readonly invitation: string;
   readonly code: string;
   readonly endsMs: number;
 } {
-  const read = invitationString.parse(invitation);
-  if (read === undefined) throw new OffshoreError('bad-answer');
-  return { invitation, code: toLoginCode(read), endsMs };
+  const parsed = invitationString.parse(invitation);
+  if (parsed === undefined) throw new OffshoreError('bad-answer');
+  return { invitation, code: toLoginCode(parsed), endsMs };
 }
 
-function aboutEvent(event: string): string {
+function describeEvent(event: string): string {
   return Object.entries(events).find(([name]) => name === event)?.[1].about ?? '';
 }

@@ -12,26 +12,26 @@ import { zipOf } from '../../gateway/zip.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { thumbnailsPath } from '../../model/console.ts';
 import { cameraThumbnail } from '../core/camera-thumbnail.ts';
-import type { Caller } from './call.ts';
+import type { ConsoleCallContext } from './call.ts';
 
-export async function fileBytes(request: HttpRequest, caller: Caller): Promise<HttpReply> {
+export async function serveFileContent(request: HttpRequest, context: ConsoleCallContext): Promise<HttpReply> {
   const { query, signal } = request;
   const names = readNames(request.path.slice('/files'.length))?.names;
   if (names === undefined) throw new OffshoreError('not-found');
-  const [path, files] = [pathOfNames(names), await caller.filesAt(query.get('at') ?? undefined)];
+  const [path, files] = [pathOfNames(names), await context.filesAt(query.get('at') ?? undefined)];
   if (query.has('zip'))
-    return zipOf(files, { folder: path, names: query.getAll('name'), title: names.at(-1) ?? 'files' }, request);
+    return zipOf(files, { directory: path, names: query.getAll('name'), title: names.at(-1) ?? 'files' }, request);
   const file = await files.open(path, signal);
   if (query.has('thumbnail')) {
-    const bytes = await thumbnailOf(file, baseName(path), caller);
+    const bytes = await thumbnailOf(file, baseName(path), context);
     // The URL contains the content id, so browsers may cache the response indefinitely.
-    const kept =
+    const cacheHeaders =
       query.get('thumbnail') === file.node.contentId ? { 'cache-control': 'private, max-age=31536000, immutable' } : {};
     return bytes === undefined
       ? { status: 204 }
       : {
           status: 200,
-          headers: { 'content-type': 'image/jpeg', 'content-length': String(bytes.length), ...kept },
+          headers: { 'content-type': 'image/jpeg', 'content-length': String(bytes.length), ...cacheHeaders },
           body: [bytes],
         };
   }
@@ -46,7 +46,7 @@ export async function fileBytes(request: HttpRequest, caller: Caller): Promise<H
 async function thumbnailOf(
   picture: RemoteFile,
   name: string,
-  { files, signal }: Caller,
+  { files, signal }: ConsoleCallContext,
 ): Promise<Uint8Array | undefined> {
   const { uid, contentId } = picture.node;
   const folder = `${thumbnailsPath}/${uid}`;
@@ -54,11 +54,12 @@ async function thumbnailOf(
     if (!isOffshoreError(error) || error.row.status >= 499) throw error;
   });
   // Another user may have created the folder, and linked a file of the owner into it.
-  if (stored?.node.uid === uid && (await files.stat(folder, 'none', signal)).uid === uid) return headOf(stored, signal);
-  return /\.jpe?g$/i.test(name) ? cameraThumbnail(await headOf(picture, signal)) : undefined;
+  if (stored?.node.uid === uid && (await files.stat(folder, 'none', signal)).uid === uid)
+    return readPrefix(stored, signal);
+  return /\.jpe?g$/i.test(name) ? cameraThumbnail(await readPrefix(picture, signal)) : undefined;
 }
 
-async function headOf(file: RemoteFile, signal: AbortSignal): Promise<Uint8Array> {
+async function readPrefix(file: RemoteFile, signal: AbortSignal): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const part of file.read(
     { start: 0, end: Math.min(file.node.bytes, limits.thumbnailBytesMax) },

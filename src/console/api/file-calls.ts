@@ -7,18 +7,31 @@ import { baseName, joinPath } from '../../base/fs-path.ts';
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { spaceAt } from '../../client/admin/usable-space.ts';
-import { partsOf, removedTrees } from '../../client/history/removed-trees.ts';
+import { removedPartsOf, removedTrees } from '../../client/history/removed-trees.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
-import { whenNamed } from '../../gateway/when-named.ts';
-import { isExtraFile, systemPath } from '../../model/console.ts';
+import { parsePointInTime } from '../../gateway/when-named.ts';
+import { isOsMetadataFile, systemPath } from '../../model/console.ts';
 import type { FindTest } from '../../model/find-test.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { GroupedOperation, Operation, OperationId } from '../../model/operation.ts';
 import { permits } from '../../model/permission.ts';
 import { nameTests } from '../core/search-words.ts';
-import { type Caller, count, drawnId, firstOf, lines, type Me, moment, name, names, one, path, text } from './call.ts';
+import {
+  type ConsoleCallContext,
+  count,
+  hexId,
+  takeFirst,
+  streamingCall,
+  type CurrentUser,
+  moment,
+  name,
+  names,
+  unaryCall,
+  path,
+  text,
+} from './call.ts';
 
-export interface Entry {
+export interface FolderEntry {
   readonly name: string;
   readonly kind: NodeInfo['kind'];
   readonly bytes: number;
@@ -32,18 +45,18 @@ export interface Entry {
 }
 
 /** `done`: the number of paths that the operation changed. `problem`: the reason for the first failure. */
-export interface Changed {
+export interface FileChangeResult {
   readonly operation: string;
   readonly done: number;
   readonly problem?: string | undefined;
 }
 
 export const fileCalls = {
-  stat: one('user', { path, at: moment }, async (ask, { filesAt, me, signal }) =>
-    toEntry(baseName(ask.path), await (await filesAt(ask.at)).stat(ask.path, 'final-symlink', signal), me),
+  stat: unaryCall('user', { path, at: moment }, async (params, { filesAt, me, signal }) =>
+    toEntry(baseName(params.path), await (await filesAt(params.at)).stat(params.path, 'final-symlink', signal), me),
   ),
 
-  list: lines(
+  list: streamingCall(
     'user',
     {
       path,
@@ -52,94 +65,102 @@ export const fileCalls = {
       prefix: v.optional(text),
       limit: v.pipe(count, v.maxValue(limits.consoleNamesMax + 1)),
     },
-    async function* list(ask, { filesAt, me, signal }) {
-      const files = await filesAt(ask.at);
-      for await (const entry of firstOf(files.list(ask.path, signal, ask.prefix, undefined, ask.after), ask.limit))
+    async function* list(params, { filesAt, me, signal }) {
+      const files = await filesAt(params.at);
+      for await (const entry of takeFirst(
+        files.list(params.path, signal, params.prefix, undefined, params.after),
+        params.limit,
+      ))
         yield toEntry(entry.name, entry.node, me);
     },
   ),
 
   /** The entries that exist among these names, and the users who hold edit locks in the folder. */
-  existing: one('user', { folder: path, names }, async (ask, { files, me, signal }) => {
-    const [folder, entries] = [await statIfThere(files, ask.folder, 'final-symlink', signal), [] as Entry[]];
+  existing: unaryCall('user', { folder: path, names }, async (params, { files, me, signal }) => {
+    const [folder, entries] = [await statIfThere(files, params.folder, 'final-symlink', signal), [] as FolderEntry[]];
     if (folder === undefined) return { entries, editors: [] };
-    const look = async (each: string): Promise<void> => {
-      const node = await statIfThere(files, joinPath(ask.folder, each), 'final-symlink', signal);
+    const lookUp = async (each: string): Promise<void> => {
+      const node = await statIfThere(files, joinPath(params.folder, each), 'final-symlink', signal);
       if (node !== undefined) entries.push(toEntry(each, node, me));
     };
-    const wanted = new Set(ask.names);
-    if ((folder.children ?? Number.POSITIVE_INFINITY) > 20 * wanted.size)
-      await mapLimit(wanted, limits.s3LooksAtOnce, look, signal);
+    const requestedNames = new Set(params.names);
+    if ((folder.children ?? Number.POSITIVE_INFINITY) > 20 * requestedNames.size)
+      await mapLimit(requestedNames, limits.s3LookupConcurrency, lookUp, signal);
     else
-      for await (const entry of files.list(ask.folder, signal))
-        if (wanted.has(entry.name)) entries.push(toEntry(entry.name, entry.node, me));
-    const locks = entries.length === 0 ? [] : await files.locks.editLocks(ask.folder, signal);
+      for await (const entry of files.list(params.folder, signal))
+        if (requestedNames.has(entry.name)) entries.push(toEntry(entry.name, entry.node, me));
+    const locks = entries.length === 0 ? [] : await files.locks.editLocks(params.folder, signal);
     return {
       entries,
       editors: locks.filter(({ leftMs }) => leftMs > 0).map((lock) => ({ path: lock.path, user: lock.user })),
     };
   }),
 
-  room: one('user', { path }, (ask, { files, signal }) => spaceAt(files, ask.path, signal)),
+  room: unaryCall('user', { path }, (params, { files, signal }) => spaceAt(files, params.path, signal)),
 
-  search: lines(
+  search: streamingCall(
     'user',
     { path, words: text, endings: v.pipe(v.array(name), v.maxLength(30)), bytesMin: count, sinceMs: count },
-    async function* search(ask, { files, me, signal }) {
-      const tests: FindTest[] = [{ kind: 'always' }, ...nameTests(ask.words, ask.endings)];
-      if (ask.bytesMin > 0) tests.push({ kind: 'size', compare: 'more', units: ask.bytesMin, unitBytes: 1 });
-      if (ask.sinceMs > 0) tests.push({ kind: 'newer', mtimeMs: ask.sinceMs });
-      for await (const { below, node } of firstOf(
-        files.find(ask.path, { test: { kind: 'and', tests }, shownAs: ask.path, minDepth: 1 }, signal),
+    async function* search(params, { files, me, signal }) {
+      const tests: FindTest[] = [{ kind: 'always' }, ...nameTests(params.words, params.endings)];
+      if (params.bytesMin > 0) tests.push({ kind: 'size', compare: 'more', units: params.bytesMin, unitBytes: 1 });
+      if (params.sinceMs > 0) tests.push({ kind: 'newer', mtimeMs: params.sinceMs });
+      for await (const { below, node } of takeFirst(
+        files.find(params.path, { test: { kind: 'and', tests }, shownAs: params.path, minDepth: 1 }, signal),
         limits.consoleRowsMax,
-        (each) => isShown(joinPath(ask.path, each.below)),
+        (each) => isVisible(joinPath(params.path, each.below)),
       )) {
-        const found = joinPath(ask.path, below);
+        const found = joinPath(params.path, below);
         yield { ...toEntry(baseName(found), node, me), path: found };
       }
     },
   ),
 
-  makeFolder: one('user', { folder: path, name }, (ask, caller) =>
-    change(caller, [
+  makeFolder: unaryCall('user', { folder: path, name }, (params, context) =>
+    applyOperations(context, [
       {
         kind: 'make-directory',
-        path: joinPath(ask.folder, ask.name),
+        path: joinPath(params.folder, params.name),
         mode: 0o755,
         inherit: 'group',
         parents: 'must-exist',
       },
     ]),
   ),
-  rename: one('user', { folder: path, from: name, name }, (ask, caller) =>
-    change(caller, [
-      { kind: 'rename', from: joinPath(ask.folder, ask.from), to: joinPath(ask.folder, ask.name), replace: 'never' },
+  rename: unaryCall('user', { folder: path, from: name, name }, (params, context) =>
+    applyOperations(context, [
+      {
+        kind: 'rename',
+        from: joinPath(params.folder, params.from),
+        to: joinPath(params.folder, params.name),
+        replace: 'never',
+      },
     ]),
   ),
-  move: one('user', { folder: path, names, to: path }, (ask, caller) =>
-    change(
-      caller,
-      ask.names.map((each) => ({
+  move: unaryCall('user', { folder: path, names, to: path }, (params, context) =>
+    applyOperations(
+      context,
+      params.names.map((each) => ({
         kind: 'rename',
-        from: joinPath(ask.folder, each),
-        to: joinPath(ask.to, each),
+        from: joinPath(params.folder, each),
+        to: joinPath(params.to, each),
         replace: 'never',
       })),
     ),
   ),
-  remove: one('user', { folder: path, names }, (ask, caller) =>
-    change(
-      caller,
-      ask.names.map((each) => ({ kind: 'remove', path: joinPath(ask.folder, each), what: 'tree' })),
+  remove: unaryCall('user', { folder: path, names }, (params, context) =>
+    applyOperations(
+      context,
+      params.names.map((each) => ({ kind: 'remove', path: joinPath(params.folder, each), what: 'tree' })),
     ),
   ),
 
   /** Copies current files, or restores them from history. No data is transferred. */
-  copy: one(
+  copy: unaryCall(
     'user',
     { pairs: v.pipe(v.array(v.tuple([path, path])), v.maxLength(limits.consoleNamesMax)), at: moment },
-    async ({ pairs, at }, { files, signal, operationId }): Promise<Changed> => {
-      const when = at === undefined ? ({ kind: 'now' } as const) : whenNamed(at);
+    async ({ pairs, at }, { files, signal, operationId }): Promise<FileChangeResult> => {
+      const when = at === undefined ? ({ kind: 'now' } as const) : parsePointInTime(at);
       const options = { signal, operationId, times: 'kept', replace: at === undefined ? 'never' : 'allowed' } as const;
       let done = 0;
       for (const [from, to] of pairs) {
@@ -156,35 +177,44 @@ export const fileCalls = {
     },
   ),
 
-  undo: one('user', { operation: drawnId }, async ({ operation }, { files, signal, operationId }): Promise<Changed> => {
-    const {
-      taken,
-      refused: [first],
-    } = await files.history.undo({ operation: operation as OperationId }, { signal, operationId, conflicts: 'refuse' });
-    return {
-      operation: operationId,
-      done: taken,
-      problem:
-        first === undefined
-          ? taken === 0
-            ? 'The operation made no changes, or is no longer in the history'
-            : undefined
-          : `${baseName(first.path)}: ${first.reason}`,
-    };
-  }),
+  undo: unaryCall(
+    'user',
+    { operation: hexId },
+    async ({ operation }, { files, signal, operationId }): Promise<FileChangeResult> => {
+      const {
+        taken,
+        refused: [first],
+      } = await files.history.undo(
+        { operation: operation as OperationId },
+        { signal, operationId, conflicts: 'refuse' },
+      );
+      return {
+        operation: operationId,
+        done: taken,
+        problem:
+          first === undefined
+            ? taken === 0
+              ? 'The operation made no changes, or is no longer in the history'
+              : undefined
+            : `${baseName(first.path)}: ${first.reason}`,
+      };
+    },
+  ),
 
   /** Newest first, one line for each operation. */
-  log: lines('user', { path }, (ask, { files, signal }) =>
-    firstOf(
-      files.history.log({ path: ask.path, each: 'operation' }, signal),
+  log: streamingCall('user', { path }, (params, { files, signal }) =>
+    takeFirst(
+      files.history.log({ path: params.path, each: 'operation' }, signal),
       limits.consoleRowsMax,
-      ({ paths }) => paths.length === 0 || paths.some(isShown),
+      ({ paths }) => paths.length === 0 || paths.some(isVisible),
     ),
   ),
 
-  moment: one('user', { at: text }, (ask, { files, signal }) => files.history.indexOf(whenNamed(ask.at), signal)),
-  past: one('user', { path }, async (ask, { files, signal }) => {
-    const { usual, rules } = await files.retentions(ask.path, signal);
+  moment: unaryCall('user', { at: text }, (params, { files, signal }) =>
+    files.history.indexOf(parsePointInTime(params.at), signal),
+  ),
+  past: unaryCall('user', { path }, async (params, { files, signal }) => {
+    const { usual, rules } = await files.retentions(params.path, signal);
     return {
       keptMs: rules.find(({ retention }) => retention.ageMs !== undefined)?.retention.ageMs ?? usual.ageMs,
       snapshots: await files.history.snapshots(signal),
@@ -192,17 +222,18 @@ export const fileCalls = {
   }),
 
   /** Consecutive versions with identical content are one line: Explorer creates three for each save. */
-  versions: lines('user', { path }, async function* versions(ask, { files, me, signal }) {
+  versions: streamingCall('user', { path }, async function* versions(params, { files, me, signal }) {
     const users = new Map<number, string>();
-    for await (const { index, user } of firstOf(
-      files.history.log({ path: ask.path, each: 'change' }, signal),
+    for await (const { index, user } of takeFirst(
+      files.history.log({ path: params.path, each: 'change' }, signal),
       limits.consoleRowsMax,
     ))
       users.set(index, user);
-    let last: string | undefined;
-    for await (const { index, node } of firstOf(files.history.versions(ask.path, signal), limits.consoleRowsMax)) {
-      if (node.contentId !== last) yield { ...toEntry(baseName(ask.path), node, me), index, user: users.get(index) };
-      last = node.contentId;
+    let previousContentId: string | undefined;
+    for await (const { index, node } of takeFirst(files.history.versions(params.path, signal), limits.consoleRowsMax)) {
+      if (node.contentId !== previousContentId)
+        yield { ...toEntry(baseName(params.path), node, me), index, user: users.get(index) };
+      previousContentId = node.contentId;
     }
   }),
 
@@ -210,50 +241,53 @@ export const fileCalls = {
    * The seeders that hold the first chunks of a file. Empty if the user's reads of a small file go through the
    * trackers.
    */
-  disks: one('user', { path }, async (ask, { files, signal }) => {
+  disks: unaryCall('user', { path }, async (params, { files, signal }) => {
     const seeders = new Set<string>();
-    for await (const place of firstOf(files.places(ask.path, signal), 64))
+    for await (const place of takeFirst(files.places(params.path, signal), 64))
       for (const each of place.seeders) seeders.add(each);
     return [...seeders].sort();
   }),
 
-  trash: lines('user', {}, (_, { files, signal }) =>
-    firstOf(removedTrees(files.history.removed(signal)), limits.consoleRowsMax, (node) => isShown(node.path)),
+  trash: streamingCall('user', {}, (_, { files, signal }) =>
+    takeFirst(removedTrees(files.history.removed(signal)), limits.consoleRowsMax, (node) => isVisible(node.path)),
   ),
 
-  putBack: one('user', { ino: count, to: path }, async (ask, caller) => {
+  putBack: unaryCall('user', { ino: count, to: path }, async (params, context) => {
     const {
       files: { history },
       signal,
-    } = caller;
+    } = context;
     for await (const node of history.removed(signal)) {
-      if (node.ino !== (ask.ino as Ino)) continue;
-      const parts = (await partsOf(node, history, signal)).map(
-        ({ ino, below }) => ({ kind: 'attach', ino, path: ask.to + below, replace: 'never' }) as const,
+      if (node.ino !== (params.ino as Ino)) continue;
+      const parts = (await removedPartsOf(node, history, signal)).map(
+        ({ ino, below }) => ({ kind: 'attach', ino, path: params.to + below, replace: 'never' }) as const,
       );
       const folder: GroupedOperation = {
         kind: 'make-directory',
-        path: ask.to.slice(0, Math.max(1, ask.to.lastIndexOf('/'))),
+        path: params.to.slice(0, Math.max(1, params.to.lastIndexOf('/'))),
         mode: 0o755,
         inherit: 'group',
         parents: 'make',
       };
-      if ((await statIfThere(caller.files, ask.to, 'never', signal)) !== undefined) throw new OffshoreError('exists');
+      if ((await statIfThere(context.files, params.to, 'never', signal)) !== undefined)
+        throw new OffshoreError('exists');
       // The folder is created in the same transaction as the entries that are restored into it.
       const size = limits.togetherOperationsMax - 1;
-      const first = await change(caller, [{ kind: 'together', operations: [folder, ...parts.slice(0, size)] }]);
+      const first = await applyOperations(context, [
+        { kind: 'together', operations: [folder, ...parts.slice(0, size)] },
+      ]);
       if (parts.length <= size) return first;
-      const [failure] = await failuresOf(caller, parts.slice(size));
+      const [failure] = await runAndCollectFailures(context, parts.slice(size));
       return { ...first, problem: failure && problemText(failure) };
     }
     throw new OffshoreError('pruned');
   }),
 };
 
-export function toEntry(own: string, node: NodeInfo, me: Me): Entry {
+export function toEntry(entryName: string, node: NodeInfo, me: CurrentUser): FolderEntry {
   const { kind, mtimeMs, children, contentId: content } = node;
   return {
-    name: own,
+    name: entryName,
     kind,
     bytes: node.treeBytes ?? node.bytes,
     mtimeMs,
@@ -264,23 +298,26 @@ export function toEntry(own: string, node: NodeInfo, me: Me): Entry {
   };
 }
 
-function isShown(shown: string): boolean {
-  return !`${shown}/`.startsWith(`${systemPath}/`) && !isExtraFile(baseName(shown));
+function isVisible(entryPath: string): boolean {
+  return !`${entryPath}/`.startsWith(`${systemPath}/`) && !isOsMetadataFile(baseName(entryPath));
 }
 
-async function change(caller: Caller, operations: readonly Operation[]): Promise<Changed> {
-  const failures = await failuresOf(caller, operations);
+async function applyOperations(
+  context: ConsoleCallContext,
+  operations: readonly Operation[],
+): Promise<FileChangeResult> {
+  const failures = await runAndCollectFailures(context, operations);
   const [first] = failures;
   if (first !== undefined && failures.length === operations.length) throw first;
   return {
-    operation: caller.operationId,
+    operation: context.operationId,
     done: operations.length - failures.length,
     problem: first && problemText(first),
   };
 }
 
-async function failuresOf(
-  { files, signal, operationId }: Caller,
+async function runAndCollectFailures(
+  { files, signal, operationId }: ConsoleCallContext,
   operations: readonly Operation[],
 ): Promise<readonly OffshoreError[]> {
   const outcomes = await files.run(operations, { signal, operationId });

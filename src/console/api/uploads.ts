@@ -16,55 +16,59 @@ import { inMemory, joinedSource } from '../../client/write/joined-source.ts';
 import { piecesPath, thumbnailsPath } from '../../model/console.ts';
 import type { FileContent, Outcome } from '../../model/operation.ts';
 import { isJpeg } from '../core/camera-thumbnail.ts';
-import { type Call, type Caller, count, drawnId, mustFit, one, path } from './call.ts';
+import { type ConsoleCall, type ConsoleCallContext, count, hexId, parseParams, unaryCall, path } from './call.ts';
 
-const fileLine = v.object({ path, bytes: count, mtimeMs: v.pipe(v.number(), v.safeInteger()) });
+const fileHeader = v.object({ path, bytes: count, mtimeMs: v.pipe(v.number(), v.safeInteger()) });
 /** Memory of one opened piece; all are open while they are joined. */
 const openPieceBytes = 768;
-const folderOf = (upload: string): string => `${piecesPath}/~${upload}`;
+const stagingFolderOf = (upload: string): string => `${piecesPath}/~${upload}`;
 
 export const uploadCalls = {
-  makeFolders: one(
+  makeFolders: unaryCall(
     'user',
-    { paths: v.pipe(v.array(path), v.maxLength(limits.consoleNamesMax)), operation: drawnId },
-    async (ask, { files, signal }) => {
+    { paths: v.pipe(v.array(path), v.maxLength(limits.consoleNamesMax)), operation: hexId },
+    async (params, { files, signal }) => {
       const outcomes = await files.run(
-        ask.paths.map((each) => ({
+        params.paths.map((each) => ({
           kind: 'make-directory',
           path: each,
           mode: 0o755,
           inherit: 'group',
           parents: 'make',
         })),
-        { signal, operationId: ask.operation },
+        { signal, operationId: params.operation },
       );
       for (const outcome of outcomes) mustBeDone(outcome, { path: '' });
     },
   ),
 
   /** Begins or resumes an upload: returns the numbers of the stored pieces. Refuses a file that could not be published, before any piece is sent. */
-  pieces: one('user', { upload: drawnId, path: v.optional(path), bytes: v.optional(count) }, async (ask, caller) => {
-    const { files, signal } = caller;
-    const numbers: number[] = [];
-    await ownFolder(caller, folderOf(ask.upload));
-    for await (const { name } of files.list(folderOf(ask.upload), signal)) numbers.push(Number(name));
-    if (ask.path !== undefined && ask.bytes !== undefined && numbers.length === 0)
-      await files.checkUpload(ask.path, ask.bytes, { signal, parents: 'make' });
-    return numbers;
-  }),
+  pieces: unaryCall(
+    'user',
+    { upload: hexId, path: v.optional(path), bytes: v.optional(count) },
+    async (params, context) => {
+      const { files, signal } = context;
+      const numbers: number[] = [];
+      await ensurePrivateFolder(context, stagingFolderOf(params.upload));
+      for await (const { name } of files.list(stagingFolderOf(params.upload), signal)) numbers.push(Number(name));
+      if (params.path !== undefined && params.bytes !== undefined && numbers.length === 0)
+        await files.checkUpload(params.path, params.bytes, { signal, parents: 'make' });
+      return numbers;
+    },
+  ),
 
   /** Idempotent: a repeated request succeeds again. */
-  publish: one(
+  publish: unaryCall(
     'user',
     {
-      upload: drawnId,
-      operation: drawnId,
+      upload: hexId,
+      operation: hexId,
       pieces: v.pipe(count, v.maxValue(limits.consolePiecesMax)),
-      ...fileLine.entries,
+      ...fileHeader.entries,
     },
-    async (ask, { files, me, signal, reserve }) => {
-      reserve(ask.pieces * openPieceBytes);
-      const [folder, mtimeMs] = [folderOf(ask.upload), ask.mtimeMs as WallMillis];
+    async (params, { files, me, signal, reserve }) => {
+      reserve(params.pieces * openPieceBytes);
+      const [folder, mtimeMs] = [stagingFolderOf(params.upload), params.mtimeMs as WallMillis];
       const open = async (number: number, inner: AbortSignal) => {
         const file = await files.open(`${folder}/${number}`, inner, 'none');
         // Every user sees the name of the folder, and can create it again once it is removed.
@@ -73,9 +77,9 @@ export const uploadCalls = {
       };
       const publish = async (content: FileContent): Promise<Outcome> => {
         const operations = [
-          { kind: 'publish', path: ask.path, content, attributes: { mtimeMs }, parents: 'make' } as const,
+          { kind: 'publish', path: params.path, content, attributes: { mtimeMs }, parents: 'make' } as const,
         ];
-        const [outcome] = await files.run(operations, { signal, operationId: ask.operation });
+        const [outcome] = await files.run(operations, { signal, operationId: params.operation });
         // The pieces of a refused file would take space for a week.
         if (outcome?.ok === true || outcome?.code === 'quota-exceeded')
           await files.run([{ kind: 'remove', path: folder, what: 'tree' }], { signal });
@@ -83,32 +87,32 @@ export const uploadCalls = {
       };
       try {
         const source = joinedSource(
-          await mapLimit(new Array(ask.pieces).keys(), limits.s3LooksAtOnce, open, signal),
+          await mapLimit(new Array(params.pieces).keys(), limits.s3LookupConcurrency, open, signal),
           signal,
         );
-        if (source.bytes !== ask.bytes)
+        if (source.bytes !== params.bytes)
           throw new OffshoreError(
             'bad-request',
             {},
             { message: 'The total size of the uploaded pieces does not match the file size' },
           );
-        await files.upload(source, ask.path, { signal, publish });
+        await files.upload(source, params.path, { signal, publish });
       } catch (error) {
-        const there = isOffshoreError(error, 'not-found')
-          ? await statIfThere(files, ask.path, 'final-symlink', signal)
+        const existing = isOffshoreError(error, 'not-found')
+          ? await statIfThere(files, params.path, 'final-symlink', signal)
           : undefined;
-        if (there?.bytes !== ask.bytes || there.mtimeMs !== mtimeMs) throw error;
+        if (existing?.bytes !== params.bytes || existing.mtimeMs !== mtimeMs) throw error;
       }
     },
   ),
 };
 
 /** Calls with a binary body. Their other parameters are in the query string. */
-export const byteCalls = {
+export const binaryCalls = {
   /** The body has one line of JSON for each file, followed by its bytes. */
-  files: withBytes({ operation: drawnId }, async ({ operation }, body, { files, signal }) => {
+  files: binaryCall({ operation: hexId }, async ({ operation }, body, { files, signal }) => {
     const refused: { readonly path: string; readonly code: string; readonly message: string }[] = [];
-    const all = filesIn(body);
+    const all = parseFileBatch(body);
     for await (const outcome of files.uploadTree(
       (async function* each() {
         yield* all;
@@ -125,12 +129,12 @@ export const byteCalls = {
     return refused;
   }),
 
-  piece: withBytes(
-    { upload: drawnId, number: v.pipe(v.string(), v.regex(/^\d{1,7}$/)) },
-    async ({ upload, number }, body, caller) => {
-      await mustOwn(caller, folderOf(upload));
-      await caller.files.upload(inMemory(body), `${folderOf(upload)}/${Number(number)}`, {
-        signal: caller.signal,
+  piece: binaryCall(
+    { upload: hexId, number: v.pipe(v.string(), v.regex(/^\d{1,7}$/)) },
+    async ({ upload, number }, body, context) => {
+      await mustOwn(context, stagingFolderOf(upload));
+      await context.files.upload(inMemory(body), `${stagingFolderOf(upload)}/${Number(number)}`, {
+        signal: context.signal,
         follow: 'none',
         attributes: { mode: 0o600 },
       });
@@ -138,21 +142,21 @@ export const byteCalls = {
   ),
 
   /** Stores a thumbnail only for the picture's owner, and only if none exists. */
-  thumbnail: withBytes({ path, content: v.string() }, async (ask, body, caller) => {
-    const { files, me, signal } = caller;
-    const node = await files.stat(ask.path, 'final-symlink', signal);
-    const isWanted = (await files.settings.list(signal)).some(
+  thumbnail: binaryCall({ path, content: v.string() }, async (params, body, context) => {
+    const { files, me, signal } = context;
+    const node = await files.stat(params.path, 'final-symlink', signal);
+    const isEnabled = (await files.settings.list(signal)).some(
       ({ name, value }) => name === 'thumbnails' && value === 'on',
     );
     if (
-      !isWanted ||
+      !isEnabled ||
       node.uid !== me.uid ||
-      node.contentId !== ask.content ||
+      node.contentId !== params.content ||
       !isJpeg(body) ||
       body.length > Math.min(limits.thumbnailBytesMax, node.bytes)
     )
       return;
-    await ownFolder(caller, `${thumbnailsPath}/${me.uid}`);
+    await ensurePrivateFolder(context, `${thumbnailsPath}/${me.uid}`);
     await files
       .upload(inMemory(body), `${thumbnailsPath}/${me.uid}/${node.contentId}`, {
         signal,
@@ -166,10 +170,14 @@ export const byteCalls = {
   }),
 };
 
-function withBytes<const Entries extends v.ObjectEntries, Line>(
+function binaryCall<const Entries extends v.ObjectEntries, Line>(
   entries: Entries,
-  run: (ask: v.InferOutput<v.ObjectSchema<Entries, undefined>>, body: Uint8Array, caller: Caller) => Promise<Line>,
-): Call<
+  run: (
+    params: v.InferOutput<v.ObjectSchema<Entries, undefined>>,
+    body: Uint8Array,
+    context: ConsoleCallContext,
+  ) => Promise<Line>,
+): ConsoleCall<
   {
     readonly query: v.InferInput<v.ObjectSchema<Entries, undefined>> & { readonly sha256?: string };
     readonly body: Uint8Array;
@@ -178,7 +186,7 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
 > {
   return {
     who: 'user',
-    async *run({ query, body }, caller) {
+    async *run({ query, body }, context) {
       // Detects corruption by faulty memory or wireless links.
       if (query.sha256 !== undefined && query.sha256 !== hash('sha256', body))
         throw new OffshoreError(
@@ -186,41 +194,41 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
           {},
           { message: 'The upload was corrupted in transit (checksum mismatch)' },
         );
-      yield await run(mustFit(v.object(entries), query), body, caller);
+      yield await run(parseParams(v.object(entries), query), body, context);
     },
   };
 }
 
 /** Creates a folder that other users cannot access, unless it exists. */
-async function ownFolder(caller: Caller, folder: string): Promise<void> {
-  const { files, signal } = caller;
+async function ensurePrivateFolder(context: ConsoleCallContext, folder: string): Promise<void> {
+  const { files, signal } = context;
   if ((await statIfThere(files, folder, 'never', signal)) === undefined) {
     await files.access.makeConsoleFolders(signal);
     await files.run([{ kind: 'make-directory', path: folder, mode: 0o700, parents: 'must-exist', follow: 'none' }], {
       signal,
     });
   }
-  await mustOwn(caller, folder);
+  await mustOwn(context, folder);
 }
 
 /** Another user may have taken the name first. */
-async function mustOwn({ files, me, signal }: Caller, folder: string): Promise<void> {
+async function mustOwn({ files, me, signal }: ConsoleCallContext, folder: string): Promise<void> {
   const { kind, uid } = await files.stat(folder, 'never', signal);
   if (kind !== 'directory' || uid !== me.uid) throw new OffshoreError('permission-denied');
 }
 
-function filesIn(body: Uint8Array): readonly TreeFile[] {
+function parseFileBatch(body: Uint8Array): readonly TreeFile[] {
   const files: TreeFile[] = [];
-  const broken = new OffshoreError('bad-request', {}, { message: 'The request body is not a valid batch of files' });
-  for (let at = 0; at < body.length; ) {
-    const start = body.indexOf(10, at) + 1;
-    if (start === 0 || files.length >= limits.consoleRowsMax) throw broken;
-    const { path: to, bytes, mtimeMs } = mustFit(fileLine, parseJson(body.subarray(at, start)));
-    at = start + bytes;
-    if (at > body.length) throw broken;
+  const malformed = new OffshoreError('bad-request', {}, { message: 'The request body is not a valid batch of files' });
+  for (let offset = 0; offset < body.length; ) {
+    const start = body.indexOf(10, offset) + 1;
+    if (start === 0 || files.length >= limits.consoleRowsMax) throw malformed;
+    const { path: to, bytes, mtimeMs } = parseParams(fileHeader, parseJson(body.subarray(offset, start)));
+    offset = start + bytes;
+    if (offset > body.length) throw malformed;
     files.push({
       path: to,
-      source: inMemory(body.subarray(start, at)),
+      source: inMemory(body.subarray(start, offset)),
       attributes: { mtimeMs: mtimeMs as WallMillis },
     });
   }

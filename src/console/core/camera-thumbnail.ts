@@ -6,24 +6,24 @@ export function cameraThumbnail(head: Uint8Array): Uint8Array | undefined {
   const view = new DataView(head.buffer, head.byteOffset, head.length);
   try {
     if (view.getUint16(0) !== 0xffd8) return undefined;
-    let at = 2;
-    while (view.getUint16(at) === 0xffe0) at += 2 + view.getUint16(at + 2);
-    if (view.getUint16(at) !== 0xffe1 || view.getUint32(at + 4) !== 0x45786966) return undefined;
-    const tiff = at + 10;
-    const isLittle = view.getUint16(tiff) === 0x4949;
-    const [short, long] = [
-      (from: number) => view.getUint16(tiff + from, isLittle),
-      (from: number) => view.getUint32(tiff + from, isLittle),
+    let offset = 2;
+    while (view.getUint16(offset) === 0xffe0) offset += 2 + view.getUint16(offset + 2);
+    if (view.getUint16(offset) !== 0xffe1 || view.getUint32(offset + 4) !== 0x45786966) return undefined;
+    const tiff = offset + 10;
+    const isLittleEndian = view.getUint16(tiff) === 0x4949;
+    const [readShort, readLong] = [
+      (from: number) => view.getUint16(tiff + from, isLittleEndian),
+      (from: number) => view.getUint32(tiff + from, isLittleEndian),
     ];
-    const valueIn = (directory: number, tag: number, read: typeof short): number | undefined => {
-      for (let entry = 0; entry < short(directory); entry += 1)
-        if (short(directory + 2 + 12 * entry) === tag) return read(directory + 10 + 12 * entry);
+    const readTag = (directory: number, tag: number, read: typeof readShort): number | undefined => {
+      for (let entry = 0; entry < readShort(directory); entry += 1)
+        if (readShort(directory + 2 + 12 * entry) === tag) return read(directory + 10 + 12 * entry);
       return undefined;
     };
-    const first = long(4);
-    const second = long(first + 2 + 12 * short(first));
-    if (second === 0 || (valueIn(first, 0x0112, short) ?? 1) !== 1) return undefined;
-    const [start = 0, bytes = 0] = [valueIn(second, 0x0201, long), valueIn(second, 0x0202, long)];
+    const ifd0 = readLong(4);
+    const ifd1 = readLong(ifd0 + 2 + 12 * readShort(ifd0));
+    if (ifd1 === 0 || (readTag(ifd0, 0x0112, readShort) ?? 1) !== 1) return undefined;
+    const [start = 0, bytes = 0] = [readTag(ifd1, 0x0201, readLong), readTag(ifd1, 0x0202, readLong)];
     const picture = head.subarray(tiff + start, tiff + start + bytes);
     return picture.length === bytes && isJpeg(picture) ? picture : undefined;
   } catch {

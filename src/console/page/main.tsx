@@ -7,15 +7,15 @@ import { Browse } from './files/browse.tsx';
 import { Dialogs } from './parts/dialog.tsx';
 import { Frame } from './parts/frame.tsx';
 import { Login } from './parts/login.tsx';
-import { Trouble } from './parts/page.tsx';
-import { askEarly, type Failure, toFailure } from './state/api.ts';
-import { followNews } from './state/news.ts';
-import { followLinks, go, href, place } from './state/place.ts';
-import { me } from './state/session.ts';
-import { useAnswer } from './state/use-answer.ts';
+import { ErrorMessage } from './parts/page.tsx';
+import { prefetch, type ApiError, toApiError } from './state/api.ts';
+import { followChangeFeed } from './state/news.ts';
+import { interceptLinks, navigate, href, route } from './state/place.ts';
+import { currentUser } from './state/session.ts';
+import { useQuery } from './state/use-answer.ts';
 import { sortedMax } from './files/listing.ts';
 
-const later: Readonly<Record<string, () => Promise<FunctionComponent>>> = {
+const lazyPages: Readonly<Record<string, () => Promise<FunctionComponent>>> = {
   search: async () => (await import('./files/search.tsx')).Search,
   activity: async () => (await import('./files/activity.tsx')).Activity,
   trash: async () => (await import('./files/trash.tsx')).Trash,
@@ -24,48 +24,50 @@ const later: Readonly<Record<string, () => Promise<FunctionComponent>>> = {
   cluster: async () => (await import('./cluster/cluster.tsx')).Cluster,
 };
 
-function Later({ load }: { readonly load: () => Promise<FunctionComponent> }) {
-  const loaded = useSignal<{ readonly Shown?: FunctionComponent; readonly failure?: Failure }>({});
+function LazyPage({ load }: { readonly load: () => Promise<FunctionComponent> }) {
+  const loaded = useSignal<{ readonly Component?: FunctionComponent; readonly failure?: ApiError }>({});
   useEffect(() => {
     load().then(
-      (Shown) => {
-        loaded.value = { Shown };
+      (Component) => {
+        loaded.value = { Component };
       },
       (error: unknown) => {
-        loaded.value = { failure: toFailure(error) };
+        loaded.value = { failure: toApiError(error) };
       },
     );
   }, [load, loaded]);
-  const { Shown, failure } = loaded.value;
-  return Shown === undefined ? <Trouble failure={failure} /> : <Shown />;
+  const { Component, failure } = loaded.value;
+  return Component === undefined ? <ErrorMessage failure={failure} /> : <Component />;
 }
 
 function Home() {
-  const { item: home, failure } = useAnswer('home', {});
+  const { item: home, failure } = useQuery('home', {});
   useEffect(() => {
-    if (home !== undefined) go(href('browse', home), 'replace');
+    if (home !== undefined) navigate(href('browse', home), 'replace');
   }, [home]);
-  return <Trouble failure={failure} />;
+  return <ErrorMessage failure={failure} />;
 }
 
 function Console() {
-  const { page } = place.value;
-  const load = Object.hasOwn(later, page) ? later[page] : undefined;
-  if (me.value === undefined || place.value.code !== undefined) return <Login />;
+  const { page } = route.value;
+  const load = Object.hasOwn(lazyPages, page) ? lazyPages[page] : undefined;
+  if (currentUser.value === undefined || route.value.code !== undefined) return <Login />;
   return (
     <>
-      <Frame>{page === 'home' ? <Home /> : load === undefined ? <Browse /> : <Later key={page} load={load} />}</Frame>
+      <Frame>
+        {page === 'home' ? <Home /> : load === undefined ? <Browse /> : <LazyPage key={page} load={load} />}
+      </Frame>
       <Dialogs />
     </>
   );
 }
 
-const { page, path, at, code } = place.value;
-if (code === undefined && page === 'home') askEarly('home', {});
+const { page, path, at, code } = route.value;
+if (code === undefined && page === 'home') prefetch('home', {});
 if (code === undefined && page === 'browse') {
-  askEarly('stat', { path, at });
-  askEarly('list', { path, at, limit: sortedMax + 1 });
+  prefetch('stat', { path, at });
+  prefetch('list', { path, at, limit: sortedMax + 1 });
 }
-followLinks();
-followNews();
+interceptLinks();
+followChangeFeed();
 render(<Console />, document.body);

@@ -1,8 +1,8 @@
 // The `If` header (RFC 4918, 10.4). Its two roles are handled separately: it is a precondition, and it submits lock
 // tokens.
 
-export interface Condition {
-  readonly isNot: boolean;
+export interface IfCondition {
+  readonly isNegated: boolean;
   readonly kind: 'token' | 'tag';
   readonly value: string;
 }
@@ -13,32 +13,32 @@ export interface Condition {
  */
 export interface ConditionList {
   readonly resource: string | undefined;
-  readonly conditions: readonly Condition[];
+  readonly conditions: readonly IfCondition[];
 }
 
 /** Undefined for a malformed header. */
 export function parseIf(header: string): readonly ConditionList[] | undefined {
   const lists: ConditionList[] = [];
-  let [resource, open, isNot, end]: [string | undefined, Condition[] | undefined, boolean, number] = [
+  let [resource, open, isNegated, end]: [string | undefined, IfCondition[] | undefined, boolean, number] = [
     undefined,
     undefined,
     false,
     0,
   ];
   for (const match of header.matchAll(/[\s,]*(?:<([^>]*)>|\[([^\]]*)\]|(\(|\)|not))/giy)) {
-    const [whole, coded, tag, sign] = match;
+    const [whole, codedUrl, tag, operator] = match;
     end += whole.length;
     if (open === undefined) {
-      if (sign === '(') open = [];
-      else if (coded === undefined) return undefined;
-      else resource = coded;
-    } else if (sign === ')' && open.length > 0) {
+      if (operator === '(') open = [];
+      else if (codedUrl === undefined) return undefined;
+      else resource = codedUrl;
+    } else if (operator === ')' && open.length > 0) {
       lists.push({ resource, conditions: open });
       open = undefined;
-    } else if (sign === undefined)
-      open.push({ isNot, kind: coded === undefined ? 'tag' : 'token', value: coded ?? tag ?? '' });
-    else if (sign.length === 1) return undefined;
-    isNot = sign?.length === 3;
+    } else if (operator === undefined)
+      open.push({ isNegated, kind: codedUrl === undefined ? 'tag' : 'token', value: codedUrl ?? tag ?? '' });
+    else if (operator.length === 1) return undefined;
+    isNegated = operator?.length === 3;
   }
   return open === undefined && lists.length > 0 && header.slice(end).trim() === '' ? lists : undefined;
 }
@@ -49,7 +49,7 @@ export function tokenUri(token: string): string {
 }
 
 /** All lock tokens of our format in a header. */
-export function tokensIn(header: string | undefined): readonly string[] {
+export function parseLockTokens(header: string | undefined): readonly string[] {
   return [...(header ?? '').matchAll(/urn:uuid:([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?![\w-])/g)].map(
     ([, uuid = '']) => uuid.replaceAll('-', ''),
   );

@@ -2,10 +2,10 @@
 // keeps its permissions, as with PUT.
 
 import type { AttributeChange } from '../../model/operation.ts';
-import type { Owned, User } from '../../model/permission.ts';
+import type { OwnedNode, User } from '../../model/permission.ts';
 
 /** For a file that the user owns. `gid` is its current group, if known. */
-export function keptPermissions(user: User, gid: number | undefined, replaced: Owned): AttributeChange {
+export function preservedPermissions(user: User, gid: number | undefined, replaced: OwnedNode): AttributeChange {
   const mode = replaced.mode & 0o777;
   if (user.uid === 0) return { mode, uid: replaced.uid, gid: replaced.gid };
   if (gid === replaced.gid) return { mode };

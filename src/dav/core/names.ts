@@ -14,18 +14,18 @@ function isWindowsClient(userAgent: string | undefined): boolean {
 }
 
 export function forExplorer(name: string): string {
-  return name.replace(/[:*?"<>|\\]|[. ]$/g, (sign) => String.fromCharCode(0xf000 + sign.charCodeAt(0)));
+  return name.replace(/[:*?"<>|\\]|[. ]$/g, (character) => String.fromCharCode(0xf000 + character.charCodeAt(0)));
 }
 
 function fromExplorer(name: string): string {
-  const plain = name.replace(/[\uf03a\uf02a\uf03f\uf022\uf03c\uf03e\uf07c\uf05c]|[\uf02e\uf020]$/g, (sign) =>
-    String.fromCharCode(sign.charCodeAt(0) - 0xf000),
+  const plain = name.replace(/[\uf03a\uf02a\uf03f\uf022\uf03c\uf03e\uf07c\uf05c]|[\uf02e\uf020]$/g, (character) =>
+    String.fromCharCode(character.charCodeAt(0) - 0xf000),
   );
   return plain === '.' || plain === '..' ? name : plain;
 }
 
 /** The stored names that a name in a URL can mean, best first. macOS sends names decomposed, while other systems store them composed. */
-export function formsOf(name: string, userAgent: string | undefined): readonly string[] {
+export function nameVariants(name: string, userAgent: string | undefined): readonly string[] {
   if (/^[ -~]*$/.test(name)) return [name];
   const names = isWindowsClient(userAgent) ? [name, fromExplorer(name)] : [name];
   const forms = [...new Set(names.flatMap((each) => [each, each.normalize('NFC'), each.normalize('NFD')]))];
@@ -35,7 +35,7 @@ export function formsOf(name: string, userAgent: string | undefined): readonly s
 }
 
 /** The form in which a new name is stored. */
-export function newName(name: string, userAgent: string | undefined): string {
+export function normalizeNewName(name: string, userAgent: string | undefined): string {
   const composed = (isWindowsClient(userAgent) ? fromExplorer(name) : name).normalize('NFC');
   return encodeUtf8(composed).length <= limits.nameBytesMax ? composed : name;
 }

@@ -4,47 +4,51 @@
 import { escapeHtml, pageHead, pageTop } from './page.ts';
 
 /** The uploads that a link still accepts: one file with a fixed name, or any number of new files. */
-export type Takes =
+export type AcceptedUploads =
   { readonly kind: 'one'; readonly name: string; readonly replaces: boolean } | { readonly kind: 'many' };
 
-export type SentLine =
+export type UploadResultLine =
   | { readonly kind: 'stored'; readonly name: string; readonly bytes: number }
   | { readonly kind: 'refused'; readonly name: string; readonly why: string };
 
 const style =
   '<style>input{border:2px dashed var(--edge);box-sizing:border-box;font:inherit;margin-top:8px;padding:3rem 1rem;width:100%}</style>';
 
-/** `sent` is undefined before the form is submitted, and empty if it was submitted without a file. */
-export function uploadPage(page: { readonly takes: Takes; readonly sent: readonly SentLine[] | undefined }): string {
-  const { takes, sent } = page;
-  const isUsedUp = takes.kind === 'one' && sent?.some(({ kind }) => kind === 'stored') === true;
-  const title = sent === undefined ? `Upload ${takes.kind === 'one' ? 'a file' : 'files'}` : outcome(sent);
-  const list = sent === undefined || sent.length === 0 ? '' : `<ul>\n${sent.map(line).join('')}</ul>\n`;
-  return `${pageHead}${style}${pageTop(title)}\n${list}${isUsedUp ? '' : form(takes)}`;
+/** `results` is undefined before the form is submitted, and empty if it was submitted without a file. */
+export function uploadPage(page: {
+  readonly accepts: AcceptedUploads;
+  readonly results: readonly UploadResultLine[] | undefined;
+}): string {
+  const { accepts, results } = page;
+  const isUsedUp = accepts.kind === 'one' && results?.some(({ kind }) => kind === 'stored') === true;
+  const title = results === undefined ? `Upload ${accepts.kind === 'one' ? 'a file' : 'files'}` : resultTitle(results);
+  const list =
+    results === undefined || results.length === 0 ? '' : `<ul>\n${results.map(renderResult).join('')}</ul>\n`;
+  return `${pageHead}${style}${pageTop(title)}\n${list}${isUsedUp ? '' : renderForm(accepts)}`;
 }
 
-function outcome(sent: readonly SentLine[]): string {
-  const stored = sent.filter(({ kind }) => kind === 'stored').length;
-  if (sent.length === 0) return 'No file selected';
-  if (stored === sent.length) return stored === 1 ? 'File uploaded' : `${stored} files uploaded`;
-  return sent.length === 1 ? 'Upload failed' : `${stored} of ${sent.length} files uploaded`;
+function resultTitle(results: readonly UploadResultLine[]): string {
+  const stored = results.filter(({ kind }) => kind === 'stored').length;
+  if (results.length === 0) return 'No file selected';
+  if (stored === results.length) return stored === 1 ? 'File uploaded' : `${stored} files uploaded`;
+  return results.length === 1 ? 'Upload failed' : `${stored} of ${results.length} files uploaded`;
 }
 
-function line(sent: SentLine): string {
-  const name = `<bdi>${escapeHtml(sent.name)}</bdi>`;
-  return sent.kind === 'stored'
-    ? `<li>${name}: ${sent.bytes} ${sent.bytes === 1 ? 'byte' : 'bytes'}\n`
-    : `<li>${name} could not be uploaded: ${escapeHtml(sent.why)}\n`;
+function renderResult(result: UploadResultLine): string {
+  const name = `<bdi>${escapeHtml(result.name)}</bdi>`;
+  return result.kind === 'stored'
+    ? `<li>${name}: ${result.bytes} ${result.bytes === 1 ? 'byte' : 'bytes'}\n`
+    : `<li>${name} could not be uploaded: ${escapeHtml(result.why)}\n`;
 }
 
-function form(takes: Takes): string {
-  const [label, several, note] =
-    takes.kind === 'many'
+function renderForm(accepts: AcceptedUploads): string {
+  const [label, multiple, note] =
+    accepts.kind === 'many'
       ? ['Choose files, or drop them here:', ' multiple', 'Existing files will not be overwritten.']
       : [
           'Choose a file, or drop it here:',
           '',
-          `Your file will ${takes.replaces ? 'replace' : 'be saved as'} <bdi>${escapeHtml(takes.name)}</bdi>.`,
+          `Your file will ${accepts.replaces ? 'replace' : 'be saved as'} <bdi>${escapeHtml(accepts.name)}</bdi>.`,
         ];
-  return `<form method="post" enctype="multipart/form-data"><p><label>${label} <input type="file" name="file" required${several}></label><p>${note}<p><button>Upload</button></form>\n`;
+  return `<form method="post" enctype="multipart/form-data"><p><label>${label} <input type="file" name="file" required${multiple}></label><p>${note}<p><button>Upload</button></form>\n`;
 }

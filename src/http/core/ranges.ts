@@ -3,32 +3,32 @@
 import type { ByteRange } from '../../base/byte-range.ts';
 
 /** `unsatisfiable`: respond with 416. */
-export type Selection =
+export type RangeSelection =
   | { readonly kind: 'whole' }
   | { readonly kind: 'unsatisfiable' }
   | { readonly kind: 'parts'; readonly parts: readonly ByteRange[] };
 
-const whole: Selection = { kind: 'whole' };
+const whole: RangeSelection = { kind: 'whole' };
 
 /**
  * The header is ignored if it is malformed, uses another unit, has more than `partsMax` ranges, or requests more bytes
  * in total than the file has. It is also ignored for an empty file: no range is satisfiable, and a client that sends
  * the header with every request wants the file.
  */
-export function selectParts(range: string | undefined, bytes: number, partsMax: number): Selection {
+export function selectParts(range: string | undefined, bytes: number, partsMax: number): RangeSelection {
   const list = /^bytes=(.*)$/i.exec(range ?? '')?.[1];
   if (list === undefined || bytes === 0) return whole;
-  const asked = list
+  const specs = list
     .split(',')
     .map((each) => each.trim())
     .filter((each) => each !== '');
   const parts: ByteRange[] = [];
-  for (const each of asked) {
+  for (const each of specs) {
     const part = parsePart(each, bytes);
     if (part === undefined) return whole;
     if (part.start < part.end) parts.push(part);
   }
-  if (asked.length === 0 || parts.length > partsMax) return whole;
+  if (specs.length === 0 || parts.length > partsMax) return whole;
   if (parts.length === 0) return { kind: 'unsatisfiable' };
   return parts.reduce((sum, { start, end }) => sum + end - start, 0) > bytes ? whole : { kind: 'parts', parts };
 }

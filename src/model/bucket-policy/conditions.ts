@@ -2,7 +2,7 @@
 // ignoring one would widen an Allow.
 
 import { isInRange, parseRange } from './address-range.ts';
-import { fieldsOf, PolicyError, textsOf } from './syntax.ts';
+import { fieldsOf, PolicyError, stringsOf } from './syntax.ts';
 import { checkPattern, checkVariables, matches, withUserName } from './wildcards.ts';
 
 export const conditionKeys = [
@@ -28,44 +28,48 @@ export type RequestContext = Readonly<Partial<Record<(typeof conditionKeys)[numb
 export type Condition = (context: RequestContext) => boolean | undefined;
 
 /** Validates a value of the policy, and returns the test for the request's value. */
-type Operator = (wanted: string) => (given: string, user: string | undefined) => boolean;
+type Operator = (expected: string) => (actual: string, user: string | undefined) => boolean;
 
 const textual =
-  (check: (wanted: string) => void, test: (wanted: string, given: string) => boolean): Operator =>
-  (wanted) => {
-    check(wanted);
-    return (given, user) => withUserName([wanted], user).some((each) => test(each, given));
+  (check: (expected: string) => void, test: (expected: string, actual: string) => boolean): Operator =>
+  (expected) => {
+    check(expected);
+    return (actual, user) => withUserName([expected], user).some((each) => test(each, actual));
   };
 
 const numeric =
-  (test: (given: number, wanted: number) => boolean): Operator =>
-  (wanted) => {
-    if (!/^-?\d+(?:\.\d+)?$/.test(wanted)) throw new PolicyError(`The condition value ${wanted} must be a number`);
-    return (given) => test(Number(given), Number(wanted));
+  (test: (actual: number, expected: number) => boolean): Operator =>
+  (expected) => {
+    if (!/^-?\d+(?:\.\d+)?$/.test(expected)) throw new PolicyError(`The condition value ${expected} must be a number`);
+    return (actual) => test(Number(actual), Number(expected));
   };
 
-const bool: Operator = (wanted) => {
-  if (!/^(?:true|false)$/i.test(wanted)) throw new PolicyError(`The condition value ${wanted} must be true or false`);
-  return (given) => given === wanted.toLowerCase();
+const bool: Operator = (expected) => {
+  if (!/^(?:true|false)$/i.test(expected))
+    throw new PolicyError(`The condition value ${expected} must be true or false`);
+  return (actual) => actual === expected.toLowerCase();
 };
 
 const operators = new Map<string, Operator>([
-  ['StringEquals', textual(checkVariables, (wanted, given) => wanted === given)],
-  ['StringEqualsIgnoreCase', textual(checkVariables, (wanted, given) => wanted.toLowerCase() === given.toLowerCase())],
+  ['StringEquals', textual(checkVariables, (expected, actual) => expected === actual)],
+  [
+    'StringEqualsIgnoreCase',
+    textual(checkVariables, (expected, actual) => expected.toLowerCase() === actual.toLowerCase()),
+  ],
   ['StringLike', textual(checkPattern, matches)],
-  ['NumericEquals', numeric((given, wanted) => given === wanted)],
-  ['NumericLessThan', numeric((given, wanted) => given < wanted)],
-  ['NumericLessThanEquals', numeric((given, wanted) => given <= wanted)],
-  ['NumericGreaterThan', numeric((given, wanted) => given > wanted)],
-  ['NumericGreaterThanEquals', numeric((given, wanted) => given >= wanted)],
+  ['NumericEquals', numeric((actual, expected) => actual === expected)],
+  ['NumericLessThan', numeric((actual, expected) => actual < expected)],
+  ['NumericLessThanEquals', numeric((actual, expected) => actual <= expected)],
+  ['NumericGreaterThan', numeric((actual, expected) => actual > expected)],
+  ['NumericGreaterThanEquals', numeric((actual, expected) => actual >= expected)],
   ['Bool', bool],
   ['Null', bool],
   [
     'IpAddress',
-    (wanted) => {
-      const range = parseRange(wanted);
-      if (range === undefined) throw new PolicyError(`The condition value ${wanted} must be an IP address or range`);
-      return (given) => isInRange(range, given);
+    (expected) => {
+      const range = parseRange(expected);
+      if (range === undefined) throw new PolicyError(`The condition value ${expected} must be an IP address or range`);
+      return (actual) => isInRange(range, actual);
     },
   ],
 ]);
@@ -81,7 +85,9 @@ const negations = new Map([
 /** A statement applies when all of its conditions hold. */
 export function parseConditions(element: unknown): readonly Condition[] {
   return Object.entries(fieldsOf(element, 'Condition')).flatMap(([operator, byKey]) =>
-    Object.entries(fieldsOf(byKey, operator)).map(([key, values]) => toCondition(operator, key, textsOf(values, key))),
+    Object.entries(fieldsOf(byKey, operator)).map(([key, values]) =>
+      toCondition(operator, key, stringsOf(values, key)),
+    ),
   );
 }
 
@@ -97,8 +103,8 @@ function toCondition(operatorName: string, keyName: string, values: readonly str
   const tests = values.map(operator);
   return (context) => {
     if (context[key] === null) return undefined;
-    const given = name === 'Null' ? String(context[key] === undefined) : context[key];
-    if (given === undefined) return isNegated || name !== operatorName;
-    return tests.some((test) => test(given, context['aws:username'] ?? undefined)) !== isNegated;
+    const actual = name === 'Null' ? String(context[key] === undefined) : context[key];
+    if (actual === undefined) return isNegated || name !== operatorName;
+    return tests.some((test) => test(actual, context['aws:username'] ?? undefined)) !== isNegated;
   };
 }

@@ -3,10 +3,10 @@
 // changing a match, requires a new level.
 
 import { limits } from '../../base/limits.ts';
-import { userNameForm } from '../access.ts';
+import { userNamePattern } from '../access.ts';
 import { type Action, allActions, grantableActions, impliedDenials, isBucketAction } from './actions.ts';
 import { type Condition, parseConditions, type RequestContext } from './conditions.ts';
-import { fieldsOf, PolicyError, textsOf } from './syntax.ts';
+import { fieldsOf, PolicyError, stringsOf } from './syntax.ts';
 import { checkPattern, matches, matchesAllBelow, matchesSomeBelow, withUserName } from './wildcards.ts';
 
 /** The format level from which a policy may contain a Deny. */
@@ -104,14 +104,14 @@ function parseStatement(value: unknown): Statement {
   if (exceptUsers && effect === 'Allow') throw new PolicyError('NotPrincipal can only be used with Deny');
   const [action, exceptActions] = element('Action');
   const possible = effect === 'Allow' ? grantableActions : allActions;
-  const named = textsOf(action, 'Action').flatMap((each) => actionsOf(each, exceptActions ? allActions : possible));
+  const named = stringsOf(action, 'Action').flatMap((each) => actionsOf(each, exceptActions ? allActions : possible));
   const actions = possible.filter((each) => named.includes(each) !== exceptActions);
   const implied = effect === 'Deny' && !exceptActions ? actions.flatMap((each) => impliedDenials[each] ?? []) : [];
   const [resource, exceptKeys] = element('Resource');
-  const resources = textsOf(resource, 'Resource').map(parseResource);
+  const resources = stringsOf(resource, 'Resource').map(parseResource);
   return {
     effect,
-    users: principal === '*' ? ['*'] : textsOf(fieldsOf(principal, 'Principal', ['AWS'])['AWS'], 'AWS').map(userOf),
+    users: principal === '*' ? ['*'] : stringsOf(fieldsOf(principal, 'Principal', ['AWS'])['AWS'], 'AWS').map(userOf),
     exceptUsers,
     actions: new Set([...actions, ...implied]),
     buckets: resources.map(({ bucket }) => bucket),
@@ -125,7 +125,7 @@ function parseStatement(value: unknown): Statement {
 function userOf(principal: string): string {
   const name = principal.replace(/^arn:aws:iam::[^:]*:(?:user\/)?/, '');
   // `arn:aws:iam::ACCOUNT:root` names an account, not the user root.
-  if (name !== '*' && (!userNameForm.test(name) || principal.endsWith(':root')))
+  if (name !== '*' && (!userNamePattern.test(name) || principal.endsWith(':root')))
     throw new PolicyError(`The principal ${principal} must be "*" or arn:aws:iam:::user/NAME`);
   return name;
 }

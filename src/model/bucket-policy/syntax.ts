@@ -2,17 +2,17 @@
 
 export class PolicyError extends Error {}
 
-/** Without `known`, any field is accepted. */
-export function fieldsOf(value: unknown, what: string, known?: readonly string[]): Readonly<Record<string, unknown>> {
+/** Without `allowed`, any field is accepted. */
+export function fieldsOf(value: unknown, what: string, allowed?: readonly string[]): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new PolicyError(`${what} must be a JSON object`);
-  const other = Object.keys(value).find((name) => known?.includes(name) === false);
-  if (other !== undefined) throw new PolicyError(`${other} is not supported in ${what}`);
+  const unsupported = Object.keys(value).find((name) => allowed?.includes(name) === false);
+  if (unsupported !== undefined) throw new PolicyError(`${unsupported} is not supported in ${what}`);
   return value as Readonly<Record<string, unknown>>;
 }
 
 /** One value or a list of values. Numbers and booleans become text. */
-export function textsOf(value: unknown, what: string): readonly string[] {
+export function stringsOf(value: unknown, what: string): readonly string[] {
   const list: readonly unknown[] = Array.isArray(value) ? value : [value];
   if (list.length === 0 || !list.every((each) => ['string', 'number', 'boolean'].includes(typeof each)))
     throw new PolicyError(`${what} must be a string or a list of strings`);

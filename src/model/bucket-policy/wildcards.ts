@@ -6,9 +6,11 @@ import { PolicyError } from './syntax.ts';
 const userVariable = /\$\{aws:username\}/g;
 
 export function checkVariables(text: string): void {
-  const [other] = /\$\{[^}]*\}?/.exec(text.replace(userVariable, '')) ?? [];
-  if (other !== undefined)
-    throw new PolicyError(`The variable ${other} is not supported. The only supported variable is \${aws:username}`);
+  const [unsupported] = /\$\{[^}]*\}?/.exec(text.replace(userVariable, '')) ?? [];
+  if (unsupported !== undefined)
+    throw new PolicyError(
+      `The variable ${unsupported} is not supported. The only supported variable is \${aws:username}`,
+    );
 }
 
 export function checkPattern(pattern: string): void {
@@ -55,8 +57,8 @@ export function matchesAllBelow(pattern: string, prefix: string): boolean {
 /** Matches a pattern without `*` against the start of the text, and returns the length of the match. */
 function matchStart(pattern: string, text: string): number | undefined {
   let at = 0;
-  for (const sign of pattern) {
-    if (at >= text.length || (sign !== '?' && !text.startsWith(sign, at))) return undefined;
+  for (const character of pattern) {
+    if (at >= text.length || (character !== '?' && !text.startsWith(character, at))) return undefined;
     at += (text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1;
   }
   return at;

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { answerHead, attributesAnswer, initAnswer, invalidateName, listed, lockAnswer, programKindOf, refusal, sightAnswer, specialFileOf } from './answer.ts';
-import { withFacts } from './posix-facts.ts';
+import { withPosixMetadata } from './posix-facts.ts';
 
 const info: NodeInfo = {
   ino: 77 as Ino, kind: 'file', version: 5 as LogIndex, bytes: 5_000_000_000, mode: 0o640, uid: 1, gid: 2, links: 3, mtimeMs: 1500 as WallMillis, ctimeMs: -500 as WallMillis,
@@ -54,7 +54,7 @@ test('names of a directory begin at multiples of eight bytes', () => {
 });
 
 test('what is no file has its own type and number, also in lists', () => {
-  const extended = withFacts([], { special: { kind: 'character-device', number: 0x103 } });
+  const extended = withPosixMetadata([], { special: { kind: 'character-device', number: 0x103 } });
   const device = { ...info, bytes: 0, extended };
   const answer = view(attributesAnswer({ info: device, attributesMs: 0 }));
   assert.equal([answer.getUint32(76, true), answer.getUint32(92, true)], [0o020640, 0x103]);
@@ -68,7 +68,7 @@ test('a directory changed when its names did, unless a program set a later time'
   const directory = { ...info, kind: 'directory', mtimeMs: 9000 as WallMillis, ctimeMs: 7000 as WallMillis } as const;
   const changedAt = (of: NodeInfo): bigint => view(attributesAnswer({ info: of, attributesMs: 0 })).getBigUint64(56, true);
   assert.is(changedAt(directory), 9n);
-  assert.is(changedAt({ ...directory, extended: withFacts([], { modified: { ms: 9000, ns: 0 } }) }), 7n);
+  assert.is(changedAt({ ...directory, extended: withPosixMetadata([], { modified: { ms: 9000, ns: 0 } }) }), 7n);
 });
 
 test('a kernel that cannot let a name expire is not asked to', () => {

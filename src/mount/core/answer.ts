@@ -5,7 +5,7 @@ import { Slab } from '../../base/slab.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { NodeInfo, NodeKind } from '../../model/node-info.ts';
 import { errno, type Errno } from './errno.ts';
-import { factsOf, type FineTime, type SpecialFile } from './posix-facts.ts';
+import { posixMetadataOf, type PreciseTime, type SpecialFile } from './posix-facts.ts';
 import { abilities, expireOnly, headerBytes, lockAbilities, lockTypes, notices, version } from './protocol.ts';
 import type { LockRequest } from './range-locks.ts';
 
@@ -36,7 +36,7 @@ const typeBits: Readonly<Record<ProgramKind, number>> = {
 const typeMask = 0o170000;
 
 export function programKindOf(info: NodeInfo): ProgramKind {
-  return (info.bytes === 0 ? factsOf(info).special?.kind : undefined) ?? info.kind;
+  return (info.bytes === 0 ? posixMetadataOf(info).special?.kind : undefined) ?? info.kind;
 }
 
 /** What mknod(2) makes by this mode; undefined for a file. */
@@ -215,7 +215,7 @@ function writeAttributes(out: Out, at: number, info: NodeInfo): void {
   out.long(at, info.ino);
   out.long(at + 8, info.bytes);
   out.long(at + 16, Math.ceil(info.bytes / 512));
-  const { special, accessed, modified } = factsOf(info);
+  const { special, accessed, modified } = posixMetadataOf(info);
   const mtime = modified ?? { ms: info.mtimeMs, ns: 0 };
   // A new name in a directory moves both of its times, and the state has only the first. A time that a program set is told by the facts.
   const ctimeMs = info.kind === 'directory' && modified === undefined ? Math.max(info.mtimeMs, info.ctimeMs) : info.ctimeMs;
@@ -231,7 +231,7 @@ function writeAttributes(out: Out, at: number, info: NodeInfo): void {
 }
 
 /** The three times of a node have their seconds side by side, and then their nanoseconds. */
-function writeTime(out: Out, at: number, which: number, { ms, ns }: FineTime): void {
+function writeTime(out: Out, at: number, which: number, { ms, ns }: PreciseTime): void {
   const seconds = Math.floor(ms / 1000);
   out.long(at + 24 + 8 * which, seconds);
   out.int(at + 48 + 4 * which, Math.floor(ms - seconds * 1000) * 1e6 + ns);

@@ -12,26 +12,26 @@ export interface MountUser {
   readonly mounter: { readonly uid: number; readonly gid: number };
 }
 
-export function shownToKernel(info: NodeInfo, own: MountUser | undefined): NodeInfo {
-  if (own === undefined) return info;
-  const { user, mounter } = own;
+export function toLocalIds(info: NodeInfo, mountUser: MountUser | undefined): NodeInfo {
+  if (mountUser === undefined) return info;
+  const { user, mounter } = mountUser;
   const isOwn = info.uid === user.uid;
   const uid = isOwn ? mounter.uid : info.uid === mounter.uid ? nobody.uid : info.uid;
   // Where group permissions apply, the kernel must see a group that the local user belongs to.
-  const isMembers = info.gid === user.gid || (!isOwn && user.groups.includes(info.gid));
-  return { ...info, uid, gid: isMembers ? mounter.gid : info.gid === mounter.gid ? nobody.uid : info.gid };
+  const isMember = info.gid === user.gid || (!isOwn && user.groups.includes(info.gid));
+  return { ...info, uid, gid: isMember ? mounter.gid : info.gid === mounter.gid ? nobody.uid : info.gid };
 }
 
 /** Translates the owner and group that a program requests into cluster ids. */
-export function wishedOfCluster<Wish extends { readonly uid?: number; readonly gid?: number }>(
-  wish: Wish,
-  own: MountUser | undefined,
-): Wish {
-  if (own === undefined) return wish;
-  const { user, mounter } = own;
+export function toClusterIds<Ids extends { readonly uid?: number; readonly gid?: number }>(
+  ids: Ids,
+  mountUser: MountUser | undefined,
+): Ids {
+  if (mountUser === undefined) return ids;
+  const { user, mounter } = mountUser;
   return {
-    ...wish,
-    ...(wish.uid === mounter.uid ? { uid: user.uid } : {}),
-    ...(wish.gid === mounter.gid ? { gid: user.gid } : {}),
+    ...ids,
+    ...(ids.uid === mounter.uid ? { uid: user.uid } : {}),
+    ...(ids.gid === mounter.gid ? { gid: user.gid } : {}),
   };
 }

@@ -7,7 +7,7 @@ import type { LockMode } from '../../model/lock.ts';
 /** The kernel's id for a process or, with flock(2) and open file description locks, for an open file. */
 export type LockOwner = bigint;
 
-export interface LockPlace {
+export interface LockRange {
   readonly family: 'record' | 'flock';
   /** The file handle through which the lock was requested. */
   readonly handle: number;
@@ -17,7 +17,7 @@ export interface LockPlace {
   readonly last: bigint;
 }
 
-export interface LockRequest extends LockPlace {
+export interface LockRequest extends LockRange {
   readonly mode: LockMode;
   readonly process: number;
 }
@@ -36,20 +36,20 @@ export class RangeLocks {
   }
 
   /** The locks of other owners that conflict with this request, ordered by start offset. */
-  conflicts(wish: LockRequest): readonly LockRequest[] {
+  conflicts(request: LockRequest): readonly LockRequest[] {
     return this.#held.filter(
       (lock) =>
-        lock.owner !== wish.owner &&
-        lock.family === wish.family &&
-        overlaps(lock, wish) &&
-        (lock.mode === 'exclusive' || wish.mode === 'exclusive'),
+        lock.owner !== request.owner &&
+        lock.family === request.family &&
+        overlaps(lock, request) &&
+        (lock.mode === 'exclusive' || request.mode === 'exclusive'),
     );
   }
 
   /** Replaces the owner's locks in the range. The caller has checked for conflicts. */
   set(lock: LockRequest): void {
     const rest = without(this.#held, lock);
-    const touching = rest.filter(
+    const adjacent = rest.filter(
       (each) =>
         isSameHolder(each, lock) &&
         each.mode === lock.mode &&
@@ -57,17 +57,17 @@ export class RangeLocks {
         lock.start <= each.last + 1n,
     );
     let { start, last } = lock;
-    for (const each of touching) {
+    for (const each of adjacent) {
       if (each.start < start) start = each.start;
       if (each.last > last) last = each.last;
     }
-    const joined = { ...lock, start, last };
-    const others = rest.filter((each) => !touching.includes(each));
-    this.#held = [...others, joined].sort((a, b) => (a.start < b.start ? -1 : a.start > b.start ? 1 : 0));
+    const merged = { ...lock, start, last };
+    const others = rest.filter((each) => !adjacent.includes(each));
+    this.#held = [...others, merged].sort((a, b) => (a.start < b.start ? -1 : a.start > b.start ? 1 : 0));
   }
 
-  clear(place: LockPlace): void {
-    this.#held = without(this.#held, place);
+  clear(range: LockRange): void {
+    this.#held = without(this.#held, range);
   }
 
   /** A process that closes any descriptor of a file loses all its record locks on it. */
@@ -102,20 +102,20 @@ export function isDeadlock(
 }
 
 /** The locks that remain after an owner unlocks a range. A lock may be split in two. */
-function without(held: readonly LockRequest[], place: LockPlace): readonly LockRequest[] {
+function without(held: readonly LockRequest[], range: LockRange): readonly LockRequest[] {
   return held.flatMap((lock) => {
-    if (!isSameHolder(lock, place) || !overlaps(lock, place)) return [lock];
+    if (!isSameHolder(lock, range) || !overlaps(lock, range)) return [lock];
     return [
-      ...(lock.start < place.start ? [{ ...lock, last: place.start - 1n }] : []),
-      ...(lock.last > place.last ? [{ ...lock, start: place.last + 1n }] : []),
+      ...(lock.start < range.start ? [{ ...lock, last: range.start - 1n }] : []),
+      ...(lock.last > range.last ? [{ ...lock, start: range.last + 1n }] : []),
     ];
   });
 }
 
-function isSameHolder(a: LockPlace, b: LockPlace): boolean {
+function isSameHolder(a: LockRange, b: LockRange): boolean {
   return a.owner === b.owner && a.family === b.family;
 }
 
-function overlaps(a: LockPlace, b: LockPlace): boolean {
+function overlaps(a: LockRange, b: LockRange): boolean {
   return a.start <= b.last && b.start <= a.last;
 }

@@ -3,9 +3,9 @@
 
 import { assert } from '../../base/assert.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
-import { type FineTime, toFineTime } from './posix-facts.ts';
+import { type PreciseTime, toPreciseTime } from './posix-facts.ts';
 import { changed, headerBytes, lockIsFlock, lockTypes, opcodes, openFlags, openKillsPrivileges, writeIsCached, writeKillsPrivileges } from './protocol.ts';
-import type { LockOwner, LockPlace, LockRequest } from './range-locks.ts';
+import type { LockOwner, LockRange, LockRequest } from './range-locks.ts';
 
 /** `handle`: the number that the answer to an open gave. `node`: that of an answer about a name. */
 export type KernelCall =
@@ -34,7 +34,7 @@ export type KernelCall =
   /** Which lock would be in the way of this one? */
   | { readonly kind: 'test-lock'; readonly lock: LockRequest }
   | { readonly kind: 'set-lock'; readonly lock: LockRequest; readonly conflict: 'refuse' | 'wait' }
-  | { readonly kind: 'unlock'; readonly lock: LockPlace }
+  | { readonly kind: 'unlock'; readonly lock: LockRange }
   | { readonly kind: 'allocate'; readonly handle: number; readonly offset: number; readonly bytes: number; readonly mode: number }
   | { readonly kind: 'open-directory' }
   | { readonly kind: 'read-directory'; readonly handle: number; readonly offset: number; readonly bytes: number; readonly entries: 'names' | 'nodes' }
@@ -56,8 +56,8 @@ export interface AttributeWish {
   readonly mode?: number;
   readonly uid?: number;
   readonly gid?: number;
-  readonly atime?: FineTime | 'now';
-  readonly mtime?: FineTime | 'now';
+  readonly atime?: PreciseTime | 'now';
+  readonly mtime?: PreciseTime | 'now';
   readonly bytes?: number;
   readonly privileges: 'kept' | 'killed';
 }
@@ -158,7 +158,7 @@ function parseOpen(flags: number): OpenWish {
 
 function parseLock(body: Fields, make: (lock: LockRequest) => KernelCall): KernelCall {
   const family = (body.int(40) & lockIsFlock) === 0 ? 'record' : 'flock';
-  const place: LockPlace = { family, handle: body.long(0), owner: body.exact(8), start: body.exact(16), last: body.exact(24) };
+  const place: LockRange = { family, handle: body.long(0), owner: body.exact(8), start: body.exact(16), last: body.exact(24) };
   const type = body.int(32);
   if (type === lockTypes.none) return { kind: 'unlock', lock: place };
   return make({ ...place, process: body.int(36), mode: type === lockTypes.exclusive ? 'exclusive' : 'shared' });
@@ -171,8 +171,8 @@ function parseChange(body: Fields): AttributeWish {
     ...(has(changed.mode) ? { mode: body.int(68) & 0o7777 } : {}),
     ...(has(changed.uid) ? { uid: body.int(76) } : {}),
     ...(has(changed.gid) ? { gid: body.int(80) } : {}),
-    ...(has(changed.atimeNow) ? { atime: 'now' as const } : has(changed.atime) ? { atime: toFineTime(body.signedLong(32), body.int(56)) } : {}),
-    ...(has(changed.mtimeNow) ? { mtime: 'now' as const } : has(changed.mtime) ? { mtime: toFineTime(body.signedLong(40), body.int(60)) } : {}),
+    ...(has(changed.atimeNow) ? { atime: 'now' as const } : has(changed.atime) ? { atime: toPreciseTime(body.signedLong(32), body.int(56)) } : {}),
+    ...(has(changed.mtimeNow) ? { mtime: 'now' as const } : has(changed.mtime) ? { mtime: toPreciseTime(body.signedLong(40), body.int(60)) } : {}),
     ...(has(changed.size) ? { bytes: body.long(16) } : {}),
     privileges: privilegesOf(valid & changed.killPrivileges),
   };

@@ -9,41 +9,41 @@ import type { CancelTimer, Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
+import type { ContentStore, TreeLeaseHandle } from '../../client/held-tree.ts';
 import type { KnownManifests } from '../../client/remote-files.ts';
 import { allShortcuts, noShortcuts, type Shortcuts } from '../../client/write/shortcuts.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, OperationId } from '../../model/operation.ts';
 import { ChangeGroup, doneBefore, type GroupedChange } from './core/change-group.ts';
-import type { Change, Turn } from './core/judge.ts';
-import type { KnownNode } from './core/known-tree.ts';
+import type { LocalChange, ChangeContext } from './core/judge.ts';
+import type { CachedNode } from './core/known-tree.ts';
 import { GroupJournal } from './journal/group-journal.ts';
 
-export interface QueueDeps {
-  readonly lease: HeldTree;
+export interface ChangeQueueDeps {
+  readonly lease: TreeLeaseHandle;
   readonly contents: ContentStore;
   readonly manifests: KnownManifests | undefined;
   readonly clock: Clock;
   /** The directory that determines a file's storage class. */
   readonly classDirectoryOf: (path: string) => string;
   /** Aborts when the lease is lost or `abandoned` aborts. The mount then treats uncommitted changes as lost. */
-  readonly ended: AbortSignal;
+  readonly leaseSignal: AbortSignal;
   /** Aborts when the mount stops waiting for the trackers. */
   readonly abandoned: AbortSignal;
   /** Called when changes have been committed in this log entry. */
-  readonly told: (changes: readonly GroupedChange[], index: LogIndex) => void;
+  readonly onCommitted: (changes: readonly GroupedChange[], index: LogIndex) => void;
   /** Called when everything up to the end of the group has been committed. */
-  readonly reached: (group: ChangeGroup) => void;
+  readonly onGroupCommitted: (group: ChangeGroup) => void;
   /** Called when the trackers reject a change that the mount had accepted. */
-  readonly refused: (change: GroupedChange, error: OffshoreError) => void;
+  readonly onRejected: (change: GroupedChange, error: OffshoreError) => void;
   /** Called with the changes that are discarded because the lease was lost. */
-  readonly lost: (changes: readonly GroupedChange[]) => void;
+  readonly onLost: (changes: readonly GroupedChange[]) => void;
 }
 
 interface ClosedGroup {
   readonly group: ChangeGroup;
   readonly journal: GroupJournal;
-  left: readonly GroupedChange[];
+  remaining: readonly GroupedChange[];
   /** References to content that is already durable. */
   readonly stored: Map<GroupedChange, FileContent>;
   storing: Promise<void>;
@@ -52,48 +52,48 @@ interface ClosedGroup {
 }
 
 interface Waiter {
-  readonly isOver: () => boolean;
-  readonly settle: () => void;
+  readonly isDone: () => boolean;
+  readonly resolve: () => void;
   readonly fail: (error: unknown) => void;
 }
 
 export class ChangeQueue {
-  readonly #deps: QueueDeps;
+  readonly #deps: ChangeQueueDeps;
   readonly #closed: ClosedGroup[] = [];
   readonly #waiters = new Set<Waiter>();
   #open = new ChangeGroup();
   #journal: GroupJournal;
   #cancel: CancelTimer | undefined;
-  #telling = false;
-  #answered: Promise<void> = Promise.resolve();
-  #told = 0;
+  #isFlushing = false;
+  #pendingCommit: Promise<void> = Promise.resolve();
+  #lastCommitted = 0;
   /** The start of the current interval, and how often the command has changed in it. */
-  #turnsMs = 0;
-  #turns = 0;
+  #intervalStartMs = 0;
+  #commandSwitches = 0;
   /** How many nodes each recent command has removed. */
   readonly #removals = new Map<string | undefined, number>();
-  #standing: 'active' | 'lost' = 'active';
+  #state: 'active' | 'lost' = 'active';
 
-  constructor(deps: QueueDeps) {
+  constructor(deps: ChangeQueueDeps) {
     this.#deps = deps;
     this.#journal = new GroupJournal(this.#open, deps);
-    onAbort(deps.ended, () => void this.#lose());
+    onAbort(deps.leaseSignal, () => void this.#onLeaseLost());
   }
 
   /** The number of the last committed change. */
-  get told(): number {
-    return this.#told;
+  get lastCommitted(): number {
+    return this.#lastCommitted;
   }
 
   /** Resolves when the outcome of the commit in flight is known. */
-  get answered(): Promise<void> {
-    return this.#answered;
+  get pendingCommit(): Promise<void> {
+    return this.#pendingCommit;
   }
 
-  add(change: Change, turn: Turn): void {
-    if (this.#beginsAnother(change, turn)) this.#close();
-    this.#open.add(change, turn);
-    if (change.operation.kind === 'remove') this.#noteRemoval(change, turn);
+  add(change: LocalChange, context: ChangeContext): void {
+    if (this.#startsNewGroup(change, context)) this.#close();
+    this.#open.add(change, context);
+    if (change.operation.kind === 'remove') this.#recordRemoval(change, context);
     const { changes, contentBytes, entryBytes } = this.#open;
     const isFull =
       changes.size >= limits.togetherOperationsMax ||
@@ -104,13 +104,13 @@ export class ChangeQueue {
   }
 
   /** Returns a node's attributes for a program, and ensures that the commit will not change them. */
-  show(node: KnownNode): NodeInfo {
+  attributesOf(node: CachedNode): NodeInfo {
     this.#open.pinTime(node);
     return node.info;
   }
 
   /** Waits until the queue is not full. Throws if a commit fails meanwhile. */
-  async room(signal: AbortSignal): Promise<void> {
+  async waitForCapacity(signal: AbortSignal): Promise<void> {
     await this.#wait(() => !this.isFull, signal);
   }
 
@@ -131,14 +131,14 @@ export class ChangeQueue {
   /**
    * Waits until all changes up to `upTo` are committed. Throws if a commit fails, though the commit is still retried.
    */
-  async settle(upTo: number, signal: AbortSignal): Promise<void> {
-    if (this.#told >= upTo) return;
+  async flush(upTo: number, signal: AbortSignal): Promise<void> {
+    if (this.#lastCommitted >= upTo) return;
     if (this.#closed.every(({ group }) => group.last < upTo)) this.#close();
-    await this.#wait(() => this.#told >= upTo, signal);
+    await this.#wait(() => this.#lastCommitted >= upTo, signal);
   }
 
   isDurable(upTo: number): boolean {
-    return this.#told >= upTo || this.#journal.synced >= upTo;
+    return this.#lastCommitted >= upTo || this.#journal.synced >= upTo;
   }
 
   /** Waits until all changes up to `upTo` are durable: in the journal if possible, or else committed. */
@@ -147,18 +147,18 @@ export class ChangeQueue {
       // The journal has one stream for groups, which belongs to the next group to be committed.
       const last = this.#closed.at(-1)?.group.last;
       if (last !== undefined) {
-        await this.settle(Math.min(upTo, last), signal);
+        await this.flush(Math.min(upTo, last), signal);
         continue;
       }
       const journal = this.#journal;
       // `undo` and `trash` must know a command's removals after a sync. The next change would close that group anyway.
-      if (!journal.isUsable || this.#open.operationId !== undefined) return this.settle(upTo, signal);
-      let isOver = false;
+      if (!journal.isUsable || this.#open.operationId !== undefined) return this.flush(upTo, signal);
+      let isDone = false;
       void journal.append().then(() => {
-        isOver = true;
+        isDone = true;
         this.#wake();
       });
-      await this.#wait(() => isOver, signal);
+      await this.#wait(() => isDone, signal);
       if (journal.synced >= upTo) return;
     }
   }
@@ -175,25 +175,26 @@ export class ChangeQueue {
    * Each command gets its own group so that it can be undone, unless commands interleave so often that each change
    * would become a log entry.
    */
-  #beginsAnother({ operation, node }: Change, { operationId }: Turn): boolean {
+  #startsNewGroup({ operation, node }: LocalChange, { operationId }: ChangeContext): boolean {
     const { changes } = this.#open;
     if (changes.size === 0 || this.#open.operationId === operationId) return false;
     // A synced file goes to the trash, unless its remover was active before it was created: a database removes its
     // rollback file at every commit, and each new group would delay an `fsync`.
-    if (operation.kind === 'remove' && this.#journal.hasRecords && this.#open.hasMade(node))
+    if (operation.kind === 'remove' && this.#journal.hasRecords && this.#open.hasCreated(node))
       return !this.#removals.has(operationId);
-    if (this.#open.isUnmade(operation, node)) return false;
+    if (this.#open.cancelsCreation(operation, node)) return false;
     const nowMs = this.#deps.clock.monotonicMs();
-    if (nowMs >= this.#turnsMs + limits.mountTellMsMax) [this.#turnsMs, this.#turns] = [nowMs, 0];
-    this.#turns += 1;
-    return this.#turns <= limits.mountCommandTurnsMax;
+    if (nowMs >= this.#intervalStartMs + limits.mountTellMsMax)
+      [this.#intervalStartMs, this.#commandSwitches] = [nowMs, 0];
+    this.#commandSwitches += 1;
+    return this.#commandSwitches <= limits.mountCommandTurnsMax;
   }
 
-  #noteRemoval({ node }: Change, { operationId }: Turn): void {
+  #recordRemoval({ node }: LocalChange, { operationId }: ChangeContext): void {
     const count = (this.#removals.get(operationId) ?? 0) + 1;
     if (this.#removals.size >= limits.mountRemoversMax) this.#removals.clear();
     this.#removals.set(operationId, count);
-    if (node.info.kind === 'directory' && count > limits.mountSingleRemovalsMax) this.#open.joinRemovals();
+    if (node.info.kind === 'directory' && count > limits.mountSingleRemovalsMax) this.#open.mergeRemovals();
   }
 
   #close(): void {
@@ -205,13 +206,13 @@ export class ChangeQueue {
     this.#open = new ChangeGroup();
     this.#journal = new GroupJournal(this.#open, this.#deps);
     for (const [directory, mtimeMs] of group.times()) {
-      if (directory.timed <= group.last && directory.info.mtimeMs !== mtimeMs)
+      if (directory.mtimeChanged <= group.last && directory.info.mtimeMs !== mtimeMs)
         directory.info = { ...directory.info, mtimeMs };
     }
     const closed: ClosedGroup = {
       group,
       journal,
-      left: [...group.changes],
+      remaining: [...group.changes],
       stored: new Map(),
       storing: Promise.resolve(),
       partSize: limits.togetherOperationsMax,
@@ -219,37 +220,37 @@ export class ChangeQueue {
     // `#flushGroup` stores the content again and reports a failure.
     closed.storing = this.#store(closed, allShortcuts).catch(() => undefined);
     this.#closed.push(closed);
-    if (!this.#telling) void this.#tellAll();
+    if (!this.#isFlushing) void this.#flushAll();
   }
 
-  async #tellAll(): Promise<void> {
-    const { lease, clock, ended, reached } = this.#deps;
-    this.#telling = true;
-    for (let next = this.#closed[0]; next !== undefined && !ended.aborted; next = this.#closed[0]) {
+  async #flushAll(): Promise<void> {
+    const { lease, clock, leaseSignal, onGroupCommitted } = this.#deps;
+    this.#isFlushing = true;
+    for (let next = this.#closed[0]; next !== undefined && !leaseSignal.aborted; next = this.#closed[0]) {
       try {
-        await this.#tell(next);
+        await this.#flushGroup(next);
         this.#closed.shift();
-        this.#told = next.group.last;
-        reached(next.group);
+        this.#lastCommitted = next.group.last;
+        onGroupCommitted(next.group);
         if (this.#isDue) this.#close();
         this.#wake();
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
-        if (ended.aborted) break;
+        if (leaseSignal.aborted) break;
         // Unreachable trackers have not rejected the changes. Waiters have their own timeout for this case.
         if (!lease.isSilent) this.#fail(error);
-        await sleep(limits.mountTellRestMs, clock, ended).catch(() => undefined);
+        await sleep(limits.mountTellRestMs, clock, leaseSignal).catch(() => undefined);
       }
     }
-    this.#telling = false;
+    this.#isFlushing = false;
   }
 
-  async #tell(closed: ClosedGroup): Promise<void> {
-    const { lease, abandoned, ended, told } = this.#deps;
+  async #flushGroup(closed: ClosedGroup): Promise<void> {
+    const { lease, abandoned, leaseSignal, onCommitted } = this.#deps;
     await closed.storing;
     await closed.journal.idle;
-    for (let uploads = 0; closed.left.length > 0; ) {
-      const part = closed.left.slice(0, closed.partSize);
+    for (let uploads = 0; closed.remaining.length > 0; ) {
+      const part = closed.remaining.slice(0, closed.partSize);
       await this.#store(closed, noShortcuts);
       try {
         const operations = part.map((change) => {
@@ -259,22 +260,27 @@ export class ChangeQueue {
             : { ...change.operation, content };
         });
         const operationId = closed.group.operationId as OperationId | undefined;
-        const telling = lease.tell(operations, part.map(doneBefore), abandoned, operationId).then((index) => {
-          closed.left = closed.left.slice(part.length);
+        const committing = lease.tell(operations, part.map(doneBefore), abandoned, operationId).then((index) => {
+          closed.remaining = closed.remaining.slice(part.length);
           closed.journal.supersede();
-          told(part, index);
+          onCommitted(part, index);
         });
-        this.#answered = telling.catch(() => undefined);
-        await telling;
+        this.#pendingCommit = committing.catch(() => undefined);
+        await committing;
       } catch (error) {
-        if (!isOffshoreError(error) || ended.aborted || error.row.retry !== 'never' || error.code === 'lease-lost')
+        if (
+          !isOffshoreError(error) ||
+          leaseSignal.aborted ||
+          error.row.retry !== 'never' ||
+          error.code === 'lease-lost'
+        )
           throw error;
         if (error.code === 'reupload' && uploads < limits.mountReuploadsMax) {
           uploads += 1;
           closed.stored.clear();
           await this.#renew(closed);
         } else {
-          await this.#leaveOut(closed, part, error);
+          await this.#dropRejected(closed, part, error);
         }
       }
     }
@@ -285,13 +291,13 @@ export class ChangeQueue {
    * The bytes of large files are not in memory. A file whose chunks cannot be read keeps its stamp, and is eventually
    * rejected.
    */
-  async #renew({ left, stored }: ClosedGroup): Promise<void> {
-    const { manifests, ended } = this.#deps;
-    for (const change of left) {
+  async #renew({ remaining, stored }: ClosedGroup): Promise<void> {
+    const { manifests, leaseSignal } = this.#deps;
+    for (const change of remaining) {
       const { operation } = change;
       if (manifests === undefined || operation.kind !== 'publish' || operation.content.kind !== 'chunked') continue;
       try {
-        stored.set(change, await manifests.renew(operation.path, operation.content, ended));
+        stored.set(change, await manifests.renew(operation.path, operation.content, leaseSignal));
       } catch (error) {
         if (!isOffshoreError(error, 'chunk-unreachable') && !isOffshoreError(error, 'chunk-corrupt')) throw error;
       }
@@ -299,7 +305,7 @@ export class ChangeQueue {
   }
 
   /** One rejected change must not block the others. Unless the error identifies it, bisection finds it. */
-  async #leaveOut(closed: ClosedGroup, part: readonly GroupedChange[], error: OffshoreError): Promise<void> {
+  async #dropRejected(closed: ClosedGroup, part: readonly GroupedChange[], error: OffshoreError): Promise<void> {
     const { refused: at } = error.details;
     const change = part.length === 1 ? part[0] : typeof at === 'number' ? part[at] : undefined;
     // Committing a part would remove the records of the rest, so the leader must replay them.
@@ -311,13 +317,13 @@ export class ChangeQueue {
       closed.partSize = Math.ceil(part.length / 2);
       return;
     }
-    closed.left = closed.left.filter((each) => each !== change);
-    this.#deps.refused(change, error);
+    closed.remaining = closed.remaining.filter((each) => each !== change);
+    this.#deps.onRejected(change, error);
   }
 
   async #store(closed: ClosedGroup, shortcuts: Shortcuts): Promise<void> {
-    const { contents, classDirectoryOf, ended } = this.#deps;
-    const missing = closed.left.flatMap((change) => {
+    const { contents, classDirectoryOf, leaseSignal } = this.#deps;
+    const missing = closed.remaining.flatMap((change) => {
       const { operation } = change;
       if (
         operation.kind !== 'publish' ||
@@ -332,7 +338,7 @@ export class ChangeQueue {
     if (missing.length === 0) return;
     const stored = await contents.storeSmall(
       missing.map(({ file }) => file),
-      ended,
+      leaseSignal,
       shortcuts,
     );
     for (const [i, { change }] of missing.entries()) {
@@ -342,55 +348,59 @@ export class ChangeQueue {
     }
   }
 
-  async #wait(isOver: () => boolean, signal: AbortSignal): Promise<void> {
-    if (isOver()) return;
-    if (this.#standing === 'lost') throw toAbortError(this.#deps.ended);
+  async #wait(isDone: () => boolean, signal: AbortSignal): Promise<void> {
+    if (isDone()) return;
+    if (this.#state === 'lost') throw toAbortError(this.#deps.leaseSignal);
     await new Promise<void>((resolve, reject) => {
-      let off = (): void => undefined;
-      let stopLooking = (): void => undefined;
-      const end = (finish: () => void): void => {
-        off();
-        stopLooking();
+      let stopListening = (): void => undefined;
+      let cancelTimeout = (): void => undefined;
+      const complete = (finish: () => void): void => {
+        stopListening();
+        cancelTimeout();
         this.#waiters.delete(waiter);
         finish();
       };
-      const waiter: Waiter = { isOver, settle: () => end(resolve), fail: (error) => end(() => reject(error)) };
+      const waiter: Waiter = {
+        isDone,
+        resolve: () => complete(resolve),
+        fail: (error) => complete(() => reject(error)),
+      };
       this.#waiters.add(waiter);
-      stopLooking = this.#whenSilentTooLong((error) => waiter.fail(error));
-      off = onAbort(signal, () => waiter.fail(toAbortError(signal)));
+      cancelTimeout = this.#startOutageTimer((error) => waiter.fail(error));
+      stopListening = onAbort(signal, () => waiter.fail(toAbortError(signal)));
     });
   }
 
   /** Only the waiter fails: the changes are still committed once the trackers respond again. */
-  #whenSilentTooLong(fail: (error: OffshoreError) => void): CancelTimer {
+  #startOutageTimer(fail: (error: OffshoreError) => void): CancelTimer {
     const { clock, lease } = this.#deps;
     const timeoutMs = limits.requestTimeoutMs;
     let cancel: CancelTimer = () => undefined;
-    const lookAgain = (silentMs: number): void => {
+    const scheduleCheck = (outageMs: number): void => {
       cancel = clock.schedule(limits.mountTellRestMs, () => {
-        if (silentMs >= timeoutMs) fail(new OffshoreError('timeout', { timeoutMs }));
-        else lookAgain(lease.isSilent ? silentMs + limits.mountTellRestMs : 0);
+        if (outageMs >= timeoutMs) fail(new OffshoreError('timeout', { timeoutMs }));
+        else scheduleCheck(lease.isSilent ? outageMs + limits.mountTellRestMs : 0);
       });
     };
-    lookAgain(0);
+    scheduleCheck(0);
     return () => cancel();
   }
 
   /** Waits for the commit in flight: only the response shows whether it succeeded. */
-  async #lose(): Promise<void> {
-    const { ended, lost } = this.#deps;
+  async #onLeaseLost(): Promise<void> {
+    const { leaseSignal, onLost } = this.#deps;
     this.#cancel?.();
-    await this.#answered;
-    this.#standing = 'lost';
-    lost([
-      ...this.#closed.flatMap(({ journal, left }) => journal.unsynced(new Set(left))),
+    await this.#pendingCommit;
+    this.#state = 'lost';
+    onLost([
+      ...this.#closed.flatMap(({ journal, remaining }) => journal.unsynced(new Set(remaining))),
       ...this.#journal.unsynced(this.#open.changes),
     ]);
-    this.#fail(toAbortError(ended));
+    this.#fail(toAbortError(leaseSignal));
   }
 
   #wake(): void {
-    for (const waiter of [...this.#waiters]) if (waiter.isOver()) waiter.settle();
+    for (const waiter of [...this.#waiters]) if (waiter.isDone()) waiter.resolve();
   }
 
   #fail(error: unknown): void {

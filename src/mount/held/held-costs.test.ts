@@ -9,7 +9,7 @@ import { settle } from '../../../test/support/manual-clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
-import type { SmallFile } from '../../client/held-tree.ts';
+import type { SmallFileToStore } from '../../client/held-tree.ts';
 import type { MountDraft } from './mount-draft.ts';
 
 const { signal } = new AbortController();
@@ -31,8 +31,8 @@ async function miss({ files }: World, path: string): Promise<void> {
   await refused(files.stat(path, 'never', signal), 'not-found');
 }
 
-function storedBy({ remote }: World): readonly SmallFile[] {
-  const stored: SmallFile[] = [];
+function storedBy({ remote }: World): readonly SmallFileToStore[] {
+  const stored: SmallFileToStore[] = [];
   const { storeSmall } = remote.contents;
   remote.contents.storeSmall = (files, inner) => {
     stored.push(...files);
@@ -61,7 +61,7 @@ for (const how of ['stays open', 'is opened each time']) {
     for (const part of parts) {
       await draft.write('end', part);
       await draft.publish('/w/log', { signal });
-      await world.files.settle();
+      await world.files.flush();
       if (how === 'stays open') continue;
       draft.drop();
       draft = await draftOf(world, '/w/log');
@@ -79,10 +79,10 @@ test('a new file takes one operation, even with a stat of its directory before t
   remote.trees.take = async (path, inner) => {
     const lease = await take(path, inner);
     assert.ok(lease);
-    const tell = lease.tell.bind(lease);
+    const commit = lease.tell.bind(lease);
     lease.tell = (operations, ...rest) => {
       counts.push(operations.length);
-      return tell(operations, ...rest);
+      return commit(operations, ...rest);
     };
     return lease;
   };
@@ -93,7 +93,7 @@ test('a new file takes one operation, even with a stat of its directory before t
     await clock.advance(100);
   }
   await must(files, publish('/w/a', 'text'));
-  await files.settle();
+  await files.flush();
   assert.equal(counts, [2]);
   assert.equal([await timeIn(files), await timeIn(remote)], [seen, seen]);
 });
@@ -106,13 +106,13 @@ test('reopening a file sends no request until another client has changed it', as
   const draft = await draftOf(world, '/w/new');
   await draft.write(0, Buffer.from('mine'));
   await draft.publish('/w/new', { signal });
-  await files.settle();
+  await files.flush();
   const opened = openedBy(world);
   const texts = async () => [await textOf(world, '/w/old'), await textOf(world, '/w/new')];
   assert.equal([...(await texts()), ...(await texts())], ['first', 'mine', 'first', 'mine']);
   assert.equal(opened, ['/w/old']);
 
-  await files.end();
+  await files.close();
   await remote.run([publish('/w/old', 'later'), publish('/w/new', 'ours')], { signal });
   await must(files, publish('/w/takes-a-lease'));
   assert.equal(await texts(), ['later', 'ours']);
@@ -133,7 +133,7 @@ test('small files are prefetched in batches only when they are opened in name or
   assert.is(await mustRead(names.slice(-10)), 10);
   assert.is(await mustRead(names.slice(0, 2 * limits.mountSiblingsMax)), 2 * (limits.mountSiblingOpensMin - 1));
 
-  await world.files.end();
+  await world.files.close();
   await world.remote.run([publish('/w/1010', 'changed by another')], { signal });
   await must(world.files, publish('/w/takes-another'));
   assert.is(await textOf(world, '/w/1010'), 'changed by another');
@@ -170,7 +170,7 @@ test('new files inherit the storage class of the leased directory, unless a subd
   const stored = storedBy(world);
   await must(files, mkdir('/w/d'));
   await must(files, mkdir('/w/cold/e'), publish('/w/d/f', 'x'), publish('/w/cold/e/f', 'y'));
-  await files.settle();
+  await files.flush();
   assert.equal(
     stored.map(({ classDirectory }) => classDirectory),
     ['/w', '/w/cold/e'],
@@ -185,7 +185,7 @@ test('a name is known to be absent only while the lease is held', async () => {
     ['/w/d/g', '/w/d/f', '/w', '/other'].map((path) => files.isKnownAbsent(path)),
     [true, false, false, false],
   );
-  await files.end();
+  await files.close();
   assert.is(files.isKnownAbsent('/w/d/g'), false);
 });
 

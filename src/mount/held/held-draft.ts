@@ -4,18 +4,18 @@
 import type { ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { DraftPublishOptions, DraftStart, Receipt } from '../../client/remote-files.ts';
-import { afterResize, afterWrite, nothingWritten, type WrittenPart } from './core/written-part.ts';
-import type { HeldContent } from './core/write-nodes.ts';
+import { afterResize, afterWrite, noDirtyRanges, type DirtyRanges } from './core/written-part.ts';
+import type { PendingContent } from './core/write-nodes.ts';
 import type { MountDraft, MountPublishOptions, PlainPublishOptions, SyncRequest } from './mount-draft.ts';
 
-export interface DraftHome {
+export interface DraftBackend {
   /** The memory that all drafts use. */
   readonly memory: { bytes: number };
-  contentOf(bytes: Uint8Array): Promise<ContentId>;
+  contentIdOf(bytes: Uint8Array): Promise<ContentId>;
   /** `remote`: other clients work in the tree, or have changed the file. */
-  publish(path: string, content: HeldContent, options: DraftPublishOptions): Promise<Receipt | 'remote'>;
+  publish(path: string, content: PendingContent, options: DraftPublishOptions): Promise<Receipt | 'remote'>;
   /** The fast path of `contentIdOf` and `publish`. Undefined means that nothing was changed. */
-  maybePublishAtOnce(draft: HeldStart, options: PlainPublishOptions): Receipt | undefined;
+  maybePublishAtOnce(draft: BufferedDraftStart, options: PlainPublishOptions): Receipt | undefined;
   /**
    * Starts a draft at the cluster. It has the file's current content, or is empty if the file is unlinked or its
    * content is being replaced.
@@ -27,7 +27,7 @@ export interface DraftHome {
   ): Promise<{ readonly draft: MountDraft; readonly has: 'same' | 'other' | 'nothing' }>;
 }
 
-export interface HeldStart {
+export interface BufferedDraftStart {
   readonly ino: DraftStart['ino'];
   readonly path: string;
   readonly bytes: Uint8Array;
@@ -35,30 +35,30 @@ export interface HeldStart {
   readonly over?: ContentId | undefined;
 }
 
-export class HeldDraft implements MountDraft {
+export class BufferedDraft implements MountDraft {
   readonly #ino: DraftStart['ino'];
-  readonly #home: DraftHome;
+  readonly #backend: DraftBackend;
   #buffer: Uint8Array;
   #length: number;
   /** A `shared` buffer must be copied before a write. */
-  #standing: 'owned' | 'shared' = 'shared';
-  #over: ContentId | undefined;
-  #written: WrittenPart = nothingWritten;
+  #ownership: 'owned' | 'shared' = 'shared';
+  #baseContentId: ContentId | undefined;
+  #dirty: DirtyRanges = noDirtyRanges;
   /** The last known path of the file. */
   #path: string;
   #merges = 0;
   /** Added to `#merges` at the next publish: 1 if the writes were reapplied to another client's version. */
-  #mergesNext = 0;
+  #pendingMerges = 0;
   /** Once set, all calls are permanently delegated to this draft. */
   #cluster: MountDraft | undefined;
 
-  constructor({ ino, path, bytes, over }: HeldStart, home: DraftHome) {
+  constructor({ ino, path, bytes, over }: BufferedDraftStart, backend: DraftBackend) {
     this.#ino = ino;
     this.#path = path;
-    this.#home = home;
+    this.#backend = backend;
     this.#buffer = bytes;
     this.#length = bytes.length;
-    this.#over = over;
+    this.#baseContentId = over;
   }
 
   get bytes(): number {
@@ -84,7 +84,7 @@ export class HeldDraft implements MountDraft {
 
   async write(at: number | 'end', bytes: Uint8Array): Promise<void> {
     if (this.#cluster !== undefined) return this.#cluster.write(at, bytes);
-    if (!this.writeAtOnce(at, bytes)) await (await this.#leave()).write(at, bytes);
+    if (!this.writeAtOnce(at, bytes)) await (await this.#moveToCluster()).write(at, bytes);
   }
 
   writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
@@ -93,47 +93,50 @@ export class HeldDraft implements MountDraft {
     const end = start + bytes.length;
     if (!this.#fits(end)) return false;
     if (bytes.length === 0) return true;
-    this.#own(end);
+    this.#ensureWritable(end);
     this.#buffer.set(bytes, start);
     this.#length = Math.max(this.#length, end);
-    this.#written = afterWrite(this.#written, { start, end }, at);
+    this.#dirty = afterWrite(this.#dirty, { start, end }, at);
     return true;
   }
 
   async resize(bytes: number): Promise<void> {
-    const cluster = this.#cluster ?? (this.#fits(bytes) ? undefined : await this.#leave());
+    const cluster = this.#cluster ?? (this.#fits(bytes) ? undefined : await this.#moveToCluster());
     if (cluster !== undefined) return cluster.resize(bytes);
-    this.#own(bytes);
+    this.#ensureWritable(bytes);
     // Bytes beyond the end must read as zeros if the file grows again.
     if (bytes < this.#length) this.#buffer.fill(0, bytes, this.#length);
-    this.#written = afterResize(this.#written, this.#length, bytes);
+    this.#dirty = afterResize(this.#dirty, this.#length, bytes);
     this.#length = bytes;
   }
 
   async publish(path: string, options: MountPublishOptions): Promise<Receipt> {
-    if (this.#cluster !== undefined) return this.#publishThere(this.#cluster, path, options);
+    if (this.#cluster !== undefined) return this.#publishToCluster(this.#cluster, path, options);
     this.#path = path;
     const bytes = this.#buffer.subarray(0, this.#length);
     this.#free();
-    const contentId = await this.#home.contentOf(bytes);
+    const contentId = await this.#backend.contentIdOf(bytes);
     const { doneMs, ...plain } = options;
-    const content = { body: bytes, contentId, ino: this.#ino, over: this.#over, doneMs };
-    const receipt = await this.#home.publish(path, content, plain);
-    if (receipt === 'remote') return this.#publishThere(await this.#leave(), path, options);
-    this.#over = contentId;
-    this.#written = nothingWritten;
+    const content = { body: bytes, contentId, ino: this.#ino, over: this.#baseContentId, doneMs };
+    const receipt = await this.#backend.publish(path, content, plain);
+    if (receipt === 'remote') return this.#publishToCluster(await this.#moveToCluster(), path, options);
+    this.#baseContentId = contentId;
+    this.#dirty = noDirtyRanges;
     return receipt;
   }
 
   maybePublishAtOnce(path: string, options: PlainPublishOptions): Receipt | undefined {
     if (this.#cluster !== undefined) return undefined;
     const bytes = this.#buffer.subarray(0, this.#length);
-    const receipt = this.#home.maybePublishAtOnce({ ino: this.#ino, path, bytes, over: this.#over }, options);
+    const receipt = this.#backend.maybePublishAtOnce(
+      { ino: this.#ino, path, bytes, over: this.#baseContentId },
+      options,
+    );
     if (receipt === undefined) return undefined;
     this.#path = path;
     this.#free();
-    this.#over = receipt.contentId;
-    this.#written = nothingWritten;
+    this.#baseContentId = receipt.contentId;
+    this.#dirty = noDirtyRanges;
     return receipt;
   }
 
@@ -142,47 +145,47 @@ export class HeldDraft implements MountDraft {
     this.#free();
   }
 
-  async #publishThere(cluster: MountDraft, path: string, options: DraftPublishOptions): Promise<Receipt> {
+  async #publishToCluster(cluster: MountDraft, path: string, options: DraftPublishOptions): Promise<Receipt> {
     const receipt = await cluster.publish(path, options);
-    this.#merges += this.#mergesNext;
-    this.#mergesNext = 0;
+    this.#merges += this.#pendingMerges;
+    this.#pendingMerges = 0;
     return receipt;
   }
 
   #fits(bytes: number): boolean {
-    return bytes <= limits.mountHeldFileBytesMax && this.#home.memory.bytes + bytes <= limits.mountDraftBytesMax;
+    return bytes <= limits.mountHeldFileBytesMax && this.#backend.memory.bytes + bytes <= limits.mountDraftBytesMax;
   }
 
   /** Ensures that the buffer is writable and holds at least `bytes`. */
-  #own(bytes: number): void {
-    if (this.#standing === 'owned' && bytes <= this.#buffer.length) return;
-    const room =
+  #ensureWritable(bytes: number): void {
+    if (this.#ownership === 'owned' && bytes <= this.#buffer.length) return;
+    const capacity =
       bytes <= this.#buffer.length
         ? this.#buffer.length
         : Math.min(limits.mountHeldFileBytesMax, Math.max(bytes, 2 * this.#buffer.length));
-    const buffer = new Uint8Array(Math.max(room, bytes));
+    const buffer = new Uint8Array(Math.max(capacity, bytes));
     buffer.set(this.#buffer.subarray(0, this.#length));
     this.#free();
-    this.#home.memory.bytes += buffer.length;
+    this.#backend.memory.bytes += buffer.length;
     this.#buffer = buffer;
-    this.#standing = 'owned';
+    this.#ownership = 'owned';
   }
 
   #free(): void {
-    if (this.#standing === 'owned') this.#home.memory.bytes -= this.#buffer.length;
-    this.#standing = 'shared';
+    if (this.#ownership === 'owned') this.#backend.memory.bytes -= this.#buffer.length;
+    this.#ownership = 'shared';
   }
 
-  async #leave(): Promise<MountDraft> {
-    const { draft, has } = await this.#home.begin(this.#ino, this.#over, this.#path);
+  async #moveToCluster(): Promise<MountDraft> {
+    const { draft, has } = await this.#backend.begin(this.#ino, this.#baseContentId, this.#path);
     try {
       if (has === 'nothing') {
         await draft.write(0, this.#buffer.subarray(0, this.#length));
         if (draft.bytes < this.#length) await draft.resize(this.#length);
       } else {
-        await this.#repeat(draft);
+        await this.#replay(draft);
       }
-      if (has === 'other') this.#mergesNext = 1;
+      if (has === 'other') this.#pendingMerges = 1;
     } catch (error) {
       draft.drop();
       throw error;
@@ -193,8 +196,8 @@ export class HeldDraft implements MountDraft {
     return draft;
   }
 
-  async #repeat(draft: MountDraft): Promise<void> {
-    const { spans, cutTo, bytesMin, at } = this.#written;
+  async #replay(draft: MountDraft): Promise<void> {
+    const { spans, cutTo, bytesMin, at } = this.#dirty;
     if (cutTo !== undefined && cutTo < draft.bytes) await draft.resize(cutTo);
     for (const { start, end } of spans)
       await draft.write(at === 'end' ? 'end' : start, this.#buffer.subarray(start, end));

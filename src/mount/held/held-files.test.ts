@@ -8,7 +8,7 @@ import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits, MiB, second } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { Outcome } from '../../model/operation.ts';
-import type { HeldFiles } from './held-files.ts';
+import type { LeasedFiles } from './held-files.ts';
 
 const { signal } = new AbortController();
 
@@ -28,11 +28,11 @@ test('create, write and close are flushed as one change, and entries removed bef
   await clock.advance(limits.mountTellMsMax);
 
   assert.equal(told(world), ['make-directory /w/d, publish /w/d/f']);
-  const there = await remote.stat('/w/d/f', 'never', signal);
-  const here = await files.stat('/w/d/f', 'never', signal);
+  const remoteInfo = await remote.stat('/w/d/f', 'never', signal);
+  const localInfo = await files.stat('/w/d/f', 'never', signal);
   assert.equal(
-    [there.ino, there.bytes, there.mode, there.uid, there.contentId, there.version],
-    [ino, 4, 0o600, 7, here.contentId, here.version],
+    [remoteInfo.ino, remoteInfo.bytes, remoteInfo.mode, remoteInfo.uid, remoteInfo.contentId, remoteInfo.version],
+    [ino, 4, 0o600, 7, localInfo.contentId, localInfo.version],
   );
   assert.is(Buffer.from(await readAll(remote, '/w/d/f')).toString(), 'text');
 });
@@ -48,7 +48,7 @@ test('cached mtimes match the trackers, even for a directory whose file was writ
   await draft.publish('/w/d/f', { signal });
   await clock.advance(100);
   await files.run([{ kind: 'rename', from: '/w/d', to: '/w/e', replace: 'allowed' }], { signal, operationId: 'mv' });
-  await files.settle();
+  await files.flush();
   for (const each of ['/w/e', '/w/e/f', '/w']) {
     assert.is(
       (await files.stat(each, 'never', signal)).mtimeMs,
@@ -60,7 +60,7 @@ test('cached mtimes match the trackers, even for a directory whose file was writ
 
 test('a directory mtime that a program has read stays the same until the entries change again', async () => {
   const { files, remote, clock } = await newWorld();
-  const timeIn = async (where: Pick<HeldFiles, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
+  const timeIn = async (where: Pick<LeasedFiles, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
   for (const statAt of [0, 1]) {
     const path = `/w/f${statAt}`;
     await must(files, publish(path));
@@ -70,14 +70,14 @@ test('a directory mtime that a program has read stays the same until the entries
       await clock.advance(100);
       await must(files, { kind: 'set-attributes', path, change: { uid }, follow: 'never' });
     }
-    await files.settle();
+    await files.flush();
     assert.equal([await timeIn(files), await timeIn(remote)], [seen, seen]);
   }
   await must(files, publish('/w/brief'));
   const seen = await timeIn(files);
   await clock.advance(100);
   await must(files, unlink('/w/brief'));
-  await files.settle();
+  await files.flush();
   assert.equal([await timeIn(files), await timeIn(remote)], [seen + 100, seen + 100]);
 });
 
@@ -85,11 +85,11 @@ test('the removals of a command are flushed separately, under its operation id',
   const world = await newWorld();
   const { files, remote } = world;
   await must(files, publish('/w/a'), publish('/w/b'), publish('/w/c'));
-  await files.settle();
+  await files.flush();
   await must(files, publish('/w/new'));
   for (const each of ['a', 'b']) await files.run([unlink(`/w/${each}`)], { signal, operationId: 'rm' });
   await must(files, publish('/w/newer'), unlink('/w/newer'));
-  await files.settle();
+  await files.flush();
   assert.equal(told(world).slice(1), ['publish /w/new', 'remove /w/a, remove /w/b']);
   const commands = remote.trees.held.get('/w')?.commands ?? [];
   assert.equal(
@@ -167,7 +167,7 @@ test('local versions increase with every change, and stay below the version that
   const { files } = await newWorld();
   const versions: number[] = [];
   for (const each of ['a', 'b', 'c']) versions.push((await must(files, publish(`/w/${each}`))).version ?? 0);
-  await files.settle();
+  await files.flush();
   versions.push((await files.stat('/w/c', 'never', signal)).version);
   assert.equal(
     [...versions].sort((left, right) => left - right),
@@ -181,10 +181,10 @@ test('a file that changes during a flush stays dirty until the next flush', asyn
   const { ino, version } = await must(files, publish('/w/f'));
   const lease = remote.trees.held.get('/w');
   assert.ok(lease !== undefined);
-  const tell = lease.tell.bind(lease);
+  const commit = lease.tell.bind(lease);
   let changed: Extract<Outcome, { ok: true }> | undefined;
   lease.tell = async (...args) => {
-    const index = await tell(...args);
+    const index = await commit(...args);
     changed ??= await must(files, {
       kind: 'set-attributes',
       path: '/w/f',
@@ -194,12 +194,12 @@ test('a file that changes during a flush stays dirty until the next flush', asyn
     });
     return index;
   };
-  const told: number[] = [];
-  toldIn.set(files, (nodes) => told.push(...nodes));
-  await files.settle();
-  assert.equal(told, []);
-  await files.settle();
-  assert.equal(told, [ino], 'only the second change is the last');
+  const committed: number[] = [];
+  toldIn.set(files, (nodes) => committed.push(...nodes));
+  await files.flush();
+  assert.equal(committed, []);
+  await files.flush();
+  assert.equal(committed, [ino], 'only the second change is the last');
   // The local version from before the flush still matches the file.
   await must(files, {
     kind: 'set-attributes',
@@ -220,10 +220,10 @@ test('a flush uploads content again after `reupload`, and one rejected change do
       new OffshoreError('reupload', { refused: 1 }),
       new OffshoreError('permission-denied', { refused: 1 }),
     );
-  await files.settle();
+  await files.flush();
   await settle();
   assert.equal(
-    (await dump(remote as unknown as HeldFiles, '/w')).map((line) => line.split(' ')[0]),
+    (await dump(remote as unknown as LeasedFiles, '/w')).map((line) => line.split(' ')[0]),
     ['/w/a', '/w/c'],
   );
   assert.equal(lost, ['/w/b']);
@@ -259,13 +259,13 @@ test('a small file is edited in memory, and is merged with a concurrent write by
   const draft = await files.draft('/w/f', { ino, from: { kind: 'present' } }, signal);
   await draft.write('end', encodeUtf8('two\n'));
   await draft.publish('/w/f', { signal });
-  await files.end();
+  await files.close();
   assert.is(Buffer.from(await readAll(remote, '/w/f')).toString(), 'one\ntwo\n');
   await clock.advance(1 * second);
   await remote.upload({ kind: 'file', bytes: 7, read: async () => encodeUtf8('theirs\n') }, '/w/f', { signal });
   await draft.write('end', encodeUtf8('three\n'));
   await draft.publish('/w/f', { signal });
-  await files.end();
+  await files.close();
   assert.is(Buffer.from(await readAll(remote, '/w/f')).toString(), 'theirs\nthree\n');
   assert.is(draft.merges, 1);
 });
@@ -273,17 +273,17 @@ test('a small file is edited in memory, and is merged with a concurrent write by
 test('a watch reports changes by other clients, but not changes by the mount itself', async () => {
   const { files, remote } = await newWorld();
   const reported: string[] = [];
-  const ending = new AbortController();
+  const controller = new AbortController();
   const watching = (async () => {
-    for await (const { changes } of files.watch('/', { scope: 'below', signal: ending.signal }))
+    for await (const { changes } of files.watch('/', { scope: 'below', signal: controller.signal }))
       reported.push(...changes.flatMap(({ paths }) => paths));
   })().catch(() => undefined);
   await settle();
   await must(files, publish('/w/own'));
-  await files.settle();
+  await files.flush();
   await remote.run([publish('/theirs')], { signal });
   while (!reported.includes('/theirs')) await new Promise((resolve) => setTimeout(resolve, 5));
-  ending.abort();
+  controller.abort();
   await watching;
   assert.is(reported.includes('/w/own'), false);
 });

@@ -12,16 +12,16 @@ import type { WatchOptions } from '../../client/watch.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
 import type { WatchAnswer } from '../../protocol/watch-api.ts';
-import type { Of } from './core/judge.ts';
-import type { KnownNode } from './core/known-tree.ts';
+import type { OperationOfKind } from './core/judge.ts';
+import type { CachedNode } from './core/known-tree.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
-import { Versions } from './core/versions.ts';
-import { WholeStores } from './core/whole-stores.ts';
-import { HeldDrafts } from './held-drafts.ts';
-import type { LeasedTree, ToldChange } from './leased-tree.ts';
+import { ProvisionalVersions } from './core/versions.ts';
+import { RewriteBudget } from './core/whole-stores.ts';
+import { LeasedDrafts } from './held-drafts.ts';
+import type { LeasedTree, CommittedChange } from './leased-tree.ts';
 import { memoryFile, withInfo } from './memory-file.ts';
 import type { MountDraft } from './mount-draft.ts';
-import { OwnTrees } from './own-trees.ts';
+import { LeaseManager } from './own-trees.ts';
 import { RecentFiles } from './recent-files.ts';
 import { SiblingReads } from './sibling-reads.ts';
 import type { User } from '../../model/permission.ts';
@@ -35,7 +35,7 @@ export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' |
 
 export type Entries = Iterable<DirectoryEntry> | AsyncIterable<DirectoryEntry>;
 
-export interface HeldFilesDeps {
+export interface LeasedFilesDeps {
   readonly remote: MountFiles & Pick<RemoteFiles, 'readMany' | 'manifests'>;
   readonly leases: TreeLeases;
   readonly contents: ContentStore;
@@ -46,43 +46,43 @@ export interface HeldFilesDeps {
   /** The current path of a file, as programs see it. */
   readonly pathOf: (ino: Ino) => string | undefined;
   /** Called when changes to these nodes have been committed in this log entry. */
-  readonly told: (changes: readonly ToldChange[], index: LogIndex) => void;
+  readonly onCommitted: (changes: readonly CommittedChange[], index: LogIndex) => void;
   /** Called when changes were lost: the kernel's cache of these paths and nodes must be invalidated. */
   readonly lost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
 }
 
-export class HeldFiles implements MountFiles {
-  readonly #deps: HeldFilesDeps;
-  readonly #trees: OwnTrees;
-  readonly #versions = new Versions();
+export class LeasedFiles implements MountFiles {
+  readonly #deps: LeasedFilesDeps;
+  readonly #trees: LeaseManager;
+  readonly #versions = new ProvisionalVersions();
   /** The log entries that hold this mount's own changes. */
-  readonly #own = new Set<LogIndex>();
+  readonly #ownIndexes = new Set<LogIndex>();
   /** Nodes with lost changes, kept until the loss has been reported to a program. */
   readonly #lost = new Map<Ino, number>();
   readonly #recent: RecentFiles;
   readonly #siblings: SiblingReads;
-  readonly #drafts: HeldDrafts;
+  readonly #drafts: LeasedDrafts;
 
-  constructor(deps: HeldFilesDeps) {
+  constructor(deps: LeasedFilesDeps) {
     this.#deps = deps;
     this.#recent = new RecentFiles(deps.clock);
     this.#siblings = new SiblingReads({ remote: deps.remote, recent: this.#recent });
-    const wholeStores = new WholeStores();
-    this.#trees = new OwnTrees({
+    const wholeStores = new RewriteBudget();
+    this.#trees = new LeaseManager({
       ...deps,
       versions: this.#versions,
       wholeStores,
-      told: (changes, index) => this.#told(changes, index),
-      lost: (paths, inos) => this.#lose(paths, inos),
+      onCommitted: (changes, index) => this.#onCommitted(changes, index),
+      lost: (paths, inos) => this.#onLost(paths, inos),
     });
-    this.#drafts = new HeldDrafts({
+    this.#drafts = new LeasedDrafts({
       ...deps,
       trees: this.#trees,
       versions: this.#versions,
       wholeStores,
       recent: this.#recent,
       files: this,
-      lost: (ino) => this.#lose([], new Set([ino])),
+      lost: (ino) => this.#onLost([], new Set([ino])),
     });
   }
 
@@ -100,39 +100,39 @@ export class HeldFiles implements MountFiles {
 
   async stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo> {
     for (;;) {
-      const tree = this.#trees.over(path);
-      const node = tree === undefined ? 'remote' : await tree.look(path, signal);
+      const tree = this.#trees.covering(path);
+      const node = tree === undefined ? 'remote' : await tree.lookup(path, signal);
       if (node === 'closed') continue;
-      if (tree !== undefined && node !== 'remote') return tree.show(node);
-      await tree?.settle(signal);
+      if (tree !== undefined && node !== 'remote') return tree.attributesOf(node);
+      await tree?.flush(signal);
       const info = await this.#deps.remote.stat(path, follow, signal).catch(async (error: unknown) => {
-        if (isOffshoreError(error, 'not-found')) await this.#trees.noteMissing(path);
+        if (isOffshoreError(error, 'not-found')) await this.#trees.recordMiss(path);
         throw error;
       });
-      this.#versions.heard(info.version);
+      this.#versions.observe(info.version);
       return info;
     }
   }
 
-  /** A fast path of `stat`; false is inconclusive. If true, no other client creates the name for `keptMs`. */
-  isKnownAbsent(path: string, keptMs = 0): boolean {
-    const tree = this.#trees.over(path);
+  /** A fast path of `stat`; false is inconclusive. If true, no other client creates the name for `pinMs`. */
+  isKnownAbsent(path: string, pinMs = 0): boolean {
+    const tree = this.#trees.covering(path);
     if (tree?.isKnownAbsent(path) !== true) return false;
-    tree.lease.keepFor(keptMs);
+    tree.lease.pinFor(pinMs);
     return true;
   }
 
   /** A fast path of `stat`; undefined is inconclusive. */
   maybeStatAtOnce(path: string): NodeInfo | undefined {
-    const tree = this.#trees.over(path);
-    const node = tree?.maybeKnown(path);
-    return node === undefined ? undefined : tree?.show(node);
+    const tree = this.#trees.covering(path);
+    const node = tree?.maybeCached(path);
+    return node === undefined ? undefined : tree?.attributesOf(node);
   }
 
   /** The fast path of `open`. */
   maybeOpenAtOnce(path: string): RemoteFile | undefined {
-    const node = this.#trees.over(path)?.maybeKnown(path);
-    return node === undefined ? undefined : this.#maybeOpenHere(path, node);
+    const node = this.#trees.covering(path)?.maybeCached(path);
+    return node === undefined ? undefined : this.#maybeOpenCached(path, node);
   }
 
   /** The fast path of `draft`, for an edit of the file's current content. */
@@ -141,14 +141,14 @@ export class HeldFiles implements MountFiles {
   }
 
   /** A fast path of `run`. Undefined means that nothing was changed. */
-  maybeRemoveAtOnce(removal: Of<'remove'>, operationId: string | undefined): Outcome | undefined {
-    return this.#trees.above(removal.path)?.maybeChangeAtOnce(removal, operationId);
+  maybeRemoveAtOnce(removal: OperationOfKind<'remove'>, operationId: string | undefined): Outcome | undefined {
+    return this.#trees.strictlyCovering(removal.path)?.maybeChangeAtOnce(removal, operationId);
   }
 
   /** A fast path of `run`, for the publish of an empty file. Undefined means that nothing was changed. */
-  maybeCreateAtOnce(publish: Of<'publish'>): Outcome | undefined {
+  maybeCreateAtOnce(publish: OperationOfKind<'publish'>): Outcome | undefined {
     const { empty } = this.#drafts;
-    return empty && this.#trees.above(publish.path)?.maybeChangeAtOnce(publish, undefined, empty);
+    return empty && this.#trees.strictlyCovering(publish.path)?.maybeChangeAtOnce(publish, undefined, empty);
   }
 
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
@@ -158,11 +158,11 @@ export class HeldFiles implements MountFiles {
   /** Like `list`, but avoids a promise for each cached entry. */
   async entries(path: string, signal: AbortSignal): Promise<Entries> {
     for (;;) {
-      const tree = this.#trees.over(path);
+      const tree = this.#trees.covering(path);
       const entries = tree === undefined ? 'remote' : await tree.entries(path, signal);
       if (entries === 'closed') continue;
       if (entries !== 'remote') return entries;
-      await tree?.settle(signal);
+      await tree?.flush(signal);
       return this.#listRemote(path, signal);
     }
   }
@@ -172,13 +172,13 @@ export class HeldFiles implements MountFiles {
     options: { readonly signal: AbortSignal; readonly operationId?: string },
   ): Promise<readonly Outcome[]> {
     const paths = operations.flatMap(pathsOf);
-    const tree = paths.length < operations.length ? undefined : await this.#trees.toChange(paths);
-    if (tree === undefined) return this.#pass(operations, options);
+    const tree = paths.length < operations.length ? undefined : await this.#trees.acquireFor(paths);
+    if (tree === undefined) return this.#passThrough(operations, options);
     const outcomes: Outcome[] = [];
     for (const operation of operations) {
       const outcome = await tree.change(operation, options, await this.#drafts.contentIn(operation));
       if (outcome === 'closed') return [...outcomes, ...(await this.run(operations.slice(outcomes.length), options))];
-      if (outcome === 'remote') outcomes.push(...(await this.#pass([operation], options)));
+      if (outcome === 'remote') outcomes.push(...(await this.#passThrough([operation], options)));
       else outcomes.push(outcome);
     }
     return outcomes;
@@ -186,27 +186,27 @@ export class HeldFiles implements MountFiles {
 
   async open(path: string, signal: AbortSignal): Promise<RemoteFile> {
     for (let hasReadAhead = false; ; ) {
-      const tree = this.#trees.over(path);
+      const tree = this.#trees.covering(path);
       if (tree === undefined) return this.#deps.remote.open(path, signal);
-      const node = await tree.look(path, signal);
+      const node = await tree.lookup(path, signal);
       if (node === 'closed') continue;
-      const here = node === 'remote' ? undefined : this.#maybeOpenHere(path, node);
-      if (here !== undefined) return here;
+      const cached = node === 'remote' ? undefined : this.#maybeOpenCached(path, node);
+      if (cached !== undefined) return cached;
       if (node !== 'remote' && !hasReadAhead && path !== tree.path) {
         hasReadAhead = true;
         await this.#readSiblings(tree, path, signal);
         continue;
       }
-      await (node === 'remote' ? tree.settle(signal) : tree.settlePath(path, signal));
+      await (node === 'remote' ? tree.flush(signal) : tree.flushPath(path, signal));
       const file = await this.#deps.remote.open(path, signal);
       if (node === 'remote') return file;
       // The file was changed locally while the request was in flight.
       if (node.body !== undefined) continue;
       if (file.node.ino === node.ino && file.node.contentId === node.info.contentId) {
-        this.#recent.keepOpened(path, file);
+        this.#recent.putOpened(path, file);
         return withInfo(file, node.info);
       }
-      tree.doubt(path, 'node');
+      tree.invalidate(path, 'node');
       return file;
     }
   }
@@ -220,17 +220,17 @@ export class HeldFiles implements MountFiles {
     for await (const { index, changes } of this.#deps.remote.watch(path, { ...options, whose: 'others' })) {
       // The watch may deliver this mount's own change before the response to its commit arrives.
       for (const tree of this.#trees.all) {
-        if (changes.some(({ paths }) => paths.some((each) => isWithin(each, tree.path)))) await tree.answered;
+        if (changes.some(({ paths }) => paths.some((each) => isWithin(each, tree.path)))) await tree.pendingCommit;
       }
-      this.#versions.heard(index);
-      yield { index, changes: changes.filter((change) => !this.#own.has(change.index)) };
-      for (const own of this.#own) if (own <= index) this.#own.delete(own);
+      this.#versions.observe(index);
+      yield { index, changes: changes.filter((change) => !this.#ownIndexes.has(change.index)) };
+      for (const ownIndex of this.#ownIndexes) if (ownIndex <= index) this.#ownIndexes.delete(ownIndex);
     }
   }
 
   /** Waits until all local changes are committed. */
-  settle(): Promise<void> {
-    return this.#trees.settle();
+  flush(): Promise<void> {
+    return this.#trees.flush();
   }
 
   /** True if `sync` would not wait. */
@@ -242,16 +242,16 @@ export class HeldFiles implements MountFiles {
   /** Waits until all local changes are durable. Throws if changes to the node were lost. */
   async sync(ino: Ino): Promise<void> {
     await this.#trees.sync();
-    this.mustBeKept(ino);
+    this.throwIfLost(ino);
   }
 
-  /** Whether `mustBeKept` may throw. */
+  /** Whether `throwIfLost` may throw. */
   hasLost(ino: Ino): boolean {
     return this.#lost.has(ino);
   }
 
   /** Throws if changes to the node were lost. The loss is reported only once. */
-  mustBeKept(ino: Ino): void {
+  throwIfLost(ino: Ino): void {
     const lostMs = this.#lost.get(ino);
     this.#lost.delete(ino);
     if (lostMs !== undefined && this.#deps.clock.monotonicMs() < lostMs + limits.mountLossToldMsMax)
@@ -259,18 +259,18 @@ export class HeldFiles implements MountFiles {
   }
 
   /** Flushes all changes and releases all leases. */
-  async end(): Promise<void> {
-    await this.#trees.end();
+  async close(): Promise<void> {
+    await this.#trees.close();
   }
 
   async *#listRemote(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
     for await (const { name, node } of this.#deps.remote.list(path, signal)) {
-      this.#versions.heard(node.version);
-      yield { name, node: this.#topOf(node.ino) ?? node };
+      this.#versions.observe(node.version);
+      yield { name, node: this.#rootInfoOf(node.ino) ?? node };
     }
   }
 
-  #maybeOpenHere(path: string, node: KnownNode): RemoteFile | undefined {
+  #maybeOpenCached(path: string, node: CachedNode): RemoteFile | undefined {
     const bytes = this.#recent.maybeBytesOf(node);
     if (bytes !== undefined) return memoryFile(node.info, bytes);
     const manifest = this.#recent.maybeManifestOf(node);
@@ -280,42 +280,42 @@ export class HeldFiles implements MountFiles {
 
   async #readSiblings(tree: LeasedTree, file: string, signal: AbortSignal): Promise<void> {
     const path = parentOf(file);
-    const directory = await tree.look(path, signal);
+    const directory = await tree.lookup(path, signal);
     if (typeof directory === 'string') return;
-    await this.#siblings.opening(directory, { path, name: baseName(file), lost: tree.lost }, signal);
+    await this.#siblings.onOpen(directory, { path, name: baseName(file), lost: tree.lost }, signal);
   }
 
   /**
    * A lease does not cover the parent of its root, and the trackers' listing of that parent has a stale size and time
    * for the root.
    */
-  #topOf(ino: Ino): NodeInfo | undefined {
-    for (const { top, standing } of this.#trees.all) if (top.ino === ino && standing !== 'closed') return top;
+  #rootInfoOf(ino: Ino): NodeInfo | undefined {
+    for (const { root, state } of this.#trees.all) if (root.ino === ino && state !== 'closed') return root;
     return undefined;
   }
 
-  async #pass(
+  async #passThrough(
     operations: readonly Operation[],
     options: { readonly signal: AbortSignal; readonly operationId?: string },
   ): Promise<readonly Outcome[]> {
     const part = operations.every(({ kind }) => kind === 'set-attributes' || kind === 'set-extended') ? 'node' : 'name';
-    return this.#trees.claiming(operations.flatMap(pathsOf), part, async () => {
+    return this.#trees.withClaim(operations.flatMap(pathsOf), part, async () => {
       const outcomes = await this.#deps.remote.run(
-        operations.map((each) => this.#versions.real(each)),
+        operations.map((each) => this.#versions.forTrackers(each)),
         options,
       );
-      for (const outcome of outcomes) if (outcome.ok) this.#versions.heard(outcome.index);
+      for (const outcome of outcomes) if (outcome.ok) this.#versions.observe(outcome.index);
       return outcomes;
     });
   }
 
-  #told(changes: readonly ToldChange[], index: LogIndex): void {
-    if (this.#own.size >= limits.mountOwnChangesMax) this.#own.clear();
-    this.#own.add(index);
-    this.#deps.told(changes, index);
+  #onCommitted(changes: readonly CommittedChange[], index: LogIndex): void {
+    if (this.#ownIndexes.size >= limits.mountOwnChangesMax) this.#ownIndexes.clear();
+    this.#ownIndexes.add(index);
+    this.#deps.onCommitted(changes, index);
   }
 
-  #lose(paths: readonly string[], inos: ReadonlySet<Ino>): void {
+  #onLost(paths: readonly string[], inos: ReadonlySet<Ino>): void {
     const nowMs = this.#deps.clock.monotonicMs();
     for (const [ino, lostMs] of this.#lost) if (nowMs >= lostMs + limits.mountLossToldMsMax) this.#lost.delete(ino);
     for (const ino of inos) this.#lost.set(ino, nowMs);

@@ -5,7 +5,7 @@ import { NamespaceModel } from '../../../test/contract/namespace-model.ts';
 import { dump, mkdir, newWorld, publish } from '../../../test/mount-files/held-world.ts';
 import { runs, sequence } from '../../../test/support/properties.ts';
 import type { Operation } from '../../model/operation.ts';
-import type { HeldFiles } from './held-files.ts';
+import type { LeasedFiles } from './held-files.ts';
 
 const { signal } = new AbortController();
 
@@ -81,8 +81,8 @@ test('operations in a leased tree match the model, and the trackers have the sam
       const model = new NamespaceModel();
       model.perform(mkdir('/w'), 1);
       for (const [i, each] of steps.entries()) {
-        if (each === 'flush') await files.settle();
-        else if (each === 'release') await files.end();
+        if (each === 'flush') await files.flush();
+        else if (each === 'release') await files.close();
         else if (each === 'wait') await clock.advance(300);
         else {
           const [outcome] = await files.run([each], { signal });
@@ -94,8 +94,8 @@ test('operations in a leased tree match the model, and the trackers have the sam
         }
       }
       assert.equal((await dump(files, '/w')).sort(), modelDump(model));
-      await files.end();
-      assert.equal((await dump(remote as unknown as HeldFiles, '/w')).sort(), modelDump(model));
+      await files.close();
+      assert.equal((await dump(remote as unknown as LeasedFiles, '/w')).sort(), modelDump(model));
       assert.equal(warnings, []);
     }),
     runs(100),

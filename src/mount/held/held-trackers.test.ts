@@ -58,11 +58,11 @@ test('while the trackers are unreachable, reads and writes block and nothing is 
   const reconnect = remote.trees.held.get('/w')?.silence();
   const finished: string[] = [];
   const watch = async (what: string, work: Promise<unknown>): Promise<void> => {
-    const end = await work.then(
+    const result = await work.then(
       () => 'well',
       (error: unknown) => (error as OffshoreError).code,
     );
-    finished.push(`${what} ${end}`);
+    finished.push(`${what} ${result}`);
   };
   const working = [
     watch('stat', files.stat('/w/before', 'never', signal)),
@@ -75,7 +75,7 @@ test('while the trackers are unreachable, reads and writes block and nothing is 
   await clock.advance(limits.mountTellRestMs);
   await Promise.all(working);
   assert.equal([...finished].sort(), ['change well', 'stat well', 'sync well']);
-  await files.settle();
+  await files.flush();
   assert.is((await remote.stat('/w/during', 'never', signal)).bytes, 3);
   assert.equal(warnings, []);
 });
@@ -90,7 +90,7 @@ test('calls time out while the trackers are unreachable, and changes are flushed
   await clock.advance(limits.requestTimeoutMs + 2 * limits.mountTellRestMs);
   assert.equal(codes, ['timeout', 'timeout', 'timeout']);
   reconnect?.();
-  await files.settle();
+  await files.flush();
   assert.is((await remote.stat('/w/f', 'never', signal)).bytes, 4);
 });
 
@@ -99,7 +99,7 @@ test('a mount exits even if the trackers are unreachable, and warns about unflus
   await must(files, publish('/w/f', 'text'));
   remote.trees.held.get('/w')?.silence();
   let state = 'ending';
-  void files.end().then(() => {
+  void files.close().then(() => {
     state = 'done';
   });
   await clock.advance(limits.requestTimeoutMs / 2);

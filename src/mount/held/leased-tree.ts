@@ -9,20 +9,27 @@ import type { Clock } from '../../base/clock.ts';
 import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
+import type { ContentStore, TreeLeaseHandle } from '../../client/held-tree.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
 import { ChangeQueue } from './change-queue.ts';
 import type { ChangeGroup, GroupedChange } from './core/change-group.ts';
-import { isSpot, type Turn } from './core/judge.ts';
-import { entriesOf, hasShared, isWhole } from './core/known-listing.ts';
-import { isShared, type KnownNode, KnownTree, type Spot, toError, type Unknown } from './core/known-tree.ts';
+import { isDentry, type ChangeContext } from './core/judge.ts';
+import { entriesOf, hasExternallyLinkedFile, isFullyCached } from './core/known-listing.ts';
+import {
+  hasExternalLinks,
+  type CachedNode,
+  TreeCache,
+  type Dentry,
+  toError,
+  type CacheMiss,
+} from './core/known-tree.ts';
 import { isWithin } from './core/paths.ts';
-import { perform } from './core/perform.ts';
-import type { Versions } from './core/versions.ts';
-import type { WholeStores } from './core/whole-stores.ts';
-import type { HeldContent } from './core/write-nodes.ts';
+import { applyLocally } from './core/perform.ts';
+import type { ProvisionalVersions } from './core/versions.ts';
+import type { RewriteBudget } from './core/whole-stores.ts';
+import type { PendingContent } from './core/write-nodes.ts';
 import type { User } from '../../model/permission.ts';
 import { SyncedFiles } from './journal/synced-files.ts';
 import { TreeLookups } from './tree-lookups.ts';
@@ -31,11 +38,11 @@ export interface LeasedTreeDeps {
   readonly remote: Pick<RemoteFiles, 'stat' | 'list' | 'manifests'>;
   readonly contents: ContentStore;
   readonly clock: Clock;
-  readonly versions: Versions;
-  readonly wholeStores: WholeStores;
+  readonly versions: ProvisionalVersions;
+  readonly wholeStores: RewriteBudget;
   readonly user?: User | undefined;
   /** Called when changes to these nodes have been committed in this log entry. */
-  readonly told: (changes: readonly ToldChange[], index: LogIndex) => void;
+  readonly onCommitted: (changes: readonly CommittedChange[], index: LogIndex) => void;
   readonly refused: (change: GroupedChange, error: OffshoreError) => void;
   /** Called with the changes that are discarded because the lease was lost. */
   readonly lost: (changes: readonly GroupedChange[]) => void;
@@ -43,41 +50,41 @@ export interface LeasedTreeDeps {
   readonly claimed: (operation: Operation) => Promise<void> | undefined;
 }
 
-export interface ToldChange {
+export interface CommittedChange {
   readonly ino: Ino;
   /** The node's provisional version before the commit. */
   readonly before: LogIndex;
 }
 
 /** `flushing`: new changes are rejected, and the rest are being flushed. `closed`: others may change the tree. */
-type Standing = 'held' | 'flushing' | 'closed';
+type LeasedTreeState = 'held' | 'flushing' | 'closed';
 
 export class LeasedTree {
   readonly path: string;
   readonly files: SyncedFiles;
-  readonly lease: HeldTree;
+  readonly lease: TreeLeaseHandle;
   readonly #deps: LeasedTreeDeps;
-  readonly #known: KnownTree;
+  readonly #cache: TreeCache;
   readonly #queue: ChangeQueue;
   readonly #lookups: TreeLookups;
   readonly #abandoned = new AbortController();
   readonly #lost: AbortSignal;
-  #standing: Standing = 'held';
-  #patience: 'unlimited' | 'one-request' = 'unlimited';
-  #ending: Promise<void> | undefined;
-  #number = 0;
+  #state: LeasedTreeState = 'held';
+  #releaseTimeout: 'unlimited' | 'one-request' = 'unlimited';
+  #releasing: Promise<void> | undefined;
+  #lastChange = 0;
   #nextIno: Ino | undefined;
   #lastIno = 0;
   #usedMs: number;
-  readonly #beganMs: WallMillis;
+  readonly #grantedMs: WallMillis;
 
-  constructor(path: string, top: NodeInfo, lease: HeldTree, deps: LeasedTreeDeps) {
+  constructor(path: string, root: NodeInfo, lease: TreeLeaseHandle, deps: LeasedTreeDeps) {
     this.path = path;
     this.lease = lease;
     this.#deps = deps;
-    this.#known = new KnownTree(path, top, deps.user);
+    this.#cache = new TreeCache(path, root, deps.user);
     this.#usedMs = deps.clock.monotonicMs();
-    this.#beganMs = this.#nowMs;
+    this.#grantedMs = this.#nowMs;
     this.#lost = anySignal([lease.lost, this.#abandoned.signal]);
     this.#queue = new ChangeQueue({
       lease,
@@ -85,22 +92,22 @@ export class LeasedTree {
       clock: deps.clock,
       manifests: deps.remote.manifests,
       classDirectoryOf: (file) => this.classDirectoryOf(file),
-      ended: this.#lost,
+      leaseSignal: this.#lost,
       abandoned: this.#abandoned.signal,
-      told: (changes, index) => this.#told(changes, index),
-      refused: deps.refused,
-      lost: deps.lost,
-      reached: (group) => this.#reach(group),
+      onCommitted: (changes, index) => this.#onCommitted(changes, index),
+      onRejected: deps.refused,
+      onLost: deps.lost,
+      onGroupCommitted: (group) => this.#onGroupCommitted(group),
     });
     this.#lookups = new TreeLookups({
       ...deps,
-      known: this.#known,
+      cache: this.#cache,
       lost: this.#lost,
-      committed: () => this.#queue.told,
+      committed: () => this.#queue.lastCommitted,
     });
-    this.files = new SyncedFiles({ lease, clock: deps.clock, lost: this.#lost, settle: () => this.settle(this.#lost) });
+    this.files = new SyncedFiles({ lease, clock: deps.clock, lost: this.#lost, settle: () => this.flush(this.#lost) });
     onAbort(this.#lost, () => {
-      this.#standing = 'closed';
+      this.#state = 'closed';
     });
   }
 
@@ -109,8 +116,8 @@ export class LeasedTree {
     return this.#lost;
   }
 
-  get standing(): Standing {
-    return this.#standing;
+  get state(): LeasedTreeState {
+    return this.#state;
   }
 
   /** When a program last used the tree. */
@@ -119,157 +126,173 @@ export class LeasedTree {
   }
 
   /** Resolves when the outcome of the commit in flight is known. */
-  get answered(): Promise<void> {
-    return this.#queue.answered;
+  get pendingCommit(): Promise<void> {
+    return this.#queue.pendingCommit;
   }
 
-  get top(): NodeInfo {
-    return this.show(this.#known.top);
+  get root(): NodeInfo {
+    return this.attributesOf(this.#cache.root);
   }
 
-  show(node: KnownNode): NodeInfo {
-    return this.#queue.show(node);
+  attributesOf(node: CachedNode): NodeInfo {
+    return this.#queue.attributesOf(node);
   }
 
   classDirectoryOf(path: string): string {
-    return this.#known.classDirectoryOf(path);
+    return this.#cache.classDirectoryOf(path);
   }
 
   /** Looks up a path. `remote`: only the trackers can resolve it. */
-  async look(path: string, signal: AbortSignal): Promise<KnownNode | 'remote' | 'closed'> {
+  async lookup(path: string, signal: AbortSignal): Promise<CachedNode | 'remote' | 'closed'> {
     if (path === this.path) {
-      if (this.lease.isSilent) await this.#while(() => this.#heard(signal));
-      return this.#standing === 'closed' ? 'closed' : this.#known.top;
+      if (this.lease.isSilent) await this.#tryWhileLeased(() => this.#waitForContact(signal));
+      return this.#state === 'closed' ? 'closed' : this.#cache.root;
     }
-    const spot = await this.#find(path, signal);
-    if (typeof spot === 'string') return spot;
-    if (spot.node === undefined) throw new OffshoreError('not-found', { path });
+    const dentry = await this.#find(path, signal);
+    if (typeof dentry === 'string') return dentry;
+    if (dentry.node === undefined) throw new OffshoreError('not-found', { path });
     // For a file with hard links elsewhere, the trackers are authoritative once local changes are flushed.
-    return isShared(spot.node) ? 'remote' : spot.node;
+    return hasExternalLinks(dentry.node) ? 'remote' : dentry.node;
   }
 
   /** Whether the path is known not to exist, without a request or a wait. */
   isKnownAbsent(path: string): boolean {
-    const spot = this.#maybeKnownSpot(path);
-    return spot !== undefined && spot.node === undefined;
+    const dentry = this.#maybeCachedDentry(path);
+    return dentry !== undefined && dentry.node === undefined;
   }
 
   /** The node that `lookup` would find without a request or a wait. */
-  maybeKnown(path: string): KnownNode | undefined {
-    const node = this.#maybeKnownSpot(path)?.node;
-    return node === undefined || isShared(node) ? undefined : node;
+  maybeCached(path: string): CachedNode | undefined {
+    const node = this.#maybeCachedDentry(path)?.node;
+    return node === undefined || hasExternalLinks(node) ? undefined : node;
   }
 
   /** Applies a change locally and flushes it later. `remote`: it must be sent to the trackers directly. */
   async change(
     operation: Operation,
     { signal, operationId }: { readonly signal: AbortSignal; readonly operationId?: string },
-    content?: HeldContent,
+    content?: PendingContent,
   ): Promise<Outcome | 'remote' | 'closed'> {
-    for (let asked = 0; ; asked += 1) {
+    for (let fetches = 0; ; fetches += 1) {
       if (!this.#is('held')) return 'closed';
       const claimed = this.#deps.claimed(operation);
       if (claimed !== undefined || this.#queue.isFull) {
-        await (claimed ?? this.#while(() => this.#queue.room(signal)));
+        await (claimed ?? this.#tryWhileLeased(() => this.#queue.waitForCapacity(signal)));
         continue;
       }
       // The last check before the change: nothing may be awaited between the two.
       if (this.lease.isSilent) {
-        await this.#while(() => this.#heard(signal));
+        await this.#tryWhileLeased(() => this.#waitForContact(signal));
         continue;
       }
-      const performed = this.#perform(operation, operationId, content);
-      if ('ok' in performed) return performed;
-      const isKnown = asked < limits.mountQuestionsMax && (await this.#while(() => this.#learn(performed, signal)));
-      if (!isKnown) return this.#is('closed') ? 'closed' : 'remote';
+      const result = this.#apply(operation, operationId, content);
+      if ('ok' in result) return result;
+      const isCached =
+        fetches < limits.mountQuestionsMax && (await this.#tryWhileLeased(() => this.#fetchMissing(result, signal)));
+      if (!isCached) return this.#is('closed') ? 'closed' : 'remote';
     }
   }
 
   /** The outcome that `change` would have without a request or a wait. Undefined means that nothing was changed. */
-  maybeChangeAtOnce(operation: Operation, operationId: string | undefined, content?: HeldContent): Outcome | undefined {
+  maybeChangeAtOnce(
+    operation: Operation,
+    operationId: string | undefined,
+    content?: PendingContent,
+  ): Outcome | undefined {
     if (!this.#is('held') || this.#deps.claimed(operation) !== undefined || this.#queue.isFull) return undefined;
-    const performed = this.lease.isSilent ? undefined : this.#perform(operation, operationId, content);
-    return performed && 'ok' in performed ? performed : undefined;
+    const result = this.lease.isSilent ? undefined : this.#apply(operation, operationId, content);
+    return result && 'ok' in result ? result : undefined;
   }
 
   /** A directory's entries, each evaluated as it is iterated. `remote`: only the trackers can list it. */
   async entries(path: string, signal: AbortSignal): Promise<Iterable<DirectoryEntry> | 'remote' | 'closed'> {
-    const node = await this.look(path, signal);
+    const node = await this.lookup(path, signal);
     if (typeof node === 'string') return node;
     if (node.info.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
     this.#lookups.visit(node, path);
-    const changed = Math.max(node.changed, this.#changedOn(path));
-    for (let asked = 0; !isWhole(node) && !hasShared(node) && asked < limits.mountQuestionsMax; asked += 1) {
-      await this.#while(() => this.#learn({ unknown: 'names', directory: node, path, name: '', changed }, signal));
+    const changed = Math.max(node.changed, this.#lastChangeOnPath(path));
+    for (
+      let fetches = 0;
+      !isFullyCached(node) && !hasExternallyLinkedFile(node) && fetches < limits.mountQuestionsMax;
+      fetches += 1
+    ) {
+      await this.#tryWhileLeased(() =>
+        this.#fetchMissing({ unknown: 'names', directory: node, path, name: '', changed }, signal),
+      );
     }
     if (this.#is('closed')) return 'closed';
-    return isWhole(node) && !hasShared(node) ? entriesOf(node, (each) => this.show(each)) : 'remote';
+    return isFullyCached(node) && !hasExternallyLinkedFile(node)
+      ? entriesOf(node, (each) => this.attributesOf(each))
+      : 'remote';
   }
 
   /** Waits until all local changes are committed, so that the trackers can serve requests for the tree. */
-  async settle(signal: AbortSignal): Promise<void> {
-    await this.#queue.settle(this.#number, signal);
+  async flush(signal: AbortSignal): Promise<void> {
+    await this.#queue.flush(this.#lastChange, signal);
   }
 
   get isDurable(): boolean {
-    return this.#queue.isDurable(this.#number);
+    return this.#queue.isDurable(this.#lastChange);
   }
 
   /** Waits until all local changes are durable. */
   sync(signal: AbortSignal): Promise<void> {
-    return this.#queue.sync(this.#number, signal);
+    return this.#queue.sync(this.#lastChange, signal);
   }
 
   /** Commits the changes of a node and its path. Undefined if this lease does not cover the node. */
-  async committed(path: string, signal: AbortSignal): Promise<NodeInfo | undefined> {
+  async flushAndStat(path: string, signal: AbortSignal): Promise<NodeInfo | undefined> {
     // After the deadline of a recall the lease stays silent, and its files must still be published.
-    const known = this.#is('closed') ? undefined : this.#nodeAt(path);
-    const node = known !== undefined && this.lease.isSilent ? known : await this.look(path, signal);
+    const cached = this.#is('closed') ? undefined : this.#nodeAt(path);
+    const node = cached !== undefined && this.lease.isSilent ? cached : await this.lookup(path, signal);
     if (typeof node === 'string') return undefined;
-    await this.#queue.settle(Math.max(node.changed, this.#changedOn(path)), signal);
+    await this.#queue.flush(Math.max(node.changed, this.#lastChangeOnPath(path)), signal);
     return node.info;
   }
 
   /** Waits until the trackers resolve the path to the same node as the mount does. */
-  async settlePath(path: string, signal: AbortSignal): Promise<void> {
-    await this.#queue.settle(this.#changedOn(path), signal);
+  async flushPath(path: string, signal: AbortSignal): Promise<void> {
+    await this.#queue.flush(this.#lastChangeOnPath(path), signal);
   }
 
-  /** Like `settlePath`, but also waits until the node's own changes are committed. */
-  async settleNode(path: string, signal: AbortSignal): Promise<void> {
+  /** Like `flushPath`, but also waits until the node's own changes are committed. */
+  async flushNode(path: string, signal: AbortSignal): Promise<void> {
     const node = this.#nodeAt(path);
-    await this.#queue.settle(node === undefined ? this.#number : Math.max(node.changed, this.#changedOn(path)), signal);
+    await this.#queue.flush(
+      node === undefined ? this.#lastChange : Math.max(node.changed, this.#lastChangeOnPath(path)),
+      signal,
+    );
   }
 
   /** Invalidates a path that was changed directly at the trackers. */
-  doubt(path: string, what: 'node' | 'name'): void {
-    if (isWithin(path, this.path)) this.#known.doubt(path, what);
+  invalidate(path: string, what: 'node' | 'name'): void {
+    if (isWithin(path, this.path)) this.#cache.invalidate(path, what);
   }
 
   /** Releases the lease once all changes are committed or lost. */
-  end(): Promise<void> {
-    this.#ending ??= this.#end();
-    return this.#ending;
+  release(): Promise<void> {
+    this.#releasing ??= this.#release();
+    return this.#releasing;
   }
 
   /** Like `release`, for unmounting: changes are lost if the trackers stay unreachable for one request timeout. */
-  endForGood(): Promise<void> {
-    this.#patience = 'one-request';
-    return this.end();
+  releaseForUnmount(): Promise<void> {
+    this.#releaseTimeout = 'one-request';
+    return this.release();
   }
 
-  async #end(): Promise<void> {
-    if (this.#standing === 'held') this.#standing = 'flushing';
-    while (this.#standing === 'flushing') {
+  async #release(): Promise<void> {
+    if (this.#state === 'held') this.#state = 'flushing';
+    while (this.#state === 'flushing') {
       try {
         await this.files.flush();
-        await this.settle(this.lost);
-        if (this.files.isForfeited) await this.#heard(this.lost);
-        this.#standing = 'closed';
+        await this.flush(this.lost);
+        if (this.files.isForfeited) await this.#waitForContact(this.lost);
+        this.#state = 'closed';
       } catch (error) {
         // Retry until the lease is lost.
         if (!isOffshoreError(error)) throw error;
-        if (this.#patience === 'one-request' && isOffshoreError(error, 'timeout')) this.#abandoned.abort(error);
+        if (this.#releaseTimeout === 'one-request' && isOffshoreError(error, 'timeout')) this.#abandoned.abort(error);
         if (!this.files.isEmpty && this.lease.recalled.aborted && this.lease.isSilent) this.files.forfeit(error);
         if (!this.files.isEmpty) await sleep(limits.changePollMs, this.#deps.clock, this.lost).catch(() => undefined);
       }
@@ -280,12 +303,12 @@ export class LeasedTree {
   }
 
   /** Waits until the trackers respond again, for at most one request timeout. */
-  async #heard(signal: AbortSignal): Promise<void> {
+  async #waitForContact(signal: AbortSignal): Promise<void> {
     await within(signal, limits.requestTimeoutMs, this.#deps.clock, (inner) => this.lease.heard(inner));
   }
 
   /** Returns false if `work` does, or if it fails after the lease is over, when the error no longer matters. */
-  async #while(work: () => Promise<unknown>): Promise<boolean> {
+  async #tryWhileLeased(work: () => Promise<unknown>): Promise<boolean> {
     try {
       return (await work()) !== false;
     } catch (error) {
@@ -294,105 +317,112 @@ export class LeasedTree {
     }
   }
 
-  #is(standing: Standing): boolean {
-    return this.#standing === standing;
+  #is(state: LeasedTreeState): boolean {
+    return this.#state === state;
   }
 
-  #use(): void {
+  #markUsed(): void {
     this.#usedMs = this.#deps.clock.monotonicMs();
   }
 
-  #perform(operation: Operation, operationId: string | undefined, content?: HeldContent): Outcome | Unknown {
-    this.#use();
+  #apply(operation: Operation, operationId: string | undefined, content?: PendingContent): Outcome | CacheMiss {
+    this.#markUsed();
     this.#nextIno ??= this.lease.maybeNextIno();
-    const turn = this.#turn(operationId, content?.doneMs);
-    const performed = perform(this.#known, this.#deps.versions.known(operation), turn, content);
-    if (!('outcome' in performed)) return performed;
-    if (performed.change?.what === 'creates') [this.#lastIno, this.#nextIno] = [performed.change.node.ino, undefined];
-    if (performed.change !== undefined) {
-      this.#number = turn.number;
-      this.#queue.add(performed.change, turn);
+    const context = this.#nextContext(operationId, content?.doneMs);
+    const result = applyLocally(this.#cache, this.#deps.versions.forCache(operation), context, content);
+    if (!('outcome' in result)) return result;
+    if (result.change?.what === 'creates') [this.#lastIno, this.#nextIno] = [result.change.node.ino, undefined];
+    if (result.change !== undefined) {
+      this.#lastChange = context.number;
+      this.#queue.add(result.change, context);
     }
     // Committed entries can be fetched again.
-    if (this.#known.names > limits.mountKnownNamesMax) this.#known.forgetTold(this.#queue.told);
-    return performed.outcome;
+    if (this.#cache.names > limits.mountKnownNamesMax) this.#cache.evictCommitted(this.#queue.lastCommitted);
+    return result.outcome;
   }
 
-  #turn(operationId: string | undefined, doneMs = this.#nowMs): Turn {
+  #nextContext(operationId: string | undefined, doneMs = this.#nowMs): ChangeContext {
     // The trackers allow no change to be dated before the lease was granted.
-    const wallMs = Math.max(this.#beganMs, doneMs) as WallMillis;
-    return { number: this.#number + 1, version: this.#deps.versions.next(), wallMs, ino: this.#nextIno, operationId };
+    const wallMs = Math.max(this.#grantedMs, doneMs) as WallMillis;
+    return {
+      number: this.#lastChange + 1,
+      version: this.#deps.versions.next(),
+      wallMs,
+      ino: this.#nextIno,
+      operationId,
+    };
   }
 
   get #nowMs(): WallMillis {
     return Math.floor(this.#deps.clock.wallMs()) as WallMillis;
   }
 
-  #maybeKnownSpot(path: string): Spot | undefined {
+  #maybeCachedDentry(path: string): Dentry | undefined {
     if (path === this.path || this.#is('closed') || this.lease.isSilent) return undefined;
-    this.#use();
-    const found = this.#known.find(path);
-    return isSpot(found) ? found : undefined;
+    this.#markUsed();
+    const found = this.#cache.find(path);
+    return isDentry(found) ? found : undefined;
   }
 
-  async #find(path: string, signal: AbortSignal): Promise<Spot | 'remote' | 'closed'> {
-    for (let asked = 0; ; asked += 1) {
+  async #find(path: string, signal: AbortSignal): Promise<Dentry | 'remote' | 'closed'> {
+    for (let fetches = 0; ; fetches += 1) {
       if (this.#is('closed')) return 'closed';
       if (this.lease.isSilent) {
-        await this.#while(() => this.#heard(signal));
+        await this.#tryWhileLeased(() => this.#waitForContact(signal));
         continue;
       }
-      this.#use();
-      const found = this.#known.find(path);
+      this.#markUsed();
+      const found = this.#cache.find(path);
       if ('ok' in found) throw toError(found);
       if (!('unknown' in found)) return found;
-      const isKnown = asked < limits.mountQuestionsMax && (await this.#while(() => this.#learn(found, signal)));
-      if (!isKnown) return this.#is('closed') ? 'closed' : 'remote';
+      const isCached =
+        fetches < limits.mountQuestionsMax && (await this.#tryWhileLeased(() => this.#fetchMissing(found, signal)));
+      if (!isCached) return this.#is('closed') ? 'closed' : 'remote';
     }
   }
 
-  #nodeAt(path: string): KnownNode | undefined {
-    const spot = path === this.path ? undefined : this.#known.find(path);
-    return spot !== undefined && isSpot(spot) ? spot.node : undefined;
+  #nodeAt(path: string): CachedNode | undefined {
+    const dentry = path === this.path ? undefined : this.#cache.find(path);
+    return dentry !== undefined && isDentry(dentry) ? dentry.node : undefined;
   }
 
-  #changedOn(path: string): number {
-    const spot = path === this.path ? undefined : this.#known.find(path);
-    return spot !== undefined && 'changed' in spot ? spot.changed : 0;
+  #lastChangeOnPath(path: string): number {
+    const dentry = path === this.path ? undefined : this.#cache.find(path);
+    return dentry !== undefined && 'changed' in dentry ? dentry.changed : 0;
   }
 
   /** Fetches the missing information. Returns false if only the trackers can handle the request. */
-  async #learn(unknown: Unknown, signal: AbortSignal): Promise<boolean> {
-    if (unknown.unknown === 'remote') return false;
-    if (!('directory' in unknown)) {
-      const drawn = await this.lease.nextIno(signal);
+  async #fetchMissing(miss: CacheMiss, signal: AbortSignal): Promise<boolean> {
+    if (miss.unknown === 'remote') return false;
+    if (!('directory' in miss)) {
+      const allocated = await this.lease.nextIno(signal);
       // Inode numbers must increase in creation order, so one that arrives after a larger one is skipped.
-      if (drawn > this.#lastIno) this.#nextIno ??= drawn;
+      if (allocated > this.#lastIno) this.#nextIno ??= allocated;
       return true;
     }
-    await this.#queue.settle(unknown.changed, signal);
-    return await this.#lookups.learn(unknown, signal);
+    await this.#queue.flush(miss.changed, signal);
+    return await this.#lookups.fetchMissing(miss, signal);
   }
 
-  #told(changes: readonly GroupedChange[], index: LogIndex): void {
-    const { versions, wholeStores, told } = this.#deps;
-    versions.heard(index);
+  #onCommitted(changes: readonly GroupedChange[], index: LogIndex): void {
+    const { versions, wholeStores, onCommitted } = this.#deps;
+    versions.observe(index);
     for (const { version, node, operation } of changes) {
-      versions.told(version, index);
+      versions.recordCommit(version, index);
       if (operation.kind === 'publish' && operation.content.kind === 'inline')
-        wholeStores.note(node.ino, operation.content.bytes.length);
+        wholeStores.record(node.ino, operation.content.bytes.length);
     }
     // A node that has changed again keeps the provisional version of that change, which is below this index.
     const latest = changes.filter(({ node, version }) => node.info.version === version);
     for (const { node } of latest) node.info = { ...node.info, version: index };
-    told(
+    onCommitted(
       latest.map(({ node, version }) => ({ ino: node.ino, before: version })),
       index,
     );
   }
 
-  #reach({ changes, spots, last }: ChangeGroup): void {
-    for (const { directory, name } of spots) this.#known.settle(directory, name, last);
+  #onGroupCommitted({ changes, dentries, last }: ChangeGroup): void {
+    for (const { directory, name } of dentries) this.#cache.dropNegativeEntry(directory, name, last);
     for (const { node } of changes) if (node.changed <= last) node.body = undefined;
   }
 }

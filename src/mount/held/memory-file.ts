@@ -10,7 +10,7 @@ export function memoryFile(node: NodeInfo, bytes: Uint8Array): RemoteFile {
       if (end > start && start < bytes.length) yield bytes.subarray(start, end);
     },
     entries: async function* none() {},
-    complete: async (_here, write) => {
+    complete: async (_local, write) => {
       if (bytes.length > 0) await write(0, bytes);
       return 0;
     },
@@ -25,6 +25,6 @@ export function withInfo(file: RemoteFile, node: NodeInfo): RemoteFile {
     read: (range, options) => file.read(range, options),
     readPages: async (range, signal) => file.readPages?.(range, signal),
     entries: (signal) => file.entries(signal),
-    complete: (here, write, options) => file.complete(here, write, options),
+    complete: (local, write, options) => file.complete(local, write, options),
   };
 }

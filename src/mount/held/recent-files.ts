@@ -8,13 +8,13 @@ import { KiB, limits } from '../../base/limits.ts';
 import { LruCache } from '../../base/lru-cache.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import type { KnownManifest, StoredVersion } from '../../model/stored-version.ts';
-import type { KnownNode } from './core/known-tree.ts';
+import type { CachedManifest, StoredVersion } from '../../model/stored-version.ts';
+import type { CachedNode } from './core/known-tree.ts';
 import { withInfo } from './memory-file.ts';
 
 type Entry = { readonly memoryBytes: number } & (
   | { readonly kind: 'bytes'; readonly bytes: Uint8Array }
-  | { readonly kind: 'manifest'; readonly manifest: KnownManifest; readonly untilMs: number }
+  | { readonly kind: 'manifest'; readonly manifest: CachedManifest; readonly untilMs: number }
   | { readonly kind: 'opened'; readonly file: RemoteFile; readonly untilMs: number }
 );
 
@@ -37,20 +37,20 @@ export class RecentFiles {
   }
 
   /** Includes uncommitted content, which the node holds. */
-  maybeBytesOf({ info: { kind, bytes, contentId }, body }: KnownNode): Uint8Array | undefined {
+  maybeBytesOf({ info: { kind, bytes, contentId }, body }: CachedNode): Uint8Array | undefined {
     if (kind !== 'file') return undefined;
     if (bytes === 0) return emptyBytes;
     if (body instanceof Uint8Array) return body;
     if (contentId === undefined) return undefined;
-    const held = this.#entries.get(contentId);
-    return held?.kind === 'bytes' ? held.bytes : undefined;
+    const cached = this.#entries.get(contentId);
+    return cached?.kind === 'bytes' ? cached.bytes : undefined;
   }
 
   /** Includes the manifest of an uncommitted version, which the node holds. */
-  maybeManifestOf({ ino, info, body }: KnownNode): KnownManifest | undefined {
+  maybeManifestOf({ ino, info, body }: CachedNode): CachedManifest | undefined {
     if (body !== undefined && !(body instanceof Uint8Array)) return body.manifest;
-    const kept = this.#entries.peek(`${ino}/${info.contentId}`);
-    return kept?.kind === 'manifest' && this.#clock.monotonicMs() < kept.untilMs ? kept.manifest : undefined;
+    const cached = this.#entries.peek(`${ino}/${info.contentId}`);
+    return cached?.kind === 'manifest' && this.#clock.monotonicMs() < cached.untilMs ? cached.manifest : undefined;
   }
 
   maybeOpened(path: string, info: NodeInfo): RemoteFile | undefined {
@@ -65,17 +65,17 @@ export class RecentFiles {
   }
 
   /** The bytes must never change again. */
-  keepBytes(contentId: ContentId, bytes: Uint8Array): void {
+  putBytes(contentId: ContentId, bytes: Uint8Array): void {
     this.#entries.set(contentId, { kind: 'bytes', bytes, memoryBytes: entryBytes + bytes.buffer.byteLength });
   }
 
-  keepManifest(ino: Ino, { content, manifest }: StoredVersion): void {
+  putManifest(ino: Ino, { content, manifest }: StoredVersion): void {
     const memoryBytes = entryBytes + manifest.entries.length * manifestEntryBytes;
     const untilMs = this.#clock.monotonicMs() + limits.mountManifestMs;
     this.#entries.set(`${ino}/${content.contentId}`, { kind: 'manifest', manifest, untilMs, memoryBytes });
   }
 
-  keepOpened(path: string, file: RemoteFile): void {
+  putOpened(path: string, file: RemoteFile): void {
     // An open file keeps the last chunk that it read.
     const memoryBytes = entryBytes + Math.min(file.node.bytes, limits.chunkBytesMax);
     const untilMs = this.#clock.monotonicMs() + limits.mountManifestMs;

@@ -7,38 +7,38 @@ import { joinPath } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import type { KnownNode } from './core/known-tree.ts';
+import type { CachedNode } from './core/known-tree.ts';
 import type { RecentFiles } from './recent-files.ts';
 
 export interface SiblingReadsDeps {
   readonly remote: Pick<RemoteFiles, 'readMany'>;
-  readonly recent: Pick<RecentFiles, 'hasBytes' | 'keepBytes'>;
+  readonly recent: Pick<RecentFiles, 'hasBytes' | 'putBytes'>;
 }
 
 /** How far a directory was read ahead. */
 interface Walk {
-  readonly rest: Iterator<readonly [string, { readonly node?: KnownNode | undefined }]>;
+  readonly rest: Iterator<readonly [string, { readonly node?: CachedNode | undefined }]>;
   /** The next files, by name, and how many of them were opened. */
-  batch: Map<string, KnownNode>;
+  batch: Map<string, CachedNode>;
   opened: number;
   reading?: Promise<void>;
 }
 
 export class SiblingReads {
   readonly #deps: SiblingReadsDeps;
-  readonly #walks = new WeakMap<KnownNode, Walk>();
+  readonly #walks = new WeakMap<CachedNode, Walk>();
 
   constructor(deps: SiblingReadsDeps) {
     this.#deps = deps;
   }
 
   /** Called when a program opens a file whose bytes are not cached. They may be cached afterwards. */
-  async opening(
-    directory: KnownNode,
+  async onOpen(
+    directory: CachedNode,
     { path, name, lost }: { readonly path: string; readonly name: string; readonly lost: AbortSignal },
     signal: AbortSignal,
   ): Promise<void> {
-    if (directory.standing !== 'complete') return;
+    if (directory.coverage !== 'complete') return;
     const walk: Walk = this.#walks.get(directory) ?? { rest: directory.entries.entries(), batch: new Map(), opened: 0 };
     this.#walks.set(directory, walk);
     this.#fill(walk);
@@ -56,12 +56,12 @@ export class SiblingReads {
       const next = rest.next();
       if (next.done === true) return;
       const [name, { node }] = next.value;
-      if (node !== undefined && this.#isWanted(node.info)) batch.set(name, node);
+      if (node !== undefined && this.#shouldPrefetch(node.info)) batch.set(name, node);
     }
   }
 
   /** Only committed versions are integers. */
-  #isWanted(info: NodeInfo): boolean {
+  #shouldPrefetch(info: NodeInfo): boolean {
     const isSmall = info.kind === 'file' && info.bytes > 0 && info.bytes <= limits.mountSiblingBytesMax;
     return isSmall && Number.isInteger(info.version) && !this.#deps.recent.hasBytes(info);
   }
@@ -69,14 +69,14 @@ export class SiblingReads {
   async #read({ batch }: Walk, directory: string, lost: AbortSignal): Promise<void> {
     const files = [...batch]
       .map(([name, { info }]) => ({ path: joinPath(directory, name), node: info }))
-      .filter(({ node }) => this.#isWanted(node));
+      .filter(({ node }) => this.#shouldPrefetch(node));
     try {
       const found = await this.#deps.remote.readMany(files, lost);
       for (const { path, node } of files) {
         const bytes = found.get(path);
         // A copy, because the bytes may be part of a larger buffer.
         if (bytes !== undefined && node.contentId !== undefined)
-          this.#deps.recent.keepBytes(node.contentId, new Uint8Array(bytes));
+          this.#deps.recent.putBytes(node.contentId, new Uint8Array(bytes));
       }
     } catch (error) {
       // The files are then opened individually, which reports the error.

@@ -6,18 +6,18 @@ import { joinPath } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { DirectoryEntry } from '../../model/node-info.ts';
-import { isSpot } from './core/judge.ts';
-import type { KnownNode, KnownTree, Unknown } from './core/known-tree.ts';
+import { isDentry } from './core/judge.ts';
+import type { CachedNode, TreeCache, CacheMiss } from './core/known-tree.ts';
 import { parentOf } from './core/paths.ts';
-import type { Versions } from './core/versions.ts';
-import { WalkAhead } from './core/walk-ahead.ts';
+import type { ProvisionalVersions } from './core/versions.ts';
+import { WalkPredictor } from './core/walk-ahead.ts';
 
-type UnknownName = Extract<Unknown, { directory: KnownNode }>;
+type NameMiss = Extract<CacheMiss, { directory: CachedNode }>;
 
 export interface TreeLookupsDeps {
   readonly remote: Pick<RemoteFiles, 'stat' | 'list'>;
-  readonly versions: Versions;
-  readonly known: KnownTree;
+  readonly versions: ProvisionalVersions;
+  readonly cache: TreeCache;
   readonly lost: AbortSignal;
   /** The number of the last committed change. */
   readonly committed: () => number;
@@ -25,15 +25,15 @@ export interface TreeLookupsDeps {
 
 export class TreeLookups {
   readonly #deps: TreeLookupsDeps;
-  readonly #listing = new Map<KnownNode, Promise<void>>();
-  readonly #walk = new WalkAhead();
+  readonly #listing = new Map<CachedNode, Promise<void>>();
+  readonly #walk = new WalkPredictor();
 
   constructor(deps: TreeLookupsDeps) {
     this.#deps = deps;
   }
 
   /** Called when a program lists this directory. If it is walking the tree, the next directories are prefetched. */
-  visit(directory: KnownNode, path: string): void {
+  visit(directory: CachedNode, path: string): void {
     for (const name of this.#walk.visit(directory)) this.#prefetch(joinPath(parentOf(path), name));
   }
 
@@ -41,43 +41,43 @@ export class TreeLookups {
    * Fetches one name, or the whole directory where that is cheaper. Returns false if the directory is too large to
    * cache.
    */
-  async learn(unknown: UnknownName, signal: AbortSignal): Promise<boolean> {
-    const { directory, path } = unknown;
+  async fetchMissing(miss: NameMiss, signal: AbortSignal): Promise<boolean> {
+    const { directory, path } = miss;
     const { children = 0 } = directory.info;
-    const isAll =
-      unknown.unknown === 'names' ||
-      (children <= limits.mountNamesAskedMax * (directory.asked + 1) && directory.standing === 'partial');
-    if (isAll && children <= limits.mountListedMax) await this.#all(directory, path, signal);
-    else if (unknown.unknown === 'names') return false;
-    else await this.#one(unknown, signal);
+    const shouldList =
+      miss.unknown === 'names' ||
+      (children <= limits.mountNamesAskedMax * (directory.lookups + 1) && directory.coverage === 'partial');
+    if (shouldList && children <= limits.mountListedMax) await this.#fetchDirectory(directory, path, signal);
+    else if (miss.unknown === 'names') return false;
+    else await this.#fetchName(miss, signal);
     return true;
   }
 
-  async #one({ directory, path, name }: UnknownName, signal: AbortSignal): Promise<void> {
-    const { state } = this.#deps.known;
+  async #fetchName({ directory, path, name }: NameMiss, signal: AbortSignal): Promise<void> {
+    const { generation } = this.#deps.cache;
     const info = await this.#deps.remote.stat(joinPath(path, name), 'never', signal).catch((error: unknown) => {
       if (isOffshoreError(error, 'not-found')) return undefined;
       throw error;
     });
     // If the tree has changed meanwhile, the response may be stale, and the caller retries.
-    if (this.#deps.known.state !== state) return;
-    directory.asked += 1;
-    if (info !== undefined) this.#deps.versions.heard(info.version);
-    this.#deps.known.learn(directory, name, info);
+    if (this.#deps.cache.generation !== generation) return;
+    directory.lookups += 1;
+    if (info !== undefined) this.#deps.versions.observe(info.version);
+    this.#deps.cache.fill(directory, name, info);
   }
 
   #prefetch(path: string): void {
-    const spot = this.#deps.known.find(path);
-    if (!isSpot(spot) || spot.node?.info.kind !== 'directory' || spot.node.standing === 'complete') return;
-    const { node } = spot;
-    const isCommitted = Math.max(spot.changed, node.changed) <= this.#deps.committed();
+    const dentry = this.#deps.cache.find(path);
+    if (!isDentry(dentry) || dentry.node?.info.kind !== 'directory' || dentry.node.coverage === 'complete') return;
+    const { node } = dentry;
+    const isCommitted = Math.max(dentry.changed, node.changed) <= this.#deps.committed();
     if (!isCommitted || this.#listing.has(node) || (node.info.children ?? 0) > limits.listPageDefault) return;
     // A program that needs the listing requests it again.
-    this.#all(node, path, this.#deps.lost).catch(() => undefined);
+    this.#fetchDirectory(node, path, this.#deps.lost).catch(() => undefined);
   }
 
   /** Concurrent callers share one request for the directory. */
-  async #all(directory: KnownNode, path: string, signal: AbortSignal): Promise<void> {
+  async #fetchDirectory(directory: CachedNode, path: string, signal: AbortSignal): Promise<void> {
     const listing =
       this.#listing.get(directory) ??
       this.#list(directory, path).finally(() => {
@@ -87,17 +87,17 @@ export class TreeLookups {
     await orAborted(listing, signal);
   }
 
-  async #list(directory: KnownNode, path: string): Promise<void> {
-    const { state } = this.#deps.known;
+  async #list(directory: CachedNode, path: string): Promise<void> {
+    const { generation } = this.#deps.cache;
     const entries: DirectoryEntry[] = [];
     for await (const entry of this.#deps.remote.list(path, this.#deps.lost)) entries.push(entry);
-    if (this.#deps.known.state !== state) return;
+    if (this.#deps.cache.generation !== generation) return;
     for (const { name, node } of entries) {
-      this.#deps.versions.heard(node.version);
-      this.#deps.known.learn(directory, name, node);
+      this.#deps.versions.observe(node.version);
+      this.#deps.cache.fill(directory, name, node);
     }
-    directory.standing = 'complete';
-    this.#walk.learn(
+    directory.coverage = 'complete';
+    this.#walk.recordListing(
       directory,
       entries.flatMap(({ name, node }) => (node.kind === 'directory' ? [name] : [])),
     );

@@ -6,9 +6,9 @@ import { framePrefixBytes, parseResponseHead, type ResponseHead } from '../../pr
 import { headerNames, jsonType } from '../../protocol/headers.ts';
 import type { Progress } from '../http-answer.ts';
 
-const more: Progress = { kind: 'more' };
+const incomplete: Progress = { kind: 'more' };
 
-export class FrameAnswerReader {
+export class FrameResponseReader {
   readonly #buffer: Buffer;
   #filled = 0;
   #body: { readonly head: ResponseHead; readonly bytes: Uint8Array; at: number } | undefined;
@@ -32,11 +32,11 @@ export class FrameAnswerReader {
     }
     const buffer = this.#buffer;
     this.#filled += length;
-    if (this.#filled < framePrefixBytes) return more;
+    if (this.#filled < framePrefixBytes) return incomplete;
     const [headEnd, bodyBytes] = [framePrefixBytes + buffer.readUInt32BE(0), buffer.readUInt32BE(4)];
     if (headEnd > buffer.length || bodyBytes > limits.answerBytesMax)
       return { kind: 'wrong', reason: 'response too large' };
-    if (this.#filled < headEnd) return more;
+    if (this.#filled < headEnd) return incomplete;
     const head = parseResponseHead(buffer.toString('utf8', framePrefixBytes, headEnd));
     if (head === undefined || this.#filled > headEnd + bodyBytes)
       return { kind: 'wrong', reason: 'malformed response frame' };
@@ -49,9 +49,9 @@ export class FrameAnswerReader {
   }
 
   #progress({ head, bytes, at }: { readonly head: ResponseHead; readonly bytes: Uint8Array; at: number }): Progress {
-    if (at < bytes.length) return more;
+    if (at < bytes.length) return incomplete;
     this.#body = undefined;
-    const answer = { status: head.status, headers: head.headers, body: bytes.length === 0 ? [] : [bytes] };
-    return { kind: 'answer', answer, connection: 'stays' };
+    const response = { status: head.status, headers: head.headers, body: bytes.length === 0 ? [] : [bytes] };
+    return { kind: 'answer', answer: response, connection: 'stays' };
   }
 }

@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 import { encodeResponse, framePrefixBytes, parseRequestHead, type RequestHead } from '../../protocol/call-frame.ts';
 import type { Answer } from '../../protocol/send.ts';
 import { countSocketBuffer } from '../memory/garbage.ts';
-import { readArrived } from './read-arrived.ts';
+import { readAvailable } from './read-arrived.ts';
 import { writeParts } from './write-parts.ts';
 
 export interface FramedRequest extends RequestHead {
@@ -22,7 +22,7 @@ export interface FramedRequest extends RequestHead {
   /** `into` must be `bodyBytes` long. Throws `aborted`. */
   readBody(into?: Uint8Array): Promise<Uint8Array>;
   /** Resolves when the kernel has accepted the response, or when the peer disconnects. Later calls are ignored. */
-  respond(answer: Answer): Promise<void>;
+  respond(response: Answer): Promise<void>;
 }
 
 export interface FramedConnectionDeps {
@@ -30,26 +30,26 @@ export interface FramedConnectionDeps {
   readonly onIdle: (isIdle: boolean) => void;
 }
 
-interface Current {
+interface ActiveRequest {
   readonly canceller: Canceller;
   /** The number of body bytes not yet read from the socket. */
-  missing: number;
+  remainingBytes: number;
   body: { readonly bytes: Uint8Array; readonly done: (bytes: Uint8Array) => void } | undefined;
   fail: ((error: OffshoreError) => void) | undefined;
   response: 'none' | 'sending' | 'sent';
 }
 
-const nothing = Buffer.alloc(0);
+const emptyBuffer = Buffer.alloc(0);
 
 export class FramedConnection {
   readonly #socket: Socket;
   readonly #deps: FramedConnectionDeps;
   /** Received, and not yet consumed. */
-  #received: Buffer = nothing;
-  #current: Current | undefined;
+  #received: Buffer = emptyBuffer;
+  #current: ActiveRequest | undefined;
   #isClosing = false;
   /** Cached, because a client's calls to one route have the same head. */
-  #last: { readonly text: string; readonly head: RequestHead | undefined } | undefined;
+  #lastHead: { readonly text: string; readonly head: RequestHead | undefined } | undefined;
 
   constructor(socket: Socket, deps: FramedConnectionDeps) {
     this.#socket = socket;
@@ -84,25 +84,25 @@ export class FramedConnection {
   #advance(): void {
     const current = this.#current;
     if (current === undefined) this.#begin();
-    else this.#takeBody(current);
+    else this.#consumeBody(current);
   }
 
   /** The rest of a refused body is discarded. Its sender may have handed all of it to the kernel, and will then reuse the connection. */
-  #takeBody(current: Current): void {
+  #consumeBody(current: ActiveRequest): void {
     const { body } = current;
     if (body !== undefined || current.response !== 'none') {
-      const taken = Math.min(current.missing, this.#received.length);
-      if (body !== undefined) this.#received.copy(body.bytes, body.bytes.length - current.missing, 0, taken);
-      current.missing -= taken;
-      this.#received = taken === this.#received.length ? nothing : this.#received.subarray(taken);
-      if (body !== undefined && current.missing > 0 && taken >= limits.readAheadPartBytesMin)
-        current.missing -= readArrived(this.#socket, body.bytes.subarray(-current.missing));
-      if (current.missing === 0) current.body = undefined;
-      if (current.missing === 0) body?.done(body.bytes);
+      const consumed = Math.min(current.remainingBytes, this.#received.length);
+      if (body !== undefined) this.#received.copy(body.bytes, body.bytes.length - current.remainingBytes, 0, consumed);
+      current.remainingBytes -= consumed;
+      this.#received = consumed === this.#received.length ? emptyBuffer : this.#received.subarray(consumed);
+      if (body !== undefined && current.remainingBytes > 0 && consumed >= limits.readAheadPartBytesMin)
+        current.remainingBytes -= readAvailable(this.#socket, body.bytes.subarray(-current.remainingBytes));
+      if (current.remainingBytes === 0) current.body = undefined;
+      if (current.remainingBytes === 0) body?.done(body.bytes);
     }
     if (this.#received.length > limits.socketBufferBytes) this.#socket.pause();
     else if (this.#socket.isPaused()) this.#socket.resume();
-    if (current.response === 'sent' && current.missing === 0) this.#finish();
+    if (current.response === 'sent' && current.remainingBytes === 0) this.#finish();
   }
 
   #begin(): void {
@@ -112,12 +112,18 @@ export class FramedConnection {
     if (headEnd > limits.headersBytesMax) return void this.#socket.destroy();
     if (received.length < headEnd) return;
     const text = received.toString('utf8', framePrefixBytes, headEnd);
-    if (this.#last?.text !== text) this.#last = { text, head: parseRequestHead(text) };
-    const { head } = this.#last;
+    if (this.#lastHead?.text !== text) this.#lastHead = { text, head: parseRequestHead(text) };
+    const { head } = this.#lastHead;
     if (head === undefined) return void this.#socket.destroy();
     const bodyBytes = received.readUInt32BE(4);
     const canceller = new Canceller();
-    const current: Current = { canceller, missing: bodyBytes, body: undefined, fail: undefined, response: 'none' };
+    const current: ActiveRequest = {
+      canceller,
+      remainingBytes: bodyBytes,
+      body: undefined,
+      fail: undefined,
+      response: 'none',
+    };
     this.#current = current;
     this.#received = received.subarray(headEnd);
     this.#deps.onIdle(false);
@@ -130,36 +136,36 @@ export class FramedConnection {
       signal: canceller.signal,
       status: undefined,
       readBody: (into) => this.#readBody(current, into),
-      respond: (answer) => {
-        request.status ??= answer.status;
-        return this.#respond(current, head.method === 'HEAD' ? { ...answer, body: [] } : answer);
+      respond: (response) => {
+        request.status ??= response.status;
+        return this.#respond(current, head.method === 'HEAD' ? { ...response, body: [] } : response);
       },
     };
     this.#deps.handle(request);
   }
 
-  #readBody(current: Current, into: Uint8Array | undefined): Promise<Uint8Array> {
+  #readBody(current: ActiveRequest, into: Uint8Array | undefined): Promise<Uint8Array> {
     return new Promise((done, fail) => {
       if (current.canceller.signal.aborted) return fail(current.canceller.signal.reason);
-      if (current.missing === 0) return done(emptyBytes);
-      current.body = { bytes: into ?? Buffer.allocUnsafeSlow(current.missing), done };
+      if (current.remainingBytes === 0) return done(emptyBytes);
+      current.body = { bytes: into ?? Buffer.allocUnsafeSlow(current.remainingBytes), done };
       current.fail = fail;
       this.#advance();
     });
   }
 
-  #respond(current: Current, answer: Answer): Promise<void> {
+  #respond(current: ActiveRequest, response: Answer): Promise<void> {
     const socket = this.#socket;
     if (current.response !== 'none' || socket.destroyed) return Promise.resolve();
     current.response = 'sending';
     current.body = undefined;
     this.#advance();
     return new Promise((resolve) => {
-      writeParts(socket, encodeResponse(answer), () => {
+      writeParts(socket, encodeResponse(response), () => {
         resolve();
         current.response = 'sent';
         if (this.#isClosing) socket.end();
-        else this.#takeBody(current);
+        else this.#consumeBody(current);
       });
     });
   }

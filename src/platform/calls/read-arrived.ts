@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
  * stream are left to the socket's events. Reads nothing with TLS, on Windows, or while the socket has buffered earlier
  * bytes.
  */
-export function readArrived(socket: Socket, into: Uint8Array): number {
+export function readAvailable(socket: Socket, into: Uint8Array): number {
   const fd = (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
   if (fd < 0 || 'encrypted' in socket || socket.readableLength > 0) return 0;
   try {

@@ -5,23 +5,23 @@ import * as assert from 'uvu/assert';
 import { ManualClock } from '../../../test/support/manual-clock.ts';
 import { limits } from '../../base/limits.ts';
 import { encodePages, type PagesRequest } from '../../protocol/page-frame.ts';
-import { SocketPageLine } from './socket-page-line.ts';
+import { SocketPageConnection } from './socket-page-line.ts';
 
 const request = { classCode: 3, chunk: 'ab'.repeat(32), start: 10, end: 13 } as PagesRequest;
 const pages = Uint8Array.of(1, 2, 3);
 
-function newLine() {
+function newConnection() {
   const clock = new ManualClock();
-  const line = new SocketPageLine(new PassThrough() as unknown as Socket, clock);
+  const connection = new SocketPageConnection(new PassThrough() as unknown as Socket, clock);
   const receive = (bytes: Uint8Array) => {
-    line.room.set(bytes);
-    line.take(bytes.length);
+    connection.room.set(bytes);
+    connection.take(bytes.length);
   };
-  return { clock, line, receive, read: () => line.read(request).catch((error) => error.code) };
+  return { clock, line: connection, receive, read: () => connection.read(request).catch((error) => error.code) };
 }
 
 test('a response may arrive byte by byte, and an empty response means that the seeder has no pages', async () => {
-  const { read, receive } = newLine();
+  const { read, receive } = newConnection();
   const first = read();
   for (const byte of encodePages(pages)) receive(Uint8Array.of(byte));
   assert.equal(await first, pages);
@@ -32,22 +32,22 @@ test('a response may arrive byte by byte, and an empty response means that the s
 
 test('a response with a wrong checksum or length is rejected and closes the connection', async () => {
   for (const response of [encodePages(pages).fill(9, 10), encodePages(pages.subarray(1))]) {
-    const { line, read, receive } = newLine();
+    const { line: connection, read, receive } = newConnection();
     const reading = read();
     receive(response);
     assert.is(await reading, 'bad-answer');
-    assert.not(line.isOpen);
+    assert.not(connection.isOpen);
   }
 });
 
 test('each request has its own deadline', async () => {
-  const { clock, line, read, receive } = newLine();
+  const { clock, line: connection, read, receive } = newConnection();
   void read();
   receive(encodePages(pages));
-  await clock.advance(limits.pagesLateMs - 1);
+  await clock.advance(limits.pageReadTimeoutMs - 1);
   const late = read();
-  await clock.advance(limits.pagesLateMs - 1);
-  assert.ok(line.isOpen);
+  await clock.advance(limits.pageReadTimeoutMs - 1);
+  assert.ok(connection.isOpen);
   await clock.advance(1);
   assert.is(await late, 'timeout');
 });

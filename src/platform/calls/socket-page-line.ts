@@ -7,25 +7,25 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import {
   encodePagesRequest,
-  type PageLine,
+  type PageConnection,
   pagesHeadBytes,
   type PagesRequest,
   parsePages,
 } from '../../protocol/page-frame.ts';
 
-interface Pending {
+interface PendingRead {
   readonly bytes: number;
   readonly dueMs: number;
   readonly resolve: (pages: Uint8Array | undefined) => void;
   readonly reject: (error: OffshoreError) => void;
 }
 
-export class SocketPageLine implements PageLine {
+export class SocketPageConnection implements PageConnection {
   readonly #socket: Socket;
   readonly #clock: Clock;
   readonly #buffer = Buffer.allocUnsafeSlow(pagesHeadBytes + limits.blockBytes);
   #filled = 0;
-  #pending: Pending | undefined;
+  #pending: PendingRead | undefined;
   /** The timer also keeps the process alive during a request, which the socket does not. */
   #cancelTimer: CancelTimer | undefined;
 
@@ -46,9 +46,9 @@ export class SocketPageLine implements PageLine {
 
   read(request: PagesRequest): Promise<Uint8Array | undefined> {
     return new Promise((resolve, reject) => {
-      const dueMs = this.#clock.monotonicMs() + limits.pagesLateMs;
+      const dueMs = this.#clock.monotonicMs() + limits.pageReadTimeoutMs;
       this.#pending = { bytes: request.end - request.start, dueMs, resolve, reject };
-      this.#cancelTimer ??= this.#clock.schedule(limits.pagesLateMs, () => this.#checkDeadline());
+      this.#cancelTimer ??= this.#clock.schedule(limits.pageReadTimeoutMs, () => this.#checkDeadline());
       this.#socket.write(encodePagesRequest(request));
     });
   }
@@ -71,9 +71,9 @@ export class SocketPageLine implements PageLine {
   #checkDeadline(): void {
     this.#cancelTimer = undefined;
     if (this.#pending === undefined) return;
-    const leftMs = this.#pending.dueMs - this.#clock.monotonicMs();
-    if (leftMs <= 0) this.#fail('timeout');
-    else this.#cancelTimer = this.#clock.schedule(leftMs, () => this.#checkDeadline());
+    const remainingMs = this.#pending.dueMs - this.#clock.monotonicMs();
+    if (remainingMs <= 0) this.#fail('timeout');
+    else this.#cancelTimer = this.#clock.schedule(remainingMs, () => this.#checkDeadline());
   }
 
   #fail(code: 'unreachable' | 'timeout' | 'bad-answer'): void {

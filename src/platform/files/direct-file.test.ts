@@ -11,11 +11,11 @@ import { MiB } from '../../base/limits.ts';
 import { DirectFile } from './direct-file.ts';
 
 test('direct reads and writes work wherever they work for dd, even after the file is renamed', () =>
-  withTempFolder(async (folder) => {
-    const dd = spawnSync('dd', ['if=/dev/zero', `of=${folder}/probe`, 'bs=4096', 'count=1', 'oflag=direct']);
-    const file = await open(`${folder}/file`, 'w+');
-    await rename(`${folder}/file`, `${folder}/moved`);
-    await writeFile(`${folder}/file`, 'another file');
+  withTempFolder(async (directory) => {
+    const dd = spawnSync('dd', ['if=/dev/zero', `of=${directory}/probe`, 'bs=4096', 'count=1', 'oflag=direct']);
+    const file = await open(`${directory}/file`, 'w+');
+    await rename(`${directory}/file`, `${directory}/moved`);
+    await writeFile(`${directory}/file`, 'another file');
     const direct = new DirectFile(file, constants.O_RDWR);
     const bytes = randomBytes(MiB);
 
@@ -25,7 +25,7 @@ test('direct reads and writes work wherever they work for dd, even after the fil
     await file.close();
 
     assert.is(bytesWritten, dd.status === 0 ? MiB : 0);
-    assert.ok(bytes.subarray(0, bytesWritten).equals(await readFile(`${folder}/moved`)));
+    assert.ok(bytes.subarray(0, bytesWritten).equals(await readFile(`${directory}/moved`)));
     assert.ok(dd.status === 0 ? read !== undefined && bytes.subarray(5, -4).equals(read) : read === undefined);
   }));
 

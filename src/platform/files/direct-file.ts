@@ -22,9 +22,9 @@ export function pageEnd(offset: number): number {
 
 export class DirectFile {
   readonly #opened: Promise<FileHandle | undefined>;
-  #isRefused = false;
+  #isUnsupported = false;
   /** Set while the disk is considered awake and fast. */
-  #quick: { readonly fd: number; readonly untilMs: number } | undefined;
+  #fastPath: { readonly fd: number; readonly untilMs: number } | undefined;
 
   /** `flags`: the access mode of `file`. */
   constructor(file: FileHandle, flags: number) {
@@ -33,31 +33,31 @@ export class DirectFile {
 
   /** Reads at most one chunk. Undefined unless the whole range was read. */
   async read(offset: number, length: number): Promise<Uint8Array | undefined> {
-    const { from, pages, wanted } = pagesFor(offset, length);
-    const bytesRead = await this.#try(async (file) => {
+    const { from, pages, range } = pagesFor(offset, length);
+    const bytesRead = await this.#tryTransfer(async (file) => {
       const startMs = performance.now();
       const read = await file.read(pages, 0, pages.length, from);
-      this.#noteRead(file.fd, startMs);
+      this.#recordLatency(file.fd, startMs);
       return read.bytesRead;
     });
-    return partOf(pages, bytesRead, wanted);
+    return partOf(pages, bytesRead, range);
   }
 
   /**
    * Reads synchronously, if the last read was fast and recent. A handoff to another thread would take as long as the
    * read.
    */
-  readNow(offset: number, length: number): Uint8Array | undefined {
+  maybeReadSync(offset: number, length: number): Uint8Array | undefined {
     const startMs = performance.now();
-    if (this.#quick === undefined || startMs > this.#quick.untilMs) return undefined;
-    const { fd } = this.#quick;
-    const { from, pages, wanted } = pagesFor(offset, length);
+    if (this.#fastPath === undefined || startMs > this.#fastPath.untilMs) return undefined;
+    const { fd } = this.#fastPath;
+    const { from, pages, range } = pagesFor(offset, length);
     try {
       const bytesRead = readSync(fd, pages, 0, pages.length, from);
-      this.#noteRead(fd, startMs);
-      return partOf(pages, bytesRead, wanted);
+      this.#recordLatency(fd, startMs);
+      return partOf(pages, bytesRead, range);
     } catch {
-      this.#quick = undefined;
+      this.#fastPath = undefined;
       return undefined;
     }
   }
@@ -67,7 +67,7 @@ export class DirectFile {
    * written.
    */
   async write(offset: number, length: number, parts: readonly Uint8Array[]): Promise<number> {
-    if (this.#isRefused || (await this.#opened) === undefined) return 0;
+    if (this.#isUnsupported || (await this.#opened) === undefined) return 0;
     const pages = chunkBuffers.takeAligned(length);
     let filled = 0;
     for (const part of parts) {
@@ -76,31 +76,33 @@ export class DirectFile {
       if (taken.length > 0) Buffer.from(pages.buffer, filled, taken.length).fill(taken);
       filled += taken.length;
     }
-    const bytesWritten = await this.#try(async (file) => (await file.write(pages, 0, length, offset)).bytesWritten);
-    chunkBuffers.giveBack(pages);
+    const bytesWritten = await this.#tryTransfer(
+      async (file) => (await file.write(pages, 0, length, offset)).bytesWritten,
+    );
+    chunkBuffers.release(pages);
     return bytesWritten;
   }
 
   async close(): Promise<void> {
-    this.#quick = undefined;
+    this.#fastPath = undefined;
     await (await this.#opened)?.close();
   }
 
-  #noteRead(fd: number, startMs: number): void {
+  #recordLatency(fd: number, startMs: number): void {
     const endMs = performance.now();
-    this.#quick =
+    this.#fastPath =
       endMs - startMs <= limits.quickReadMsMax ? { fd, untilMs: endMs + limits.quickReadGapMsMax } : undefined;
   }
 
   /** Returns the bytes transferred. EINVAL means that the device needs another alignment, which disables direct I/O. */
-  async #try(move: (file: FileHandle) => Promise<number>): Promise<number> {
+  async #tryTransfer(transfer: (file: FileHandle) => Promise<number>): Promise<number> {
     const file = await this.#opened;
-    if (file === undefined || this.#isRefused) return 0;
+    if (file === undefined || this.#isUnsupported) return 0;
     try {
-      return await move(file);
+      return await transfer(file);
     } catch (error) {
       if (errnoCodeOf(error) !== 'EINVAL') throw error;
-      this.#isRefused = true;
+      this.#isUnsupported = true;
       return 0;
     }
   }
@@ -109,15 +111,15 @@ export class DirectFile {
 /**
  * A buffer for the whole pages that contain a range, their file offset `from`, and the range's position in the buffer.
  */
-function pagesFor(offset: number, length: number): { from: number; pages: Uint8Array; wanted: ByteRange } {
+function pagesFor(offset: number, length: number): { from: number; pages: Uint8Array; range: ByteRange } {
   const from = pageStart(offset);
   const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
-  return { from, pages, wanted: { start: offset - from, end: offset - from + length } };
+  return { from, pages, range: { start: offset - from, end: offset - from + length } };
 }
 
 /** After a short read, returns the buffer to the pool and gives undefined. */
 function partOf(pages: Uint8Array, bytesRead: number, { start, end }: ByteRange): Uint8Array | undefined {
   if (bytesRead >= end) return pages.subarray(start, end);
-  chunkBuffers.giveBack(pages);
+  chunkBuffers.release(pages);
   return undefined;
 }

@@ -11,9 +11,9 @@ import { errnoCodeOf } from '../errno-code.ts';
 import type { DeviceCalls } from './device-calls.ts';
 import { RequestBuffers } from './request-buffers.ts';
 
-type Take = (message: KernelMessage) => void;
+type MessageHandler = (message: KernelMessage) => void;
 
-interface Source {
+interface RequestSource {
   readonly file: number;
   readonly buffers: RequestBuffers;
   readonly calls: DeviceCalls | undefined;
@@ -31,12 +31,17 @@ interface PipeHandle {
   readStop(): number;
 }
 
-export async function readRequests(file: number, take: Take, calls: DeviceCalls | undefined): Promise<void> {
+export async function readRequests(
+  file: number,
+  onMessage: MessageHandler,
+  calls: DeviceCalls | undefined,
+): Promise<void> {
   const buffers = new RequestBuffers();
   const handle = maybeOpenAsPipe(file);
   try {
-    if (handle !== undefined) await readInEventLoop(handle, buffers, alsoWaiting(take, { file, buffers, calls }));
-    else await Promise.all(Array.from({ length: limits.mountReceivers }, () => readInThread(file, buffers, take)));
+    if (handle !== undefined)
+      await readInEventLoop(handle, buffers, withInlinePolling(onMessage, { file, buffers, calls }));
+    else await Promise.all(Array.from({ length: limits.mountReceivers }, () => readInThread(file, buffers, onMessage)));
   } catch (error) {
     const code = errnoCodeOf(error);
     const isUnmounted = code === 'ENODEV' || code === 'ECONNABORTED';
@@ -55,11 +60,11 @@ function maybeOpenAsPipe(file: number): PipeHandle | undefined {
   }
 }
 
-function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, take: Take): Promise<never> {
+function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, onMessage: MessageHandler): Promise<never> {
   const onread = {
     buffer: () => buffers.take(),
     callback: (length: number, buffer: Uint8Array): boolean => {
-      take(buffers.toMessage(buffer, length));
+      onMessage(buffers.toMessage(buffer, length));
       return true;
     },
   };
@@ -76,12 +81,12 @@ function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, take: Take
  * A program sends its next request within microseconds of a response. Waiting for it here saves an event loop
  * iteration.
  */
-function alsoWaiting(take: Take, { file, buffers, calls }: Source): Take {
+function withInlinePolling(onMessage: MessageHandler, { file, buffers, calls }: RequestSource): MessageHandler {
   // Runs the promise jobs, as Node.js does between two callbacks.
   const { _tickCallback: runJobs } = process as { _tickCallback?: () => void };
-  if (calls === undefined || runJobs === undefined) return take;
+  if (calls === undefined || runJobs === undefined) return onMessage;
   return (message) => {
-    take(message);
+    onMessage(message);
     const endMs = performance.now() + limits.mountTurnMs;
     for (let count = 1; count < limits.mountRequestsInTurnMax; count += 1) {
       runJobs();
@@ -89,19 +94,19 @@ function alsoWaiting(take: Take, { file, buffers, calls }: Source): Take {
       const buffer = buffers.take();
       const length = calls.read(file, buffer, buffer.length);
       // The event loop's own read reports any persistent error.
-      if (length <= 0) return buffers.giveBack(buffer);
-      take(buffers.toMessage(buffer, length));
+      if (length <= 0) return buffers.recycle(buffer);
+      onMessage(buffers.toMessage(buffer, length));
     }
   };
 }
 
-async function readInThread(file: number, buffers: RequestBuffers, take: Take): Promise<never> {
+async function readInThread(file: number, buffers: RequestBuffers, onMessage: MessageHandler): Promise<never> {
   const readInto = promisify(read);
   for (;;) {
     const buffer = buffers.take();
     try {
       const { bytesRead } = await readInto(file, buffer, 0, buffer.length, null);
-      take(buffers.toMessage(buffer, bytesRead));
+      onMessage(buffers.toMessage(buffer, bytesRead));
     } catch (error) {
       const code = errnoCodeOf(error);
       if (code !== 'ENOENT' && code !== 'EINTR' && code !== 'EAGAIN') throw error;

@@ -6,10 +6,10 @@ import { Slab } from '../../base/slab.ts';
 import type { KernelMessage } from '../../mount/device.ts';
 
 /** Space for the headers that precede the data of the largest write. */
-const headBytes = 4 * KiB;
+const headerBytes = 4 * KiB;
 /** Messages up to this size are copied, so that their buffer can be reused immediately. */
 const copiedBytesMax = 2 * KiB;
-const buffersKept = 8;
+const pooledBuffersMax = 8;
 
 export class RequestBuffers {
   readonly #free: Uint8Array[] = [];
@@ -22,7 +22,7 @@ export class RequestBuffers {
   }
 
   take(): Uint8Array {
-    return this.#free.pop() ?? new Uint8Array(limits.mountRequestBytesMax + headBytes);
+    return this.#free.pop() ?? new Uint8Array(limits.mountRequestBytesMax + headerBytes);
   }
 
   /** The request that was read into `buffer`. The caller takes another buffer for its next read. */
@@ -32,16 +32,16 @@ export class RequestBuffers {
     if (length > copiedBytesMax) return { bytes: read, release: () => this.#release(buffer) };
     const bytes = this.#slab.take(length);
     bytes.set(read);
-    this.giveBack(buffer);
+    this.recycle(buffer);
     return { bytes, release: this.#release };
   }
 
-  giveBack(buffer: Uint8Array): void {
-    if (this.#free.length < buffersKept) this.#free.push(buffer);
+  recycle(buffer: Uint8Array): void {
+    if (this.#free.length < pooledBuffersMax) this.#free.push(buffer);
   }
 
   readonly #release = (buffer?: Uint8Array): void => {
     this.#unreleased -= 1;
-    if (buffer !== undefined) this.giveBack(buffer);
+    if (buffer !== undefined) this.recycle(buffer);
   };
 }

@@ -19,14 +19,14 @@ const remainderBytes = 2400;
 const blockAt = 4096;
 const remainderAt = blockAt + limits.blockBytes;
 
-let chosen: BlockCrc | undefined;
+let implementation: BlockCrc | undefined;
 
 /** `block` is at most `limits.blockBytes` long. */
 export function blockCrc(block: Uint8Array): number {
   if (block.length < 4 * remainderBytes) return crc32(block);
   // Other processors have an instruction for CRC-32, which zlib uses.
-  chosen ??= (process.arch === 'x64' ? crcByFolding() : undefined) ?? crc32;
-  return chosen(block);
+  implementation ??= (process.arch === 'x64' ? crcByFolding() : undefined) ?? crc32;
+  return implementation(block);
 }
 
 function crcByFolding(): BlockCrc | undefined {

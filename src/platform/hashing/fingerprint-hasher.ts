@@ -9,7 +9,7 @@ import type { HashPool } from '../hash-pool.ts';
 
 export function fingerprintHasher(pool: HashPool): HashPool {
   const [key, nonce] = [randomBytes(32), randomBytes(12)];
-  const known = new LruCache<ChunkId, string>(limits.fingerprintsKeptMax);
+  const fingerprints = new LruCache<ChunkId, string>(limits.fingerprintsKeptMax);
 
   /** Poly1305. The nonce can be reused, because no tag is ever revealed. */
   function fingerprintOf(bytes: Uint8Array): string {
@@ -18,25 +18,25 @@ export function fingerprintHasher(pool: HashPool): HashPool {
     return cipher.getAuthTag().toString('latin1');
   }
 
-  function remember(chunk: ChunkId, bytes: Uint8Array): void {
-    if (bytes.length >= limits.largeHashBytesMin) known.set(chunk, fingerprintOf(bytes));
+  function cacheFingerprint(chunk: ChunkId, bytes: Uint8Array): void {
+    if (bytes.length >= limits.largeHashBytesMin) fingerprints.set(chunk, fingerprintOf(bytes));
   }
 
   return {
     name: async (bytes) => {
       const chunk = await pool.name(bytes);
-      remember(chunk, bytes);
+      cacheFingerprint(chunk, bytes);
       return chunk;
     },
     nameOwned: async (bytes, expected) => {
-      const fingerprint = expected && known.get(expected);
+      const fingerprint = expected && fingerprints.get(expected);
       if (expected !== undefined && fingerprint !== undefined && fingerprint === fingerprintOf(bytes)) {
-        known.set(expected, fingerprint);
+        fingerprints.set(expected, fingerprint);
         return { chunk: expected, bytes };
       }
-      const named = await pool.nameOwned(bytes);
-      remember(named.chunk, named.bytes);
-      return named;
+      const hashed = await pool.nameOwned(bytes);
+      cacheFingerprint(hashed.chunk, hashed.bytes);
+      return hashed;
     },
     hash: (bytes, midstates) => pool.hash(bytes, midstates),
     checksums: (bytes) => pool.checksums(bytes),

@@ -7,14 +7,14 @@ import { limits } from '../../base/limits.ts';
 import { nameInline } from '../hash-pool.ts';
 import { lanes, type Sha256Lanes } from './sha256-lanes.ts';
 
-interface Waiting {
+interface PendingHash {
   readonly bytes: Uint8Array;
   readonly resolve: (chunk: ChunkId) => void;
 }
 
 export class LaneBatches {
   readonly #lanes: Pick<Sha256Lanes, 'nameEach'>;
-  #waiting: Waiting[] = [];
+  #pending: PendingHash[] = [];
 
   constructor(sha256: Pick<Sha256Lanes, 'nameEach'>) {
     this.#lanes = sha256;
@@ -23,20 +23,20 @@ export class LaneBatches {
   name(bytes: Uint8Array): ChunkId | Promise<ChunkId> {
     if (bytes.length < limits.laneBodyBytesMin) return nameInline(bytes);
     return new Promise((resolve) => {
-      if (this.#waiting.push({ bytes, resolve }) === 1) void Promise.resolve().then(() => this.#flush());
+      if (this.#pending.push({ bytes, resolve }) === 1) void Promise.resolve().then(() => this.#flush());
     });
   }
 
   #flush(): void {
     // A batch takes as long as its longest body, so bodies of similar length are batched together.
-    const waiting = this.#waiting.sort((left, right) => right.bytes.length - left.bytes.length);
-    this.#waiting = [];
-    while (waiting.length > 0) {
-      const bodies = waiting.slice(0, lanes).map(({ bytes }) => bytes);
+    const pending = this.#pending.sort((left, right) => right.bytes.length - left.bytes.length);
+    this.#pending = [];
+    while (pending.length > 0) {
+      const bodies = pending.slice(0, lanes).map(({ bytes }) => bytes);
       const longest = bodies[0] as Uint8Array;
-      const isWorthIt = totalBytes(bodies) >= limits.laneBodiesMin * longest.length;
-      for (const chunk of isWorthIt ? this.#lanes.nameEach(bodies) : [nameInline(longest)])
-        waiting.shift()?.resolve(chunk);
+      const shouldBatch = totalBytes(bodies) >= limits.laneBodiesMin * longest.length;
+      for (const chunk of shouldBatch ? this.#lanes.nameEach(bodies) : [nameInline(longest)])
+        pending.shift()?.resolve(chunk);
     }
   }
 }

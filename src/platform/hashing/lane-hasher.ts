@@ -9,7 +9,7 @@ import type { ChunkHasher, HashedChunk } from '../../erasure/chunk-hasher.ts';
 import { expectBodies } from '../expect-bodies.ts';
 import { type HashPool, hashInline } from '../hash-pool.ts';
 import { LaneBatches } from './lane-batches.ts';
-import type { HashPlace, Sha256Lanes } from './sha256-lanes.ts';
+import type { HashMode, Sha256Lanes } from './sha256-lanes.ts';
 
 export interface LaneOptions {
   readonly threads: number;
@@ -23,22 +23,22 @@ export function laneHasher(
   lanes: Sha256Lanes,
   { threads, inlineBytesMax = limits.laneBodyBytesMax }: LaneOptions,
 ): HashPool & Required<Pick<ChunkHasher, 'midstatesOf'>> {
-  const turns = new Semaphore({ permits: threads, waitersMax: limits.hashQueueMax });
+  const slots = new Semaphore({ permits: threads, waitersMax: limits.hashQueueMax });
   const closing = new AbortController();
-  const known = new LruCache<ChunkId, Uint8Array>(limits.midstatesKeptMax);
+  const midstateCache = new LruCache<ChunkId, Uint8Array>(limits.midstatesKeptMax);
   const batches = new LaneBatches(lanes);
 
-  async function compute(bytes: Uint8Array, place: HashPlace, midstates?: Uint8Array): Promise<ChunkId> {
-    if (bytes.length < limits.largeHashBytesMin) return place === 'here' ? batches.name(bytes) : lanes.name(bytes);
+  async function compute(bytes: Uint8Array, mode: HashMode, midstates?: Uint8Array): Promise<ChunkId> {
+    if (bytes.length < limits.largeHashBytesMin) return mode === 'here' ? batches.name(bytes) : lanes.name(bytes);
     const chunk = midstates && (await lanes.hashFrom(bytes, midstates));
-    const hashed = midstates && chunk ? { chunk, midstates } : await lanes.hash(bytes, place);
-    known.set(hashed.chunk, hashed.midstates);
+    const hashed = midstates && chunk ? { chunk, midstates } : await lanes.hash(bytes, mode);
+    midstateCache.set(hashed.chunk, hashed.midstates);
     return hashed.chunk;
   }
 
   function name(bytes: Uint8Array, midstates?: Uint8Array): Promise<ChunkId> {
     if (bytes.length <= inlineBytesMax) return compute(bytes, 'here', midstates);
-    return turns.run(closing.signal, () => compute(bytes, 'thread', midstates));
+    return slots.run(closing.signal, () => compute(bytes, 'thread', midstates));
   }
 
   expectBodies();
@@ -50,7 +50,7 @@ export function laneHasher(
         ? hashInline(bytes)
         : { chunk: await name(bytes, midstates), blockCrcs: await pool.checksums(bytes) },
     checksums: (bytes) => pool.checksums(bytes),
-    midstatesOf: (chunk) => known.get(chunk),
+    midstatesOf: (chunk) => midstateCache.get(chunk),
     close: () => {
       closing.abort();
       return pool.close();

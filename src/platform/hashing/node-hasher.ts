@@ -19,12 +19,12 @@ export function mountHasher(): HashPool {
 }
 
 function maybeInLanes(pool: HashPool, options: LaneOptions): HashPool {
-  const lanes = lanesIfQuicker();
+  const lanes = lanesIfFaster();
   return lanes === undefined ? pool : laneHasher(pool, lanes, options);
 }
 
 /** `sha256_multi_block` is internal to OpenSSL, so only the major version that the tests ran with is called. */
-function lanesIfQuicker(): Sha256Lanes | undefined {
+function lanesIfFaster(): Sha256Lanes | undefined {
   if (process.arch !== 'x64' || !process.versions.openssl.startsWith('3.')) return undefined;
   try {
     const flags = /^flags\s*:(.*)$/m.exec(readFileSync('/proc/cpuinfo', 'latin1'))?.[1]?.split(' ') ?? [];

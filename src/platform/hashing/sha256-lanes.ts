@@ -14,20 +14,20 @@ const blockBytes = 64;
 /** OpenSSL's `SHA256_CTX`: the state, the count of bits in two words, a partial block, and two lengths. */
 const contextWords = 28;
 
-type Call = (...values: readonly unknown[]) => unknown;
+type NativeFunction = (...values: readonly unknown[]) => unknown;
 
 /** On the calling thread, or on one of libuv's. */
-export type HashPlace = 'here' | 'thread';
+export type HashMode = 'here' | 'thread';
 
 /** Calls the OpenSSL inside Node.js. The bytes must not change until a call settles. */
 export class Sha256Lanes {
   readonly #addressOf: Ffi['address'];
-  readonly #init: Call;
-  readonly #update: Call;
-  readonly #final: Call;
-  readonly #updateInThread: Call;
-  readonly #lanes: Call;
-  readonly #lanesInThread: Call;
+  readonly #init: NativeFunction;
+  readonly #update: NativeFunction;
+  readonly #final: NativeFunction;
+  readonly #updateInThread: NativeFunction;
+  readonly #lanes: NativeFunction;
+  readonly #lanesInThread: NativeFunction;
 
   /** Throws where Node.js does not export these functions. */
   constructor(ffi: Ffi) {
@@ -73,14 +73,14 @@ export class Sha256Lanes {
   /** Sequential, and as slow as any SHA-256. */
   async hash(
     bytes: Uint8Array,
-    place: HashPlace = 'thread',
+    mode: HashMode = 'thread',
   ): Promise<{ readonly chunk: ChunkId; readonly midstates: Uint8Array }> {
     const segment = segmentBytes(bytes);
     const context = this.#newContext();
     const states = new Uint32Array((lanes - 1) * stateWords);
     for (let lane = 0; lane < lanes; lane += 1) {
       if (lane > 0) states.set(context.subarray(0, stateWords), (lane - 1) * stateWords);
-      if (place === 'here') this.#update(context, bytes.subarray(lane * segment), segment);
+      if (mode === 'here') this.#update(context, bytes.subarray(lane * segment), segment);
       else await this.#updateInThread(context, bytes.subarray(lane * segment), segment);
     }
     return { chunk: this.#finish(context, bytes), midstates: new Uint8Array(states.buffer) };
@@ -93,19 +93,19 @@ export class Sha256Lanes {
     const segment = segmentBytes(bytes);
     if (midstates.length !== limits.midstatesBytes || segment === 0) return undefined;
     const context = this.#newContext();
-    const starts = new Uint32Array(lanes * stateWords);
-    starts.set(context.subarray(0, stateWords));
-    new Uint8Array(starts.buffer).set(midstates, 4 * stateWords);
+    const initialStates = new Uint32Array(lanes * stateWords);
+    initialStates.set(context.subarray(0, stateWords));
+    new Uint8Array(initialStates.buffer).set(midstates, 4 * stateWords);
     // For each lane, the address of its segment and the number of its blocks.
     const inputs = new BigUint64Array(2 * lanes);
     const address = this.#addressOf(bytes);
     for (let lane = 0; lane < lanes; lane += 1)
       inputs.set([address + BigInt(lane * segment), BigInt(segment / blockBytes)], 2 * lane);
-    const states = transpose(starts);
+    const states = transpose(initialStates);
     await this.#lanesInThread(states, inputs, lanes / 4);
-    const ends = transpose(states);
-    if (!equalBytes(new Uint8Array(ends.buffer, 0, midstates.length), midstates)) return undefined;
-    context.set([...ends.subarray(-stateWords), 8 * lanes * segment]);
+    const finalStates = transpose(states);
+    if (!equalBytes(new Uint8Array(finalStates.buffer, 0, midstates.length), midstates)) return undefined;
+    context.set([...finalStates.subarray(-stateWords), 8 * lanes * segment]);
     return this.#finish(context, bytes);
   }
 

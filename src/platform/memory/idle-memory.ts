@@ -4,7 +4,7 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { sleep } from '../../async/sleep.ts';
-import { releaseSpareMemory } from '../../async/spare-memory.ts';
+import { reclaimMemory } from '../../async/spare-memory.ts';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { loadFfi } from '../bundled-file.ts';
@@ -14,35 +14,35 @@ import { IdlePeriods, readCpuTimes } from './idle-periods.ts';
 /** Runs until `signal` aborts. */
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
   releaseGarbageUnderLoad(clock);
-  let leanBytes = 0;
+  let baselineBytes = 0;
   const periods = new IdlePeriods(readCpuTimes());
   while (!signal.aborted) {
     await sleep(limits.idleCheckMs, clock, signal).catch(() => undefined);
     if (signal.aborted) return;
-    if (periods.end(readCpuTimes()) === 'wait' || process.memoryUsage.rss() < leanBytes + limits.idleGrowthBytes)
+    if (periods.end(readCpuTimes()) === 'wait' || process.memoryUsage.rss() < baselineBytes + limits.idleGrowthBytes)
       continue;
-    await releaseSpareMemory();
+    await reclaimMemory();
     await shrinkHeap(clock, signal);
-    leanBytes = returnFreePages();
+    baselineBytes = returnFreePages();
   }
 }
 
 /** Runs after V8's own collections, so it never wakes an idle process. */
 function releaseGarbageUnderLoad(clock: Clock): void {
-  let leanBytes = process.memoryUsage.rss();
+  let baselineBytes = process.memoryUsage.rss();
   let checkedMs = clock.monotonicMs();
   new PerformanceObserver(() => {
     if (clock.monotonicMs() - checkedMs < limits.busyCheckMs) return;
     checkedMs = clock.monotonicMs();
-    leanBytes = Math.min(leanBytes, process.memoryUsage.rss());
-    if (process.memoryUsage.rss() < leanBytes + limits.busyGrowthBytes) return;
+    baselineBytes = Math.min(baselineBytes, process.memoryUsage.rss());
+    if (process.memoryUsage.rss() < baselineBytes + limits.busyGrowthBytes) return;
     const { heapUsed, arrayBuffers } = process.memoryUsage();
     if (arrayBuffers >= limits.busyBufferBytesMin && heapUsed <= limits.busyHeapBytesMax) {
       collectGarbage('all');
       // V8 frees buffers on another thread, and the second collection waits for that.
       collectGarbage('young');
     }
-    leanBytes = returnFreePages();
+    baselineBytes = returnFreePages();
   }).observe({ type: 'gc' });
 }
 

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { IdlePeriods } from './idle-periods.ts';
 
 const idle = { processMs: 100, machineBusyMs: 1000 };
-const besideBusy = { processMs: 100, machineBusyMs: 45_000 };
+const idleOnBusyMachine = { processMs: 100, machineBusyMs: 45_000 };
 const working = { processMs: 5000, machineBusyMs: 6000 };
 
 /** Returns the index of the period that triggers the first cleanup, on a machine with two cores. */
@@ -23,11 +23,11 @@ function firstCleanUp(used: readonly (typeof idle)[]) {
 }
 
 test('a process cleans up once both it and its machine are idle', () => {
-  assert.is(firstCleanUp([working, besideBusy, idle]), 2);
+  assert.is(firstCleanUp([working, idleOnBusyMachine, idle]), 2);
 });
 
 test('on a busy machine, a process cleans up after ten consecutive idle periods', () => {
-  assert.is(firstCleanUp([besideBusy, working, ...Array(20).fill(besideBusy)]), 11);
+  assert.is(firstCleanUp([idleOnBusyMachine, working, ...Array(20).fill(idleOnBusyMachine)]), 11);
 });
 
 test.run();

@@ -3,11 +3,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../base/limits.ts';
-import { BufferPool, type Lease } from './buffer-pool.ts';
+import { BufferPool, type BorrowedBuffer } from './buffer-pool.ts';
 
-function borrow(buffers: BufferPool, borrower: string, count: number): Lease[] {
-  const leases: Lease[] = [];
-  for (let i = 0; i < count; i += 1) buffers.ask(borrower, (lease) => leases.push(lease));
+function borrow(buffers: BufferPool, borrower: string, count: number): BorrowedBuffer[] {
+  const leases: BorrowedBuffer[] = [];
+  for (let i = 0; i < count; i += 1) buffers.acquire(borrower, (lease) => leases.push(lease));
   return leases;
 }
 
@@ -17,7 +17,7 @@ test('a borrower is limited to its share, and gets another buffer when it return
   assert.is(leases.length, limits.relayBuffersPerSeederMax);
   assert.is(new Set(leases.map((lease) => lease.bytes.buffer)).size, leases.length, 'each buffer is lent once');
   assert.is(borrow(buffers, 'b', 1).length, 1, 'others do not wait behind it');
-  leases[0]?.end();
+  leases[0]?.release();
   assert.is(leases.length, limits.relayBuffersPerSeederMax + 1);
 });
 
@@ -28,10 +28,10 @@ test('when the pool is exhausted, borrowers wait in order and can cancel', () =>
   );
   assert.is(all.flat().length, limits.relayBuffersMax);
   const served: string[] = [];
-  const stop = buffers.ask('first', () => served.push('first'));
-  buffers.ask('second', () => served.push('second'));
+  const stop = buffers.acquire('first', () => served.push('first'));
+  buffers.acquire('second', () => served.push('second'));
   stop();
-  all[0]?.[0]?.end();
+  all[0]?.[0]?.release();
   assert.equal(served, ['second']);
 });
 
@@ -44,15 +44,15 @@ test('moving bytes out of a buffer preserves them, and still counts towards the 
   first.moveOut(3, 5);
   assert.equal([...first.bytes], [1, 2, 3, 0, 0]);
   assert.is(borrow(buffers, 'a', 1).length, 0);
-  first.end();
-  assert.throws(() => first.end());
+  first.release();
+  assert.throws(() => first.release());
 });
 
 test('a returned buffer is reused', () => {
   const buffers = new BufferPool();
   const [lease] = borrow(buffers, 'a', 1);
   const memory = lease?.bytes.buffer;
-  lease?.end();
+  lease?.release();
   assert.is(borrow(buffers, 'b', 1)[0]?.bytes.buffer, memory);
 });
 

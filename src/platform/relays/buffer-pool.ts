@@ -1,9 +1,9 @@
 // A pool of chunk-sized buffers, in which a chunk is received, hashed and written to disk without a copy. They are in
-// shared memory, so that hashing threads read them in place. A buffer is lent until `end`; a later read sees another
+// shared memory, so that hashing threads read them in place. A buffer is lent until `release`; a later read sees another
 // chunk. Buffers are kept until the process is idle and stops those threads: the threads release shared memory late, so
 // buffers that were reallocated after each pause would accumulate.
 
-import { registerSpareMemory } from '../../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../../async/spare-memory.ts';
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 
@@ -13,7 +13,7 @@ export interface BufferPoolOptions {
 }
 
 /** The memory lent for one chunk. */
-export interface Lease {
+export interface BorrowedBuffer {
   /** A buffer for a chunk of the maximum size, or the copy that `moveOut` made. */
   readonly bytes: Uint8Array;
   /** False after `moveOut`. */
@@ -24,12 +24,12 @@ export interface Lease {
    */
   moveOut(filled: number, length: number): void;
   /** Releases the lease. Call it once, when nothing reads or writes the bytes any more. */
-  end(): void;
+  release(): void;
 }
 
-interface Wish {
+interface Waiter {
   readonly borrower: string;
-  readonly use: (lease: Lease) => void;
+  readonly use: (lease: BorrowedBuffer) => void;
 }
 
 export class BufferPool {
@@ -38,11 +38,11 @@ export class BufferPool {
   readonly #free: Uint8Array[] = [];
   #lent = 0;
   readonly #leases = new Map<string, number>();
-  readonly #wishes = new Set<Wish>();
+  readonly #waiters = new Set<Waiter>();
 
   constructor(options: BufferPoolOptions = {}) {
     this.#onFree = options.onFree ?? (() => undefined);
-    registerSpareMemory(this);
+    registerReclaimableMemory(this);
   }
 
   releaseMemory(): void {
@@ -53,23 +53,23 @@ export class BufferPool {
    * Calls `use` with a buffer: immediately if one is free and the borrower is within its limit, otherwise in order of
    * arrival. Returns a function that cancels the wait.
    */
-  ask(borrower: string, use: (lease: Lease) => void): () => void {
-    const wish: Wish = { borrower, use };
-    this.#wishes.add(wish);
+  acquire(borrower: string, use: (lease: BorrowedBuffer) => void): () => void {
+    const waiter: Waiter = { borrower, use };
+    this.#waiters.add(waiter);
     this.#serve();
-    return () => void this.#wishes.delete(wish);
+    return () => void this.#waiters.delete(waiter);
   }
 
   #serve(): void {
-    for (const wish of this.#wishes) {
+    for (const waiter of this.#waiters) {
       if (this.#lent >= limits.relayBuffersMax) return;
-      if ((this.#leases.get(wish.borrower) ?? 0) >= limits.relayBuffersPerSeederMax) continue;
-      this.#wishes.delete(wish);
-      wish.use(this.#lend(wish.borrower));
+      if ((this.#leases.get(waiter.borrower) ?? 0) >= limits.relayBuffersPerSeederMax) continue;
+      this.#waiters.delete(waiter);
+      waiter.use(this.#lend(waiter.borrower));
     }
   }
 
-  #lend(borrower: string): Lease {
+  #lend(borrower: string): BorrowedBuffer {
     const buffer = this.#free.pop() ?? new Uint8Array(new SharedArrayBuffer(limits.chunkBytesMax));
     this.#lent += 1;
     this.#leases.set(borrower, (this.#leases.get(borrower) ?? 0) + 1);
@@ -87,22 +87,22 @@ export class BufferPool {
         state = 'outside';
         bytes = new Uint8Array(length);
         bytes.set(buffer.subarray(0, filled));
-        this.#takeBack(buffer);
+        this.#reclaim(buffer);
       },
-      end: () => {
+      release: () => {
         assert(state !== 'ended', 'a lease ends once');
         const before = state;
         state = 'ended';
         const left = (this.#leases.get(borrower) ?? 0) - 1;
         if (left === 0) this.#leases.delete(borrower);
         else this.#leases.set(borrower, left);
-        if (before === 'pooled') this.#takeBack(buffer);
+        if (before === 'pooled') this.#reclaim(buffer);
         else this.#serve();
       },
     };
   }
 
-  #takeBack(buffer: Uint8Array): void {
+  #reclaim(buffer: Uint8Array): void {
     this.#onFree(buffer);
     this.#free.push(buffer);
     this.#lent -= 1;

@@ -9,15 +9,20 @@ import { DecodeError } from '../../base/codec.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { headerNames, jsonType } from '../../protocol/headers.ts';
-import { decodeRelayAnswer, encodeRelayHead, type RelayAnswer, type RelayHead } from '../../protocol/relay-frame.ts';
+import {
+  decodeRelayResponse,
+  encodeRelayHead,
+  type RelayResponse,
+  type RelayHead,
+} from '../../protocol/relay-frame.ts';
 import type { Answer } from '../../protocol/send.ts';
 
 interface Pending {
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (response: Answer) => void;
   readonly reject: (error: OffshoreError) => void;
 }
 
-export interface RelayLineOptions {
+export interface RelaySenderOptions {
   readonly clock: Clock;
   /** False for a seeder of an earlier release. */
   readonly acceptsMidstates: boolean;
@@ -27,7 +32,7 @@ export interface RelayLineOptions {
   readonly onClose: () => void;
 }
 
-export class RelayLine {
+export class RelaySender {
   /** The peer's address, for error messages. */
   readonly #to: string;
   readonly #socket: Socket;
@@ -39,7 +44,7 @@ export class RelayLine {
   #rest: Uint8Array = emptyBytes;
   #requests = 0;
 
-  constructor(to: string, socket: Socket, { clock, acceptsMidstates, onReady, onClose }: RelayLineOptions) {
+  constructor(to: string, socket: Socket, { clock, acceptsMidstates, onReady, onClose }: RelaySenderOptions) {
     this.#acceptsMidstates = acceptsMidstates;
     this.#to = to;
     this.#socket = socket;
@@ -47,7 +52,7 @@ export class RelayLine {
     this.#onReady = onReady;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, limits.keepAliveProbeMs);
-    socket.on('data', (bytes) => this.#take(bytes));
+    socket.on('data', (bytes) => this.#receive(bytes));
     socket.on('error', () => socket.destroy());
     socket.on('end', () => socket.destroy());
     socket.on('close', () => {
@@ -95,12 +100,12 @@ export class RelayLine {
     this.#socket.destroy();
   }
 
-  #take(bytes: Uint8Array): void {
+  #receive(bytes: Uint8Array): void {
     this.#rest = this.#rest.length === 0 ? bytes : concatBytes([this.#rest, bytes]);
     try {
-      for (let found = decodeRelayAnswer(this.#rest); found !== undefined; found = decodeRelayAnswer(this.#rest)) {
+      for (let found = decodeRelayResponse(this.#rest); found !== undefined; found = decodeRelayResponse(this.#rest)) {
         this.#rest = this.#rest.subarray(found.end);
-        this.#answer(found.answer);
+        this.#handleResponse(found.response);
       }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
@@ -109,7 +114,7 @@ export class RelayLine {
   }
 
   /** A response to an aborted frame is ignored. */
-  #answer({ request, status, body }: RelayAnswer): void {
+  #handleResponse({ request, status, body }: RelayResponse): void {
     if (request === 0) this.#onReady();
     else
       this.#pending.get(request)?.resolve({ status, headers: { [headerNames.contentType]: jsonType }, body: [body] });

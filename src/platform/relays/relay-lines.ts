@@ -10,20 +10,20 @@ import { limits } from '../../base/limits.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import { relayProtocol } from '../../protocol/relay-frame.ts';
 import { confirmUpgrade } from '../http-upgrades.ts';
-import { RelayLine } from './relay-line.ts';
+import { RelaySender } from './relay-line.ts';
 
 interface Invitation {
   readonly token: string;
-  readonly madeMs: number;
+  readonly createdMs: number;
 }
 
 const tokenBytes = 16;
 
-export class RelayLines {
+export class RelaySenders {
   readonly #clock: Clock;
   readonly #allowsPlain: (url: string) => boolean;
   /** Keyed by the address in the layout: trackers restored from a backup may give a seeder's id to another seeder. */
-  readonly #lines = new Map<string, RelayLine>();
+  readonly #senders = new Map<string, RelaySender>();
   readonly #invitations = new Map<string, Invitation>();
 
   /** `allowsPlain`: whether chunks may be sent to this seeder unencrypted. */
@@ -33,19 +33,19 @@ export class RelayLines {
   }
 
   /** Undefined for a seeder that has not opened a connection. It may not support the protocol. */
-  to(url: string): RelayLine | undefined {
-    const line = this.#lines.get(url);
-    return line?.isEncrypted === true || this.#allowsPlain(url) ? line : undefined;
+  to(url: string): RelaySender | undefined {
+    const sender = this.#senders.get(url);
+    return sender?.isEncrypted === true || this.#allowsPlain(url) ? sender : undefined;
   }
 
   /** Generates a token for a seeder without a connection; undefined while an earlier token is recent. */
   invite(url: string): string | undefined {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#invitations.get(url);
-    if (this.to(url) !== undefined || (last !== undefined && nowMs - last.madeMs < limits.relayInvitationMs))
+    if (this.to(url) !== undefined || (last !== undefined && nowMs - last.createdMs < limits.relayInvitationMs))
       return undefined;
     const token = randomBytes(tokenBytes).toString('hex');
-    this.#invitations.set(url, { token, madeMs: nowMs });
+    this.#invitations.set(url, { token, createdMs: nowMs });
     return token;
   }
 
@@ -60,16 +60,16 @@ export class RelayLines {
       return;
     }
     this.#invitations.delete(url);
-    const line: RelayLine = new RelayLine(url, socket, {
+    const sender: RelaySender = new RelaySender(url, socket, {
       clock: this.#clock,
       acceptsMidstates: request.headers[headerNames.midstates] === 'accepted',
       onReady: () => {
-        const before = this.#lines.get(url);
-        this.#lines.set(url, line);
-        if (before !== line) before?.close();
+        const before = this.#senders.get(url);
+        this.#senders.set(url, sender);
+        if (before !== sender) before?.close();
       },
       onClose: () => {
-        if (this.#lines.get(url) === line) this.#lines.delete(url);
+        if (this.#senders.get(url) === sender) this.#senders.delete(url);
       },
     });
     confirmUpgrade(socket, relayProtocol);

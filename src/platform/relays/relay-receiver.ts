@@ -10,14 +10,14 @@ import { KiB, limits } from '../../base/limits.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import {
   decodeRelayHead,
-  encodeRelayAnswer,
-  type RelayAnswer,
+  encodeRelayResponse,
+  type RelayResponse,
   type RelayHead,
   relayHeadLength,
   relayProtocol,
 } from '../../protocol/relay-frame.ts';
 import { routes } from '../../protocol/routes.ts';
-import type { BufferPool, Lease } from './buffer-pool.ts';
+import type { BufferPool, BorrowedBuffer } from './buffer-pool.ts';
 import type { HttpNode } from '../http-connection.ts';
 
 export interface RelayReceiverOptions {
@@ -36,7 +36,7 @@ export interface RelayReceiverDeps {
   /**
    * Stores the chunk durably, or returns an error response; never rejects. The body is valid only until this settles.
    */
-  readonly store: (head: RelayHead, body: Uint8Array) => Promise<Omit<RelayAnswer, 'request'>>;
+  readonly store: (head: RelayHead, body: Uint8Array) => Promise<Omit<RelayResponse, 'request'>>;
   /** Called once. `reason` describes the protocol error, if there was one. */
   readonly onClose: (reason: string | undefined) => void;
 }
@@ -45,7 +45,13 @@ type State =
   | { readonly kind: 'greeting'; at: number }
   | { readonly kind: 'head'; at: number }
   | { readonly kind: 'waiting'; readonly head: RelayHead }
-  | { readonly kind: 'body'; readonly head: RelayHead; readonly lease: Lease; readonly beganMs: number; at: number };
+  | {
+      readonly kind: 'body';
+      readonly head: RelayHead;
+      readonly lease: BorrowedBuffer;
+      readonly beganMs: number;
+      at: number;
+    };
 
 const greetingEnd = '\r\n\r\n';
 
@@ -55,7 +61,7 @@ export class RelayReceiver {
   readonly #socket: Socket;
   /** Receives the greeting, frame heads, and the first bytes of a body that had to wait for a buffer. */
   readonly #small = Buffer.allocUnsafeSlow(4 * KiB);
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #inFlight = new Set<Promise<void>>();
   #state: State = { kind: 'greeting', at: 0 };
   #stopWaiting: () => void = () => undefined;
   #stopWatching: () => void = () => undefined;
@@ -69,7 +75,7 @@ export class RelayReceiver {
       connect({
         host: node.host,
         port: node.port,
-        onread: { buffer: () => this.#room(), callback: (length, into) => this.#take(length, into) },
+        onread: { buffer: () => this.#nextBuffer(), callback: (length, into) => this.#consume(length, into) },
       });
     this.#socket.setNoDelay(true).setKeepAlive(true, limits.keepAliveProbeMs);
     const host = node.host.includes(':') ? `[${node.host}]` : node.host;
@@ -87,7 +93,7 @@ export class RelayReceiver {
     this.#socket.on('end', () => this.#socket.destroy());
     this.#socket.on('close', () => this.#closed());
     this.#socket.setTimeout(limits.relayIdleMsMax, () => {
-      if (this.#underWay.size === 0) this.#socket.destroy();
+      if (this.#inFlight.size === 0) this.#socket.destroy();
     });
   }
 
@@ -95,7 +101,7 @@ export class RelayReceiver {
   async close(): Promise<void> {
     this.#stopWaiting();
     this.#socket.pause();
-    await Promise.all(this.#underWay);
+    await Promise.all(this.#inFlight);
     if (this.#state.kind === 'greeting') this.#socket.destroy();
     else this.#socket.destroySoon();
   }
@@ -104,7 +110,7 @@ export class RelayReceiver {
    * The buffer for the next read. Node requests it right after each read, even when reading pauses, so a pooled buffer
    * may become available before the bytes arrive.
    */
-  #room(): Uint8Array {
+  #nextBuffer(): Uint8Array {
     const state = this.#state;
     switch (state.kind) {
       case 'greeting':
@@ -121,31 +127,31 @@ export class RelayReceiver {
   /** A TLS socket cannot use `onread`: after a pause, it still delivers the records that it has already received. */
   #copy(bytes: Buffer): void {
     for (let at = 0; at < bytes.length && !this.#socket.destroyed; ) {
-      const into = this.#room();
+      const into = this.#nextBuffer();
       const length = bytes.copy(into, 0, at);
       at += length;
-      if (this.#take(length, into)) continue;
+      if (this.#consume(length, into)) continue;
       this.#socket.pause().unshift(bytes.subarray(at));
       return;
     }
   }
 
   /** Returning false pauses reading. */
-  #take(length: number, into: Uint8Array): boolean {
+  #consume(length: number, into: Uint8Array): boolean {
     const state = this.#state;
     switch (state.kind) {
       case 'greeting':
-        return this.#takeGreeting(state, length);
+        return this.#consumeGreeting(state, length);
       case 'head':
-        return this.#takeHead(state, length);
+        return this.#consumeHead(state, length);
       case 'waiting':
         return false;
       case 'body':
-        return this.#takeBody(state, length, into);
+        return this.#consumeBody(state, length, into);
     }
   }
 
-  #takeGreeting(state: Extract<State, { kind: 'greeting' }>, length: number): boolean {
+  #consumeGreeting(state: Extract<State, { kind: 'greeting' }>, length: number): boolean {
     state.at += length;
     const text = this.#small.toString('latin1', 0, state.at);
     const end = text.indexOf(greetingEnd);
@@ -153,11 +159,11 @@ export class RelayReceiver {
     // No frame may arrive before this seeder has reported that it is ready.
     if (!text.startsWith('HTTP/1.1 101 ') || end + greetingEnd.length !== text.length) return this.#refuse(undefined);
     this.#state = { kind: 'head', at: 0 };
-    this.#socket.write(encodeRelayAnswer({ request: 0, status: 200, body: new Uint8Array(0) }));
+    this.#socket.write(encodeRelayResponse({ request: 0, status: 200, body: new Uint8Array(0) }));
     return true;
   }
 
-  #takeHead(state: Extract<State, { kind: 'head' }>, length: number): boolean {
+  #consumeHead(state: Extract<State, { kind: 'head' }>, length: number): boolean {
     state.at += length;
     const bytes = this.#small.subarray(0, state.at);
     if (state.at < relayHeadLength(bytes)) return true;
@@ -170,7 +176,7 @@ export class RelayReceiver {
     }
     this.#state = { kind: 'waiting', head };
     let reading: 'continues' | 'pauses' = 'continues';
-    this.#stopWaiting = this.#deps.buffers.ask(this.#borrower, (lease) => {
+    this.#stopWaiting = this.#deps.buffers.acquire(this.#borrower, (lease) => {
       this.#state = { kind: 'body', head, lease, beganMs: this.#deps.clock.monotonicMs(), at: 0 };
       this.#watch(0);
       if (reading === 'pauses') this.#socket.resume();
@@ -183,7 +189,7 @@ export class RelayReceiver {
     return this.#state.kind === 'waiting';
   }
 
-  #takeBody(state: Extract<State, { kind: 'body' }>, length: number, into: Uint8Array): boolean {
+  #consumeBody(state: Extract<State, { kind: 'body' }>, length: number, into: Uint8Array): boolean {
     const { head, lease } = state;
     if (into.buffer === this.#small.buffer) lease.bytes.set(into.subarray(0, length), state.at);
     state.at += length;
@@ -194,15 +200,15 @@ export class RelayReceiver {
     }
     this.#stopWatching();
     this.#state = { kind: 'head', at: 0 };
-    const answering = this.#store(head, lease).finally(() => this.#underWay.delete(answering));
-    this.#underWay.add(answering);
+    const storing = this.#store(head, lease).finally(() => this.#inFlight.delete(storing));
+    this.#inFlight.add(storing);
     return true;
   }
 
-  async #store(head: RelayHead, lease: Lease): Promise<void> {
-    const answer = await this.#deps.store(head, lease.bytes.subarray(0, head.bodyBytes));
-    lease.end();
-    if (!this.#socket.destroyed) this.#socket.write(encodeRelayAnswer({ request: head.request, ...answer }));
+  async #store(head: RelayHead, lease: BorrowedBuffer): Promise<void> {
+    const response = await this.#deps.store(head, lease.bytes.subarray(0, head.bodyBytes));
+    lease.release();
+    if (!this.#socket.destroyed) this.#socket.write(encodeRelayResponse({ request: head.request, ...response }));
   }
 
   /** Closes the connection if a body stalls. */
@@ -224,7 +230,7 @@ export class RelayReceiver {
   #closed(): void {
     this.#stopWaiting();
     this.#stopWatching();
-    if (this.#state.kind === 'body') this.#state.lease.end();
+    if (this.#state.kind === 'body') this.#state.lease.release();
     this.#state = { kind: 'head', at: 0 };
     this.#deps.onClose(this.#reason);
   }

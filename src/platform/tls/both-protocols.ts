@@ -7,10 +7,10 @@ import type { Socket } from 'node:net';
 import { createServer, type Server as TlsServer, type TlsOptions, type TLSSocket } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
-import { ownProtocol } from '../../security/certificate.ts';
+import { alpnProtocol } from '../../security/certificate.ts';
 import type { PeerCertificate } from '../../security/peers.ts';
 import { peerOf } from './settings.ts';
-import { Strangers } from './strangers.ts';
+import { UnauthenticatedConnections } from './strangers.ts';
 
 /** `own`: a node or a command of this program. This is not a credential: it only selects the certificate. */
 export type TlsClient = 'own' | 'other';
@@ -23,7 +23,7 @@ export interface ServerTls {
 }
 
 /** What a server knows of one connection. */
-export interface Connection {
+export interface ConnectionInfo {
   readonly protocol: 'tls' | 'http';
   readonly certificate: PeerCertificate | undefined;
   readonly address: string;
@@ -32,9 +32,9 @@ export interface Connection {
 }
 
 const handshakeRecord = 22;
-const connections = new WeakMap<Socket, Connection>();
+const connections = new WeakMap<Socket, ConnectionInfo>();
 
-export function connectionOf(socket: Socket | undefined): Connection {
+export function connectionOf(socket: Socket | undefined): ConnectionInfo {
   return (
     (socket && connections.get(socket)) ?? {
       protocol: 'http',
@@ -46,65 +46,68 @@ export function connectionOf(socket: Socket | undefined): Connection {
 }
 
 /** Returns a function that closes the connections that have not started HTTP yet. */
-export function serveBothProtocols(server: Server, tls: ServerTls, deps: { readonly clock: Clock }): () => void {
+export function serveTlsAndHttp(server: Server, tls: ServerTls, deps: { readonly clock: Clock }): () => void {
   const serveHttp = server.listeners('connection') as unknown as readonly ((this: Server, socket: Socket) => void)[];
-  const strangers = new Strangers();
+  const unauthenticated = new UnauthenticatedConnections();
   /** Connections that have not started HTTP yet, by address and port. */
-  const early = new Map<string, Socket>();
-  const serve = (socket: Socket, protocol: Connection['protocol'], certificate?: PeerCertificate): void => {
-    early.delete(endOf(socket));
+  const handshaking = new Map<string, Socket>();
+  const serve = (socket: Socket, protocol: ConnectionInfo['protocol'], certificate?: PeerCertificate): void => {
+    handshaking.delete(endpointOf(socket));
     connections.set(socket, {
       protocol,
       certificate,
       address: socket.remoteAddress ?? '',
-      prove: () => strangers.prove(socket),
+      prove: () => unauthenticated.markAuthenticated(socket),
     });
     for (const listener of serveHttp) listener.call(server, socket);
   };
   const servers = new WeakMap<TlsOptions, TlsServer>();
   const tlsServer = (hello: Buffer): TlsServer => {
-    const options = tls.options(hello.includes(ownProtocol) ? 'own' : 'other');
-    let made = servers.get(options);
-    if (made === undefined) {
-      made = createServer({
+    const options = tls.options(hello.includes(alpnProtocol) ? 'own' : 'other');
+    let secureServer = servers.get(options);
+    if (secureServer === undefined) {
+      secureServer = createServer({
         ...options,
         rejectUnauthorized: false,
         handshakeTimeout: limits.handshakeMsMax,
         highWaterMark: limits.socketBufferBytes,
       });
-      made.on('secureConnection', (socket: TLSSocket) => serve(socket, 'tls', peerOf(socket)));
-      made.on('tlsClientError', (_error, socket) => socket.destroy());
-      servers.set(options, made);
+      secureServer.on('secureConnection', (socket: TLSSocket) => serve(socket, 'tls', peerOf(socket)));
+      secureServer.on('tlsClientError', (_error, socket) => socket.destroy());
+      servers.set(options, secureServer);
     }
-    return made;
+    return secureServer;
   };
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
-    const end = endOf(socket);
-    early.set(end, socket);
-    if (tls.isClosed()) strangers.add(socket);
+    const endpoint = endpointOf(socket);
+    handshaking.set(endpoint, socket);
+    if (tls.isClosed()) unauthenticated.add(socket);
     // A fixed deadline for the handshake, so that a slow sender cannot extend it.
-    const cancel = deps.clock.schedule(limits.handshakeMsMax, () => early.get(end) === socket && socket.destroy());
-    const giveUp = (): void => void socket.destroy();
+    const cancel = deps.clock.schedule(
+      limits.handshakeMsMax,
+      () => handshaking.get(endpoint) === socket && socket.destroy(),
+    );
+    const destroy = (): void => void socket.destroy();
     socket
-      .on('error', giveUp)
-      .once('end', giveUp)
+      .on('error', destroy)
+      .once('end', destroy)
       .once('close', () => {
         cancel();
-        if (early.get(end) === socket) early.delete(end);
+        if (handshaking.get(endpoint) === socket) handshaking.delete(endpoint);
       });
     socket.once('data', (first: Buffer) => {
-      socket.off('end', giveUp).pause().unshift(first);
+      socket.off('end', destroy).pause().unshift(first);
       if (first[0] === handshakeRecord) return void tlsServer(first).emit('connection', socket);
       serve(socket, 'http');
       socket.resume();
     });
   });
   return () => {
-    for (const socket of early.values()) socket.destroy();
+    for (const socket of handshaking.values()) socket.destroy();
   };
 }
 
-function endOf({ remoteAddress, remotePort }: Socket): string {
+function endpointOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }

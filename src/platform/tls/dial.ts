@@ -2,17 +2,17 @@
 
 import type { Socket, TcpNetConnectOpts } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
-import { ownProtocol, serverName } from '../../security/certificate.ts';
+import { alpnProtocol, serverName } from '../../security/certificate.ts';
 import type { PeerCertificate } from '../../security/peers.ts';
 import { peerOf } from './settings.ts';
 
-export interface Dialled {
+export interface DialResult {
   readonly socket: Socket;
   /** Resolves after the handshake; stays pending if the socket closes first. */
   readonly peer: Promise<PeerCertificate | undefined>;
 }
 
-export type Dial = (options: TcpNetConnectOpts) => Dialled;
+export type Dial = (options: TcpNetConnectOpts) => DialResult;
 
 export function tlsDial(context: () => SecureContext): Dial {
   return (options) => {
@@ -20,7 +20,7 @@ export function tlsDial(context: () => SecureContext): Dial {
       ...options,
       secureContext: context(),
       servername: serverName,
-      ALPNProtocols: [ownProtocol, 'http/1.1'],
+      ALPNProtocols: [alpnProtocol, 'http/1.1'],
       rejectUnauthorized: false,
     });
     socket.setNoDelay(true).setKeepAlive(true, options.keepAliveInitialDelay);

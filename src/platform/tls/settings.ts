@@ -35,16 +35,16 @@ export function tlsContext(own: OwnCertificate | undefined): SecureContext {
 
 /** Undefined if the peer presented no certificate. */
 export function peerOf(socket: TLSSocket): PeerCertificate | undefined {
-  const own: Partial<DetailedPeerCertificate> | null = socket.getPeerCertificate(true);
-  if (own?.pubkey === undefined) return undefined;
+  const leaf: Partial<DetailedPeerCertificate> | null = socket.getPeerCertificate(true);
+  if (leaf?.pubkey === undefined) return undefined;
   const chain: Uint8Array[] = [];
   // A self-signed certificate is its own issuer.
   for (
-    let each: typeof own | undefined = own;
+    let each: typeof leaf | undefined = leaf;
     each?.raw !== undefined && chain.length <= limits.endorsementsMax;
     each = each.issuerCertificate === each ? undefined : each.issuerCertificate
   ) {
     chain.push(each.raw);
   }
-  return { point: own.pubkey, chain };
+  return { point: leaf.pubkey, chain };
 }

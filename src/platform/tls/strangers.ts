@@ -4,14 +4,14 @@
 import type { Socket } from 'node:net';
 import { limits } from '../../base/limits.ts';
 
-export class Strangers {
+export class UnauthenticatedConnections {
   /** By address and port, oldest first. A TLS socket has the same address and port as its underlying socket. */
   readonly #byAddress = new Map<string, Map<number, Socket>>();
   #count = 0;
 
   add(socket: Socket): void {
     const { remoteAddress: address = '', remotePort: port = 0 } = socket;
-    if (this.#count >= limits.unprovenConnectionsMax) this.#evictOne();
+    if (this.#count >= limits.unauthenticatedConnectionsMax) this.#evictOne();
     this.#remove(address, port);
     this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Map<number, Socket>()).set(port, socket));
     this.#count += 1;
@@ -20,22 +20,22 @@ export class Strangers {
     });
   }
 
-  prove({ remoteAddress = '', remotePort = 0 }: Socket): void {
+  markAuthenticated({ remoteAddress = '', remotePort = 0 }: Socket): void {
     if (this.#count > 0) this.#remove(remoteAddress, remotePort);
   }
 
   #evictOne(): void {
-    const [address, all] = [...this.#byAddress].reduce((most, each) => (each[1].size > most[1].size ? each : most));
-    const [port = 0] = all.keys();
+    const [address, sockets] = [...this.#byAddress].reduce((most, each) => (each[1].size > most[1].size ? each : most));
+    const [port = 0] = sockets.keys();
     this.#remove(address, port)?.destroy();
   }
 
   #remove(address: string, port: number): Socket | undefined {
-    const all = this.#byAddress.get(address);
-    const socket = all?.get(port);
-    if (all === undefined || socket === undefined) return undefined;
-    all.delete(port);
-    if (all.size === 0) this.#byAddress.delete(address);
+    const sockets = this.#byAddress.get(address);
+    const socket = sockets?.get(port);
+    if (sockets === undefined || socket === undefined) return undefined;
+    sockets.delete(port);
+    if (sockets.size === 0) this.#byAddress.delete(address);
     this.#count -= 1;
     return socket;
   }

@@ -8,71 +8,71 @@ import { parseJson } from '../problem.ts';
 import type { Answer } from '../send.ts';
 import type { Schema, TypeOf } from './typed.ts';
 
-type Test = (value: unknown) => boolean;
+type Predicate = (value: unknown) => boolean;
 
 /** The supported subset of schemas, and of the steps that a pipe adds to them. */
-type Known = { readonly pipe?: readonly [Known, ...Step[]] } & (
+type SupportedSchema = { readonly pipe?: readonly [SupportedSchema, ...Step[]] } & (
   | { readonly type: 'string' | 'number' | 'boolean' | 'unknown' }
   | { readonly type: 'literal'; readonly literal: unknown }
   | { readonly type: 'picklist'; readonly options: readonly unknown[] }
-  | { readonly type: 'exact_optional'; readonly wrapped: Known }
-  | { readonly type: 'array'; readonly item: Known }
-  | { readonly type: 'object' | 'loose_object'; readonly entries: Readonly<Record<string, Known>> }
-  | { readonly type: 'lazy'; readonly getter: (input: undefined) => Known }
-  | { readonly type: 'variant'; readonly options: readonly Known[] }
+  | { readonly type: 'exact_optional'; readonly wrapped: SupportedSchema }
+  | { readonly type: 'array'; readonly item: SupportedSchema }
+  | { readonly type: 'object' | 'loose_object'; readonly entries: Readonly<Record<string, SupportedSchema>> }
+  | { readonly type: 'lazy'; readonly getter: (input: undefined) => SupportedSchema }
+  | { readonly type: 'variant'; readonly options: readonly SupportedSchema[] }
 );
 type Step =
-  | { readonly type: 'safe_integer' | 'finite' | 'check'; readonly requirement: Test }
+  | { readonly type: 'safe_integer' | 'finite' | 'check'; readonly requirement: Predicate }
   | { readonly type: 'min_value' | 'min_length'; readonly requirement: number };
 
-const tests = new WeakMap<Schema, Test>();
+const predicates = new WeakMap<Schema, Predicate>();
 
 /** Parses a response body. Throws `bad-answer`, naming the node, if it does not match the schema. */
-export function mustParse<Of extends Schema>(answer: Answer, schema: Of, from: string): TypeOf<Of> {
-  const value = parseJson(answer);
-  if (!fits(value, schema)) throw new OffshoreError('bad-answer', { node: from, status: answer.status });
+export function mustParse<Of extends Schema>(response: Answer, schema: Of, from: string): TypeOf<Of> {
+  const value = parseJson(response);
+  if (!matchesSchema(value, schema)) throw new OffshoreError('bad-answer', { node: from, status: response.status });
   return value;
 }
 
-export function fits<Of extends Schema>(value: unknown, schema: Of): value is TypeOf<Of> {
-  let test = tests.get(schema);
+export function matchesSchema<Of extends Schema>(value: unknown, schema: Of): value is TypeOf<Of> {
+  let test = predicates.get(schema);
   if (test === undefined) {
-    test = toTest(schema as unknown as Known);
-    tests.set(schema, test);
+    test = compile(schema as unknown as SupportedSchema);
+    predicates.set(schema, test);
   }
   return test(value);
 }
 
-function toTest(schema: Known): Test {
-  const first = toFirstTest(schema);
+function compile(schema: SupportedSchema): Predicate {
+  const first = compileType(schema);
   const steps = stepsOf(schema);
-  if (schema.type === 'number' && steps.some(({ type }) => type === 'safe_integer')) return toWholeTest(steps);
-  const [one, ...more] = steps.map(toStepTest);
+  if (schema.type === 'number' && steps.some(({ type }) => type === 'safe_integer')) return compileInteger(steps);
+  const [one, ...more] = steps.map(compileStep);
   if (one === undefined) return first;
   if (more.length === 0) return (value) => first(value) && one(value);
   return (value) => first(value) && one(value) && more.every((test) => test(value));
 }
 
 /** The checks that a pipe adds to the type. Its first element may itself be a pipe. */
-function stepsOf({ pipe }: Known): readonly Step[] {
+function stepsOf({ pipe }: SupportedSchema): readonly Step[] {
   if (pipe === undefined) return [];
   const [first, ...steps] = pipe;
   return [...stepsOf(first), ...steps];
 }
 
 /** Most fields are integers, so their whole pipe is compiled into one test. */
-function toWholeTest(steps: readonly Step[]): Test {
-  const least = Math.max(
+function compileInteger(steps: readonly Step[]): Predicate {
+  const minimum = Math.max(
     ...steps.map((step) => (step.type === 'min_value' ? step.requirement : Number.MIN_SAFE_INTEGER)),
   );
   assert(
     steps.every(({ type }) => type === 'safe_integer' || type === 'min_value'),
     'integers in response schemas may only have a minimum',
   );
-  return (value) => Number.isSafeInteger(value) && (value as number) >= least;
+  return (value) => Number.isSafeInteger(value) && (value as number) >= minimum;
 }
 
-function toStepTest(step: Step): Test {
+function compileStep(step: Step): Predicate {
   switch (step.type) {
     case 'safe_integer':
     case 'finite':
@@ -87,7 +87,7 @@ function toStepTest(step: Step): Test {
   }
 }
 
-function toFirstTest(schema: Known): Test {
+function compileType(schema: SupportedSchema): Predicate {
   switch (schema.type) {
     case 'unknown':
       return () => true;
@@ -106,20 +106,20 @@ function toFirstTest(schema: Known): Test {
       return (value) => options.includes(value);
     }
     case 'exact_optional': {
-      const test = toTest(schema.wrapped);
+      const test = compile(schema.wrapped);
       return (value) => value === undefined || test(value);
     }
     case 'array': {
-      const test = toTest(schema.item);
+      const test = compile(schema.item);
       return (value) => Array.isArray(value) && value.every(test);
     }
     case 'object':
     case 'loose_object':
-      return toFieldsTest(Object.entries(schema.entries).map(([name, field]) => [name, toTest(field)]));
+      return compileFields(Object.entries(schema.entries).map(([name, field]) => [name, compile(field)]));
     case 'lazy':
-      return toTest(schema.getter(undefined));
+      return compile(schema.getter(undefined));
     case 'variant': {
-      const options = schema.options.map(toTest);
+      const options = schema.options.map(compile);
       return (value) => options.some((test) => test(value));
     }
     default:
@@ -128,7 +128,7 @@ function toFirstTest(schema: Known): Test {
 }
 
 /** Visits the fields that the value has, because V8 is slow to look up an absent field by a computed name. */
-function toFieldsTest(fields: readonly (readonly [name: string, test: Test])[]): Test {
+function compileFields(fields: readonly (readonly [name: string, test: Predicate])[]): Predicate {
   const byName = new Map(fields.map(([name, test]) => [name, { test, isRequired: !test(undefined) }]));
   const required = [...byName.values()].filter(({ isRequired }) => isRequired).length;
   return (value) => {

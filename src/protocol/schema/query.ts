@@ -46,8 +46,8 @@ export const queryLimit = v.optional(
 export const queryChange = v.pipe(
   v.string(),
   v.regex(/^\d{1,15}\.\d{1,9}$/, 'must have the form INDEX.POSITION'),
-  v.transform((given): ChangeName => {
-    const [index, position] = given.split('.').map(Number);
+  v.transform((text): ChangeName => {
+    const [index, position] = text.split('.').map(Number);
     return { index: (index ?? 0) as LogIndex, position: position ?? 0 };
   }),
 );

@@ -6,15 +6,15 @@ import * as v from 'valibot';
 export type Schema = v.GenericSchema;
 
 /** The type of a message. Messages are immutable. */
-export type TypeOf<Of extends Schema> = Frozen<v.InferOutput<Of>>;
+export type TypeOf<Of extends Schema> = DeepReadonly<v.InferOutput<Of>>;
 
-type Frozen<Value> = unknown extends Value
+type DeepReadonly<Value> = unknown extends Value
   ? Value
   : Value extends string | number | boolean
     ? Value
     : Value extends readonly (infer Item)[]
-      ? readonly Frozen<Item>[]
-      : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
+      ? readonly DeepReadonly<Item>[]
+      : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 
 /** One schema per field, with `exactOptional` for exactly the optional fields. */
 type FieldsOf<Model> = {
@@ -44,6 +44,6 @@ export function kindsOf<Model extends { readonly kind: string }>(kinds: KindsOf<
 }
 
 /** Casts a schema to a more specific type than it validates, such as a seeder id or a node name. */
-export function meaning<Value>(schema: v.GenericSchema): v.GenericSchema<Value> {
+export function typedAs<Value>(schema: v.GenericSchema): v.GenericSchema<Value> {
   return schema as unknown as v.GenericSchema<Value>;
 }

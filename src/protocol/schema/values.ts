@@ -21,7 +21,7 @@ import type {
 import { limits } from '../../base/limits.ts';
 import { isWellFormed } from '../../base/utf8.ts';
 import { type ClassCode, parseStorageClass } from '../../model/storage-class.ts';
-import { meaning } from './typed.ts';
+import { typedAs } from './typed.ts';
 
 /** A non-negative integer, such as a count, a length or an index. */
 export const whole = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -39,20 +39,20 @@ export const text = v.pipe(v.string(), v.check(isWellFormed, 'is not well-formed
 /** The limit exceeds any valid path, so that the state machine can respond with its own error code. */
 export const path = v.pipe(text, v.maxLength(4 * limits.pathBytesMax));
 
-export const logIndex = meaning<LogIndex>(whole);
-export const ino = meaning<Ino>(whole);
-export const nodeId = meaning<NodeId>(whole);
-export const seederId = meaning<SeederId>(whole);
-export const sessionId = meaning<SessionId>(whole);
-export const jobId = meaning<JobId>(whole);
-export const clusterAge = meaning<ClusterAge>(whole);
-export const classCode = meaning<ClassCode>(whole);
-export const wallMs = meaning<WallMillis>(finite);
-export const nodeName = meaning<NodeName>(v.string());
-export const clusterId = meaning<ClusterId>(v.string());
-export const chunkId = meaning<ChunkId>(hex(64));
-export const contentId = meaning<ContentId>(hex(64));
-export const pageId = meaning<PageId>(hex(64));
+export const logIndex = typedAs<LogIndex>(whole);
+export const ino = typedAs<Ino>(whole);
+export const nodeId = typedAs<NodeId>(whole);
+export const seederId = typedAs<SeederId>(whole);
+export const sessionId = typedAs<SessionId>(whole);
+export const jobId = typedAs<JobId>(whole);
+export const clusterAge = typedAs<ClusterAge>(whole);
+export const classCode = typedAs<ClassCode>(whole);
+export const wallMs = typedAs<WallMillis>(finite);
+export const nodeName = typedAs<NodeName>(v.string());
+export const clusterId = typedAs<ClusterId>(v.string());
+export const chunkId = typedAs<ChunkId>(hex(64));
+export const contentId = typedAs<ContentId>(hex(64));
+export const pageId = typedAs<PageId>(hex(64));
 
 /** A storage class in a request, such as `copies=3`. Responses may name classes of a later release. */
 export const className = v.pipe(
@@ -61,10 +61,10 @@ export const className = v.pipe(
 );
 
 /** The numeric code of a class, as stored in keys and records. */
-export const classNumber = meaning<ClassCode>(v.pipe(whole, v.maxValue(0xffff)));
-export const incarnation = meaning<Incarnation>(hex(32));
+export const classNumber = typedAs<ClassCode>(v.pipe(whole, v.maxValue(0xffff)));
+export const incarnation = typedAs<Incarnation>(hex(32));
 /** The name of a node that registers or is added. */
-export const newName = meaning<NodeName>(
+export const newName = typedAs<NodeName>(
   v.pipe(
     v.string(),
     v.regex(

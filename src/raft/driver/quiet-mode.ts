@@ -32,7 +32,7 @@ export class QuietMode {
   readonly #responded = new Set<number>();
   #isOn = false;
   /** The next outgoing messages include the periodic heartbeat. */
-  #isBeatDue = false;
+  #isHeartbeatDue = false;
   #idleTicks = 0;
   #cancelReadWatch: CancelTimer | undefined;
 
@@ -76,7 +76,7 @@ export class QuietMode {
     }
     this.#idleTicks += 1;
     if (this.#idleTicks < limits.quietAfterElections * this.#timing.electionTicks) return;
-    if (this.#checkFollowers() === 'current') this.#beat();
+    if (this.#checkFollowers() === 'current') this.#scheduleHeartbeat();
     else this.wake();
   }
 
@@ -89,8 +89,8 @@ export class QuietMode {
   /** `beat`: it was the periodic heartbeat of a quiet leader. The heartbeats of reads do not count, since they reach only a majority. */
   afterStep({ type, from, term, context, rejectHint: periodMs }: Message): 'beat' | 'other' {
     if (type !== 'MsgHeartbeat' || periodMs === 0 || context.length > 0) return 'other';
-    const own = this.#deps.core.basicStatus();
-    if (own.lead !== from || own.term !== term) return 'other';
+    const status = this.#deps.core.basicStatus();
+    if (status.lead !== from || status.term !== term) return 'other';
     if (this.#isIdle()) this.#enter(Math.min(periodMs, this.#periodMs) + this.#electionMs);
     else this.#deps.wakePeers();
     return 'beat';
@@ -99,9 +99,9 @@ export class QuietMode {
   /** Heartbeats carry the period in `rejectHint`, which the core does not use in them. */
   mark(messages: readonly Message[]): readonly Message[] {
     if (!this.#isOn) return messages;
-    const leaving = this.#isBeatDue ? messages.flatMap(withPeriodicHeartbeat) : messages;
-    this.#isBeatDue = false;
-    return leaving.map((each) => (each.type === 'MsgHeartbeat' ? { ...each, rejectHint: this.#periodMs } : each));
+    const outgoing = this.#isHeartbeatDue ? messages.flatMap(withPeriodicHeartbeat) : messages;
+    this.#isHeartbeatDue = false;
+    return outgoing.map((each) => (each.type === 'MsgHeartbeat' ? { ...each, rejectHint: this.#periodMs } : each));
   }
 
   /** A pending read needs ticks to be retried, and may mean that the leader has failed. */
@@ -137,9 +137,9 @@ export class QuietMode {
   }
 
   /** Makes the core send a heartbeat on the next tick. */
-  #beat(): void {
+  #scheduleHeartbeat(): void {
     this.#enter(this.#periodMs);
-    this.#isBeatDue = true;
+    this.#isHeartbeatDue = true;
     for (let tick = 1; tick < this.#timing.heartbeatTicks; tick += 1) this.#deps.core.tick();
   }
 

@@ -288,7 +288,7 @@ export class RaftLoop<Result> {
   #stepPeer(message: Message): void {
     const status = this.#core.basicStatus();
     if (!canBeTrue(message, status)) return this.transport.hangUp(message.from as NodeId);
-    this.#outbox.heard(message);
+    this.#outbox.onReceived(message);
     this.quiet.beforeStep(message);
     // This tracker led when it was sent; whoever asks will ask again.
     if (isForLeader(message) && status.role !== 'leader') return;
@@ -318,7 +318,7 @@ export class RaftLoop<Result> {
     for (const read of ready.readStates) this.reads.answered({ context: read.context, index: read.index as LogIndex }, this.side.applied.index);
     this.#offers.judge(ready.messages);
     // Peers first: they work while this tracker does.
-    this.#sendOut(this.#outbox.pass(ready, heartbeats));
+    this.#sendOut(this.#outbox.filter(ready, heartbeats));
     for (const message of ready.messages) {
       if (message.to === localAppendThread) this.#append.enqueue(message);
       else if (message.to === localApplyThread) this.side.enqueue(message);

@@ -115,7 +115,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   async appliedBeyond(index: LogIndex, signal: AbortSignal): Promise<void> {
     const { loop } = this.#mustRun();
     loop.side.catchUp();
-    return loop.appliedWaits.beyond(index, loop.side.applied.index, signal);
+    return loop.appliedWaits.waitBeyond(index, loop.side.applied.index, signal);
   }
 
   /** The current state; another object after a snapshot was installed. Throws `starting` before it is there, `stopping` afterwards. */

@@ -5,30 +5,30 @@ import { limits } from '../../base/limits.ts';
 import { FairCache } from '../../http/fair-cache.ts';
 
 export class ClientPool<Client extends { close(): Promise<void> }> {
-  readonly #make: (credential: string) => Client;
+  readonly #create: (credential: string) => Client;
   readonly #busy = new Map<string, { readonly client: Client; requests: number }>();
   readonly #idle = new FairCache<Client>({
     entriesMax: limits.idleClientsMax,
     onEvict: (client) => void client.close(),
   });
 
-  constructor(deps: { readonly make: (credential: string) => Client }) {
-    this.#make = deps.make;
+  constructor(deps: { readonly create: (credential: string) => Client }) {
+    this.#create = deps.create;
   }
 
   /** The client stays open until it is released. It then counts against `user`'s share of the idle clients. */
-  take(credential: string, user: string): { readonly client: Client; readonly release: () => void } {
-    const used = this.#busy.get(credential) ?? {
-      client: this.#idle.remove(credential) ?? this.#make(credential),
+  acquire(credential: string, user: string): { readonly client: Client; readonly release: () => void } {
+    const entry = this.#busy.get(credential) ?? {
+      client: this.#idle.remove(credential) ?? this.#create(credential),
       requests: 0,
     };
-    this.#busy.set(credential, used);
-    used.requests += 1;
+    this.#busy.set(credential, entry);
+    entry.requests += 1;
     const release = (): void => {
-      used.requests -= 1;
-      if (used.requests === 0 && this.#busy.delete(credential)) this.#idle.set(credential, used.client, user);
+      entry.requests -= 1;
+      if (entry.requests === 0 && this.#busy.delete(credential)) this.#idle.set(credential, entry.client, user);
     };
-    return { client: used.client, release };
+    return { client: entry.client, release };
   }
 
   async close(): Promise<void> {

@@ -34,7 +34,7 @@ export function clientSend(
     { sender: 'client', trackers, credential },
     { list, context, passes: () => passes, plain, clock },
   );
-  const send = tellingWrongCluster(trackers, dialer.send);
+  const send = withWrongClusterCheck(trackers, dialer.send);
   const passes: Passes = new Passes({
     trackers: new TrackerClient(
       { trackers, timeoutMs: limits.requestTimeoutMs },
@@ -54,17 +54,17 @@ export function clientSend(
  * If every tracker fails authentication and none has ever passed it, the key is for another cluster. Retrying would
  * only hide that.
  */
-function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
-  let unproved: Set<string> | undefined = new Set(trackers);
-  const prove: Send = async (message, signal) => {
+function withWrongClusterCheck(trackers: readonly string[], send: Send): Send {
+  let remaining: Set<string> | undefined = new Set(trackers);
+  const checkedSend: Send = async (message, signal) => {
     try {
-      const answer = await send(message, signal);
-      unproved = undefined;
-      return answer;
+      const response = await send(message, signal);
+      remaining = undefined;
+      return response;
     } catch (error) {
       const reason = isOffshoreError(error, 'unreachable') ? String(error.details['reason']) : '';
-      if (reason === notTrusted || reason === 'EPROTO' || reason.startsWith('ERR_SSL_')) unproved?.delete(message.to);
-      if (unproved?.size !== 0) throw error;
+      if (reason === notTrusted || reason === 'EPROTO' || reason.startsWith('ERR_SSL_')) remaining?.delete(message.to);
+      if (remaining?.size !== 0) throw error;
       const hint =
         'Log in with a new invitation: `offshore login`. If this cluster is open, remove the saved key: `offshore logout`.';
       throw new OffshoreError(
@@ -74,5 +74,5 @@ function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
       );
     }
   };
-  return (message, signal) => (unproved === undefined ? send : prove)(message, signal);
+  return (message, signal) => (remaining === undefined ? send : checkedSend)(message, signal);
 }

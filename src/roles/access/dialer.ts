@@ -16,7 +16,7 @@ import { type Dial, tlsDial } from '../../platform/tls/dial.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import { type Route, routes } from '../../protocol/routes.ts';
 import type { Answer, Headers, Message, Send } from '../../protocol/send.ts';
-import type { Peer, PeerCertificate } from '../../security/peers.ts';
+import type { PeerIdentity, PeerCertificate } from '../../security/peers.ts';
 import type { Passes } from './passes.ts';
 import type { PeerList } from './peer-list.ts';
 
@@ -49,12 +49,12 @@ interface Authenticated {
 export const notTrusted = 'ENOTTRUSTED';
 
 const allRoutes: readonly Route[] = Object.values(routes);
-const seederPaths = '/v1/chunks';
-const pathsOfAllRoles: ReadonlySet<string> = new Set(
+const seederPathPrefix = '/v1/chunks';
+const sharedPaths: ReadonlySet<string> = new Set(
   allRoutes.filter(({ roles }) => roles.length > 1).map(({ pattern }) => pattern),
 );
 /** These routes use TLS even in an open cluster. */
-const guardedPaths: ReadonlySet<string> = new Set(
+const tlsOnlyPaths: ReadonlySet<string> = new Set(
   [routes.joinNode, ...allRoutes.filter(({ always }) => always)].map(({ pattern }) => pattern),
 );
 
@@ -70,33 +70,36 @@ export class Dialer {
     this.#dial = tlsDial(deps.context);
     this.#tls = httpSend(
       {},
-      { clock: deps.clock, secured: { dial: this.#dial, admit: (peer, message) => this.#admit(peer, message) } },
+      { clock: deps.clock, secured: { dial: this.#dial, admit: (peer, message) => this.#authenticate(peer, message) } },
     );
   }
 
   readonly send: Send = async (message, signal) => {
-    const answer = await (this.#expectedAt(message) === 'tracker'
-      ? this.#toTracker(message, signal)
-      : this.#toOther(message, signal));
+    const response = await (this.#expectedRole(message) === 'tracker'
+      ? this.#sendToTracker(message, signal)
+      : this.#sendToNode(message, signal));
     const passes = this.#deps.passes();
-    if (passes?.held !== undefined && Number(answer.headers[headerNames.trust] ?? 0) > this.#deps.list.trust.changed)
+    if (
+      passes?.cached !== undefined &&
+      Number(response.headers[headerNames.trust] ?? 0) > this.#deps.list.trust.changed
+    )
       passes.renewSoon();
-    return answer;
+    return response;
   };
 
   /** Opens a connection for a Raft stream; undefined where trackers use plain HTTP. */
   readonly stream = (url: string, signal: AbortSignal): Promise<Socket> | undefined => {
     const node = parseNodeUrl(url);
-    if (node === undefined || this.#isUnlistedInOpen(url)) return undefined;
+    if (node === undefined || this.#isUnlistedInOpenCluster(url)) return undefined;
     return this.#connect(node, isTracker, signal).then(({ socket }) => socket);
   };
 
   /** Opens a TLS connection for relay frames. It is closed as soon as the peer's key is no longer listed for `node`. */
   async connectToSeeder(node: HttpNode, signal: AbortSignal): Promise<Socket> {
-    const isExpected = (peer: Peer | undefined): boolean => this.#headersFor(peer, node.url) !== undefined;
+    const isExpected = (peer: PeerIdentity | undefined): boolean => this.#headersFor(peer, node.url) !== undefined;
     const { socket, certificate } = await this.#connect(node, isExpected, signal);
     const unsubscribe = this.#deps.list.onChange(() => {
-      if (!isExpected(this.#judge(certificate))) socket.destroy();
+      if (!isExpected(this.#identify(certificate))) socket.destroy();
     });
     return socket.once('close', unsubscribe);
   }
@@ -105,17 +108,17 @@ export class Dialer {
   isPlainTo(url: string): boolean {
     const { peers, trust } = this.#deps.list;
     return (
-      this.#isUnlistedInOpen(url) ||
+      this.#isUnlistedInOpenCluster(url) ||
       (trust.chunks === 'local' &&
         this.#options.sender !== 'tracker' &&
         isLoopbackUrl(url) &&
-        peers.at(url)?.role === 'seeder')
+        peers.findByUrl(url)?.role === 'seeder')
     );
   }
 
   /** The ticket for a plain HTTP message; undefined for a seeder that does not require one. */
   async ticketTo(url: string, signal: AbortSignal): Promise<string | undefined> {
-    const node = this.#deps.list.peers.at(url);
+    const node = this.#deps.list.peers.findByUrl(url);
     const passes = this.#deps.passes();
     if (node === undefined || passes === undefined) return undefined;
     return (await passes.current(signal)).ticketFor(node.key) ?? (await passes.renew(signal)).ticketFor(node.key);
@@ -127,45 +130,48 @@ export class Dialer {
 
   #connect(
     { host, port, url }: HttpNode,
-    isExpected: (peer: Peer | undefined) => boolean,
+    isExpected: (peer: PeerIdentity | undefined) => boolean,
     signal: AbortSignal,
   ): Promise<Authenticated> {
     return within(signal, limits.handshakeMsMax, this.#deps.clock, (inner) => {
       const { socket, peer } = this.#dial({ host, port });
       const cancel = this.#deps.clock.schedule(limits.connectTimeoutMs, () => socket.connecting && socket.destroy());
-      const off = onAbort(inner, () => socket.destroy(toAbortError(inner)));
+      const unsubscribe = onAbort(inner, () => socket.destroy(toAbortError(inner)));
       return new Promise<Authenticated>((resolve, reject) => {
-        socket.on('error', reject).once('close', () => reject(distrust(url)));
+        socket.on('error', reject).once('close', () => reject(untrustedPeerError(url)));
         void peer.then((certificate) =>
-          isExpected(this.#judge(certificate)) ? resolve({ socket, certificate }) : socket.destroy(),
+          isExpected(this.#identify(certificate)) ? resolve({ socket, certificate }) : socket.destroy(),
         );
       }).finally(() => {
         cancel();
-        off();
+        unsubscribe();
       });
     });
   }
 
-  #toTracker(message: Message, signal: AbortSignal): Promise<Answer> {
+  #sendToTracker(message: Message, signal: AbortSignal): Promise<Answer> {
     const isPlain =
-      this.#options.sender !== 'client' && this.#isUnlistedInOpen(message.to) && !guardedPaths.has(pathOf(message));
+      this.#options.sender !== 'client' &&
+      this.#isUnlistedInOpenCluster(message.to) &&
+      !tlsOnlyPaths.has(pathOf(message));
     return isPlain ? this.#deps.plain(message, signal) : this.#tls(message, signal);
   }
 
   /** A node rejects a ticket before it does anything, so the message can safely be retried with a new one. */
-  async #toOther(message: Message, signal: AbortSignal): Promise<Answer> {
+  async #sendToNode(message: Message, signal: AbortSignal): Promise<Answer> {
     const passes = this.#deps.passes();
     if (this.#options.sender === 'client') await passes?.current(signal);
-    const wasBare = this.#isUnlistedInOpen(message.to);
-    const answer = await this.#tryOther(message, signal);
-    if (passes === undefined || !(answer.status === 401 || (wasBare && answer.status === 403))) return answer;
+    const hadNoTicket = this.#isUnlistedInOpenCluster(message.to);
+    const response = await this.#trySendToNode(message, signal);
+    if (passes === undefined || !(response.status === 401 || (hadNoTicket && response.status === 403))) return response;
     await passes.renew(signal);
-    return this.#tryOther(message, signal);
+    return this.#trySendToNode(message, signal);
   }
 
-  async #tryOther(message: Message, signal: AbortSignal): Promise<Answer> {
+  async #trySendToNode(message: Message, signal: AbortSignal): Promise<Answer> {
     const isPlain =
-      this.#isUnlistedInOpen(message.to) || (message.path.startsWith(seederPaths) && this.isPlainTo(message.to));
+      this.#isUnlistedInOpenCluster(message.to) ||
+      (message.path.startsWith(seederPathPrefix) && this.isPlainTo(message.to));
     if (!isPlain) return this.#tls(message, signal);
     const ticket = await this.ticketTo(message.to, signal);
     return this.#deps.plain(
@@ -174,56 +180,61 @@ export class Dialer {
     );
   }
 
-  #admit(certificate: PeerCertificate | undefined, message: Message): Headers | Promise<Headers> {
-    const expected = this.#expectedAt(message);
-    const peer = this.#judge(certificate);
+  #authenticate(certificate: PeerCertificate | undefined, message: Message): Headers | Promise<Headers> {
+    const expected = this.#expectedRole(message);
+    const peer = this.#identify(certificate);
     if (expected !== 'seeder' && isTracker(peer)) return this.#options.credential ?? {};
-    if (expected === 'tracker') throw distrust(message.to);
-    return this.#headersFor(peer, message.to) ?? this.#admitByNewList(certificate, message.to);
+    if (expected === 'tracker') throw untrustedPeerError(message.to);
+    return this.#headersFor(peer, message.to) ?? this.#authenticateAfterRefresh(certificate, message.to);
   }
 
   /** The node may have joined or moved since the list was fetched. */
-  async #admitByNewList(certificate: PeerCertificate | undefined, url: string): Promise<Headers> {
+  async #authenticateAfterRefresh(certificate: PeerCertificate | undefined, url: string): Promise<Headers> {
     const passes = this.#deps.passes();
     if (passes !== undefined)
       await within(new AbortController().signal, limits.connectTimeoutMs, this.#deps.clock, (inner) =>
         passes.renew(inner),
       ).catch(() => undefined);
-    const headers = this.#headersFor(this.#judge(certificate), url);
-    if (headers === undefined) throw distrust(url);
+    const headers = this.#headersFor(this.#identify(certificate), url);
+    if (headers === undefined) throw untrustedPeerError(url);
     return headers;
   }
 
   /** Undefined unless the peer is the seeder or gateway that has this address. */
-  #headersFor(peer: Peer | undefined, url: string): Headers | undefined {
-    const there = this.#deps.list.peers.at(url);
-    if (peer?.standing !== 'listed' || peer.role === 'tracker' || there?.name !== peer.name || there.role !== peer.role)
+  #headersFor(peer: PeerIdentity | undefined, url: string): Headers | undefined {
+    const listedNode = this.#deps.list.peers.findByUrl(url);
+    if (
+      peer?.standing !== 'listed' ||
+      peer.role === 'tracker' ||
+      listedNode?.name !== peer.name ||
+      listedNode.role !== peer.role
+    )
       return undefined;
     if (this.#options.sender !== 'client') return {};
-    const ticket = this.#deps.passes()?.held?.ticketFor(peer.key);
+    const ticket = this.#deps.passes()?.cached?.ticketFor(peer.key);
     return ticket === undefined ? undefined : { [headerNames.ticket]: ticket };
   }
 
-  #judge(certificate: PeerCertificate | undefined): Peer | undefined {
+  #identify(certificate: PeerCertificate | undefined): PeerIdentity | undefined {
     const { list } = this.#deps;
-    const peer = certificate === undefined ? undefined : list.peers.judge(certificate);
-    if (peer?.standing === 'vouched' && this.#options.sender === 'client') list.follow(peer.authority);
+    const peer = certificate === undefined ? undefined : list.peers.authenticate(certificate);
+    if (peer?.standing === 'vouched' && this.#options.sender === 'client') list.adoptAuthority(peer.authority);
     return peer;
   }
 
-  #expectedAt(message: Message): 'tracker' | 'seeder' | 'any' {
-    if (message.path.startsWith(seederPaths)) return 'seeder';
-    const isTrackers =
-      this.#options.trackers.includes(message.to) || this.#deps.list.peers.at(message.to)?.role === 'tracker';
-    if (isTrackers || !pathsOfAllRoles.has(pathOf(message))) return 'tracker';
+  #expectedRole(message: Message): 'tracker' | 'seeder' | 'any' {
+    if (message.path.startsWith(seederPathPrefix)) return 'seeder';
+    const isTrackerAddress =
+      this.#options.trackers.includes(message.to) || this.#deps.list.peers.findByUrl(message.to)?.role === 'tracker';
+    if (isTrackerAddress || !sharedPaths.has(pathOf(message))) return 'tracker';
     // Without a list, a client cannot determine the node's role, and querying a tracker's status must not require a
     // leader.
     return this.#deps.list.trust.changed === 0 && pathOf(message) === routes.status.pattern ? 'tracker' : 'any';
   }
 
-  #isUnlistedInOpen(url: string): boolean {
+  #isUnlistedInOpenCluster(url: string): boolean {
     const { peers, trust } = this.#deps.list;
-    return trust.access === 'open' && peers.at(url) === undefined;
+    return trust.access === 'open' && peers.findByUrl(url) === undefined;
   }
 }
 
@@ -232,11 +243,11 @@ function pathOf({ path }: Message): string {
   return end < 0 ? path : path.slice(0, end);
 }
 
-function isTracker(peer: Peer | undefined): boolean {
+function isTracker(peer: PeerIdentity | undefined): boolean {
   return peer?.standing === 'vouched' || (peer?.standing === 'listed' && peer.role === 'tracker');
 }
 
-function distrust(url: string): OffshoreError {
+function untrustedPeerError(url: string): OffshoreError {
   return new OffshoreError(
     'unreachable',
     { node: url, reason: notTrusted },

@@ -5,41 +5,41 @@ import { isLoopbackUrl } from '../../model/access.ts';
 import { type Credential, keyString } from '../../model/access-strings.ts';
 import { listPrivate, readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
 
-export interface KeptKey {
+export interface SavedKey {
   readonly path: string;
   readonly credential: Credential;
 }
 
-export class KeptKeys {
-  readonly #folder: string;
+export class SavedKeys {
+  readonly #directory: string;
 
-  constructor(folder: string) {
-    this.#folder = folder;
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
-  all(): readonly KeptKey[] {
-    return listPrivate(this.#folder)
+  all(): readonly SavedKey[] {
+    return listPrivate(this.#directory)
       .filter((name) => /^[0-9a-f]{16}$/.test(name))
       .flatMap((name) => {
-        const path = `${this.#folder}/${name}`;
+        const path = `${this.#directory}/${name}`;
         const credential = keyString.parse(readPrivate(path) ?? '');
         return credential === undefined ? [] : [{ path, credential }];
       });
   }
 
   /** Throws for a key that other users may read. */
-  forTrackers(trackers: readonly string[]): KeptKey | undefined {
+  forTrackers(trackers: readonly string[]): SavedKey | undefined {
     const found = this.all().find(({ credential }) => credential.trackers.some((url) => trackers.includes(url)));
     if (found !== undefined) readPrivate(found.path, 'owner-only');
     return found;
   }
 
   /** Saves a key, and returns the path of its file. */
-  keep(credential: Credential): string {
-    const same = this.all().find((each) => each.credential.authority.key === credential.authority.key);
-    const path = same?.path ?? `${this.#folder}/${credential.authority.key.slice(2, 18)}`;
+  save(credential: Credential): string {
+    const existing = this.all().find((each) => each.credential.authority.key === credential.authority.key);
+    const path = existing?.path ?? `${this.#directory}/${credential.authority.key.slice(2, 18)}`;
     writePrivate(path, `${keyString.format(credential)}\n`);
-    this.release(credential.trackers, path);
+    this.removeAddresses(credential.trackers, path);
     return path;
   }
 
@@ -47,12 +47,12 @@ export class KeptKeys {
    * Removes addresses that belong to another cluster from the saved keys. A local cluster's key is deleted with its
    * last address, because `cluster up` recreates it.
    */
-  release(trackers: readonly string[], except?: string): void {
+  removeAddresses(trackers: readonly string[], except?: string): void {
     for (const { path, credential } of this.all()) {
-      const left = credential.trackers.filter((url) => !trackers.includes(url));
-      if (path === except || left.length === credential.trackers.length) continue;
-      if (left.length === 0 && credential.trackers.every(isLoopbackUrl)) removePrivate(path);
-      else writePrivate(path, `${keyString.format({ ...credential, trackers: left })}\n`);
+      const remaining = credential.trackers.filter((url) => !trackers.includes(url));
+      if (path === except || remaining.length === credential.trackers.length) continue;
+      if (remaining.length === 0 && credential.trackers.every(isLoopbackUrl)) removePrivate(path);
+      else writePrivate(path, `${keyString.format({ ...credential, trackers: remaining })}\n`);
     }
   }
 }

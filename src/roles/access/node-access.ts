@@ -6,15 +6,15 @@ import { sleep } from '../../async/sleep.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { isFront } from '../../model/access.ts';
+import { isFrontendRole } from '../../model/access.ts';
 import { errorFields } from '../../observe/log.ts';
 import { type JoinRequest, joinAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
-import { isSecretOf, parseBearer } from '../../security/key-pair.ts';
+import { matchesSecretHash, parseBearer } from '../../security/key-pair.ts';
 import { readTicket, type Ticket } from '../../security/ticket.ts';
-import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../http/gate.ts';
+import { type RouteCaller, type Gate, type Credentials, partiesOf, unauthenticatedCaller } from '../http/gate.ts';
 import type { RoleDeps } from '../role.ts';
 import { Dialer } from './dialer.ts';
 import type { NodeIdentity } from './node-identity.ts';
@@ -49,27 +49,27 @@ export class NodeAccess implements Gate {
       clock,
       // The leader issues a certificate to a node that reports none.
       certified: () => (identity.hasLegacyCertificate ? 0 : identity.certified),
-      onPass: ({ own }) => own?.certificate !== undefined && identity.certify(own.certificate),
+      onPass: ({ own }) => own?.certificate !== undefined && identity.setCertificate(own.certificate),
     });
   }
 
   /**
-   * `entered` resolves when the node is on the list, and rejects if it never will be. `failed` resolves with the reason
+   * `joined` resolves when the node is on the list, and rejects if it never will be. `failed` resolves with the reason
    * when the process must exit.
    */
   run(node: Pick<JoinRequest, 'incarnation' | 'url'>): {
-    readonly entered: Promise<void>;
+    readonly joined: Promise<void>;
     readonly failed: Promise<Error>;
   } {
-    const entered = this.#enter(node);
+    const joined = this.#ensureJoined(node);
     const failed = new Promise<Error>((resolve) => {
-      entered
-        .then(() => this.#stay(node))
+      joined
+        .then(() => this.#renewLoop(node))
         .catch((error: unknown) => {
           if (!this.#closing.signal.aborted) resolve(error instanceof Error ? error : new Error(String(error)));
         });
     });
-    return { entered, failed };
+    return { joined, failed };
   }
 
   close(): void {
@@ -82,40 +82,41 @@ export class NodeAccess implements Gate {
     return this.identity.isClosed;
   }
 
-  async identify(knock: Knock): Promise<Caller> {
-    const known = this.#callerOf(knock);
-    if (!(known instanceof OffshoreError)) return known;
-    if (!this.isClosed()) return stranger;
+  async authenticate(credentials: Credentials): Promise<RouteCaller> {
+    const firstAttempt = this.#callerOf(credentials);
+    if (!(firstAttempt instanceof OffshoreError)) return firstAttempt;
+    if (!this.isClosed()) return unauthenticatedCaller;
     // The caller may know of a newer list, or of a newer secret.
     await within(this.#closing.signal, limits.connectTimeoutMs, this.#deps.clock, (inner) =>
       this.#passes.renew(inner),
     ).catch(() => undefined);
-    const caller = this.#callerOf(knock);
-    if (caller instanceof OffshoreError) throw this.#passes.held === undefined ? new OffshoreError('starting') : caller;
+    const caller = this.#callerOf(credentials);
+    if (caller instanceof OffshoreError)
+      throw this.#passes.cached === undefined ? new OffshoreError('starting') : caller;
     return caller;
   }
 
-  async #enter(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
+  async #ensureJoined(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
     const { signal } = this.#closing;
     while (!this.identity.isListed) {
-      if (this.identity.invitation() === undefined) throw this.#notListed();
-      await this.#untilHeard(() => this.#join(node, signal));
+      if (this.identity.invitation() === undefined) throw this.#notListedError();
+      await this.#tryOrBackOff(() => this.#join(node, signal));
     }
   }
 
   /** Renews the pass until the node stops. Rejects if the node's key was revoked. */
-  async #stay(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
+  async #renewLoop(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
     const { signal } = this.#closing;
     let hasReportedMove = false;
     while (!signal.aborted) {
       try {
         await this.#passes.renew(signal);
         // A seeder's address is updated when it registers.
-        if (!hasReportedMove && isFront(this.identity.role) && this.identity.hasMovedTo(node.url)) {
+        if (!hasReportedMove && isFrontendRole(this.identity.role) && this.identity.hasMovedTo(node.url)) {
           await this.#register(node, {}, signal);
           hasReportedMove = true;
         }
-        if (this.identity.invitation() !== undefined) this.identity.forgetInvitation();
+        if (this.identity.invitation() !== undefined) this.identity.deleteInvitation();
         await sleep(limits.passRenewMs, this.#deps.clock, signal);
       } catch (error) {
         if (signal.aborted) return;
@@ -127,32 +128,32 @@ export class NodeAccess implements Gate {
     }
   }
 
-  #callerOf({ connection, header }: Knock): Caller | OffshoreError {
+  #callerOf({ connection, header }: Credentials): RouteCaller | OffshoreError {
     const { peers, trust } = this.identity.list;
-    const shown = header(headerNames.ticket);
-    if (shown !== undefined) {
-      const isWayAllowed =
+    const ticketHeader = header(headerNames.ticket);
+    if (ticketHeader !== undefined) {
+      const isTransportAllowed =
         connection.protocol === 'tls' || (trust.chunks === 'local' && /^(?:::ffff:)?127\./.test(connection.address));
-      const ticket = isWayAllowed ? this.#read(shown) : undefined;
-      return (ticket && this.#holderOf(ticket)) ?? new OffshoreError('ticket-refused');
+      const ticket = isTransportAllowed ? this.#verifyTicket(ticketHeader) : undefined;
+      return (ticket && this.#callerOfTicket(ticket)) ?? new OffshoreError('ticket-refused');
     }
-    if (connection.protocol !== 'tls') return stranger;
+    if (connection.protocol !== 'tls') return unauthenticatedCaller;
     const bearer = header(headerNames.key);
     if (bearer !== undefined) {
       const key = parseBearer(bearer);
-      const row = this.#passes.held?.own?.metricsKeys.find(({ id }) => id === key?.id);
-      return key !== undefined && row !== undefined && isSecretOf(row.hash, key.secret)
+      const row = this.#passes.cached?.own?.metricsKeys.find(({ id }) => id === key?.id);
+      return key !== undefined && row !== undefined && matchesSecretHash(row.hash, key.secret)
         ? { parties: ['metrics'] }
         : new OffshoreError('key-refused');
     }
-    const peer = connection.certificate === undefined ? undefined : peers.judge(connection.certificate);
-    if (peer === undefined) return stranger;
+    const peer = connection.certificate === undefined ? undefined : peers.authenticate(connection.certificate);
+    if (peer === undefined) return unauthenticatedCaller;
     if (peer.standing === 'listed' || peer.standing === 'vouched') return { parties: [peer.role], peer };
     return new OffshoreError('permission-denied', { hint: 'The key of this certificate is not on the list of nodes.' });
   }
 
-  #read(header: string): Ticket | undefined {
-    const pass = this.#passes.held;
+  #verifyTicket(header: string): Ticket | undefined {
+    const pass = this.#passes.cached;
     const own = pass?.own;
     if (pass === undefined || own === undefined) return undefined;
     if (this.#verified?.own !== own) this.#verified = { own, tickets: new Map() };
@@ -164,13 +165,13 @@ export class NodeAccess implements Gate {
         return key === undefined ? undefined : Buffer.from(key, 'hex');
       });
     if (ticket !== undefined && tickets.size < limits.verifiedTicketsMax) tickets.set(header, ticket);
-    const age = own.age + Math.min(limits.ageGuessedMsMax, this.#deps.clock.monotonicMs() - pass.askedMs);
+    const age = own.age + Math.min(limits.ageExtrapolatedMsMax, this.#deps.clock.monotonicMs() - pass.requestedMs);
     return ticket !== undefined && age < ticket.ends ? ticket : undefined;
   }
 
-  #holderOf({ party, name, key, chunks }: Ticket): Caller | undefined {
+  #callerOfTicket({ party, name, key, chunks }: Ticket): RouteCaller | undefined {
     if (party !== 'seeder') return { parties: party === 'link' ? ['link'] : partiesOf[party], user: name, chunks };
-    const peer = this.identity.list.peers.withKey(key);
+    const peer = this.identity.list.peers.findByKey(key);
     return peer.standing === 'listed' ? { parties: ['seeder'], peer } : undefined;
   }
 
@@ -178,9 +179,9 @@ export class NodeAccess implements Gate {
     const { identity } = this;
     const invitation = identity.invitation();
     if (invitation === undefined) return;
-    identity.list.follow(invitation.authority);
+    identity.list.adoptAuthority(invitation.authority);
     await this.#register(node, { token: invitation.token }, signal);
-    identity.forgetInvitation();
+    identity.deleteInvitation();
   }
 
   /** A listed node needs no token, and updates its address this way. */
@@ -191,13 +192,13 @@ export class NodeAccess implements Gate {
   ): Promise<void> {
     const { role, name, list } = this.identity;
     const request: JoinRequest = { role, name: name as NodeName, incarnation, url, ...admission };
-    list.learn((await this.#trackers.ask('joinNode', request, joinAnswer, signal)).trust);
+    list.update((await this.#trackers.ask('joinNode', request, joinAnswer, signal)).trust);
   }
 
-  async #untilHeard(ask: () => Promise<void>): Promise<void> {
+  async #tryOrBackOff(attempt: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing;
     try {
-      await ask();
+      await attempt();
     } catch (error) {
       if (
         signal.aborted ||
@@ -210,9 +211,9 @@ export class NodeAccess implements Gate {
     }
   }
 
-  #notListed(): OffshoreError {
+  #notListedError(): OffshoreError {
     const { role, name, key, list } = this.identity;
-    if (list.peers.withKey(key).standing === 'removed') return new OffshoreError('member-removed', { name });
+    if (list.peers.findByKey(key).standing === 'removed') return new OffshoreError('member-removed', { name });
     return new OffshoreError(
       'invitation-refused',
       { hint: `Ask root for an invitation: offshore invite ${role} ${name}` },

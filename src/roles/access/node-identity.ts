@@ -6,8 +6,8 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import type { SecureContext } from 'node:tls';
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
-import { withLastResult } from '../../base/last-result.ts';
-import { type NodeRole, type Trust, isFront } from '../../model/access.ts';
+import { memoizeLast } from '../../base/last-result.ts';
+import { type NodeRole, type Trust, isFrontendRole } from '../../model/access.ts';
 import { type Invitation, invitationString } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
@@ -15,17 +15,17 @@ import type { ServerTls } from '../../platform/tls/both-protocols.ts';
 import { contextOptions, type OwnCertificate, tlsContext } from '../../platform/tls/settings.ts';
 import { trust as trustSchema } from '../../protocol/access-api.ts';
 import { whole } from '../../protocol/schema/values.ts';
-import { curve, hasKeyIds, issueCertificate, keyName, pointOf, toPem } from '../../security/certificate.ts';
-import { firstTrust, PeerList } from './peer-list.ts';
+import { curve, hasKeyIds, issueCertificate, keyFingerprint, pointOf, toPem } from '../../security/certificate.ts';
+import { initialTrust, PeerList } from './peer-list.ts';
 
 export interface NodeIdentityOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly role: NodeRole;
   readonly name: string;
   /** From the environment. The file `invitation` in the data directory takes precedence. */
   readonly invitation?: Invitation | undefined;
   /** The initial list of nodes for a tracker's first start with a secret. */
-  readonly firstTrust?: Trust | undefined;
+  readonly initialTrust?: Trust | undefined;
 }
 
 /** `number` identifies the secret that issued the certificate; 0 while it is self-signed. */
@@ -34,22 +34,22 @@ export interface NumberedCertificate {
   readonly pem: string;
 }
 
-const keptSchema = v.object({ trust: trustSchema, certificate: v.object({ number: whole, pem: v.string() }) });
+const trustFileSchema = v.object({ trust: trustSchema, certificate: v.object({ number: whole, pem: v.string() }) });
 
-export function isNotedClosed(folder: string): boolean {
-  return readPrivate(`${folder}/closed`) !== undefined;
+export function hasClosedMarker(directory: string): boolean {
+  return readPrivate(`${directory}/closed`) !== undefined;
 }
 
-export function noteClosed(folder: string): void {
-  writePrivate(`${folder}/closed`, 'This node belongs to a closed cluster. It does not start without its key.\n');
+export function writeClosedMarker(directory: string): void {
+  writePrivate(`${directory}/closed`, 'This node belongs to a closed cluster. It does not start without its key.\n');
 }
 
-export function hasNodeKey(folder: string): boolean {
-  return readPrivate(`${folder}/node.key`) !== undefined;
+export function hasNodeKey(directory: string): boolean {
+  return readPrivate(`${directory}/node.key`) !== undefined;
 }
 
-export function leaveInvitation(folder: string, invitation: Invitation): void {
-  writePrivate(`${folder}/invitation`, `${invitationString.format(invitation)}\n`);
+export function saveInvitation(directory: string, invitation: Invitation): void {
+  writePrivate(`${directory}/invitation`, `${invitationString.format(invitation)}\n`);
 }
 
 export class NodeIdentity {
@@ -63,41 +63,41 @@ export class NodeIdentity {
   readonly #log: Logger;
   readonly #privateKey: KeyObject;
   #certificate: NumberedCertificate;
-  readonly #hasKeyIds = withLastResult(hasKeyIds);
+  readonly #hasKeyIds = memoizeLast(hasKeyIds);
   #context: SecureContext | undefined;
   #serverOptions: ReturnType<ServerTls['options']> | undefined;
 
   /** Returns undefined for a node that has no key and cannot obtain one. Such a node works only in an open cluster. */
   static open(options: NodeIdentityOptions, deps: { readonly log: Logger }): NodeIdentity | undefined {
-    const { folder } = options;
-    const pem = readPrivate(`${folder}/node.key`);
-    const kept = readKept(`${folder}/trust.json`);
+    const { directory } = options;
+    const pem = readPrivate(`${directory}/node.key`);
+    const stored = readTrustFile(`${directory}/trust.json`);
     const invitation = invitationFor(options);
-    const isClosed = isNotedClosed(folder);
-    const trust = kept?.trust ?? options.firstTrust ?? (invitation && firstTrust(invitation.authority, 'closed'));
+    const isClosed = hasClosedMarker(directory);
+    const trust = stored?.trust ?? options.initialTrust ?? (invitation && initialTrust(invitation.authority, 'closed'));
     if (trust === undefined && !isClosed) return undefined;
-    const hasLostKey = pem === undefined && (isClosed || kept !== undefined) && invitation === undefined;
-    if (trust === undefined || hasLostKey) throw withoutKey(options);
+    const hasLostKey = pem === undefined && (isClosed || stored !== undefined) && invitation === undefined;
+    if (trust === undefined || hasLostKey) throw missingKeyError(options);
     const privateKey =
       pem === undefined ? generateKeyPairSync('ec', { namedCurve: curve }).privateKey : createPrivateKey(pem);
     if (pem === undefined)
-      writePrivate(`${folder}/node.key`, String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
+      writePrivate(`${directory}/node.key`, String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
     const identity = new NodeIdentity(
       options,
       {
         privateKey,
         trust: isClosed ? { ...trust, access: 'closed' } : trust,
-        certificate: pem === undefined ? undefined : kept?.certificate,
+        certificate: pem === undefined ? undefined : stored?.certificate,
       },
       deps,
     );
-    if (kept === undefined || pem === undefined) identity.#write();
+    if (stored === undefined || pem === undefined) identity.#write();
     return identity;
   }
 
   private constructor(
     options: NodeIdentityOptions,
-    own: {
+    initial: {
       readonly privateKey: KeyObject;
       readonly trust: Trust;
       readonly certificate: NumberedCertificate | undefined;
@@ -105,19 +105,19 @@ export class NodeIdentity {
     deps: { readonly log: Logger },
   ) {
     const { role, name } = options;
-    const { privateKey } = own;
+    const { privateKey } = initial;
     this.role = role;
     this.name = name;
     this.#options = options;
     this.#log = deps.log;
     this.#privateKey = privateKey;
     this.publicKey = createPublicKey(privateKey);
-    this.key = keyName(pointOf(this.publicKey));
-    this.#certificate = own.certificate ?? {
+    this.key = keyFingerprint(pointOf(this.publicKey));
+    this.#certificate = initial.certificate ?? {
       number: 0,
       pem: toPem(issueCertificate({ role, name }, this.publicKey, { subject: { role, name }, privateKey })),
     };
-    this.list = new PeerList(own.trust);
+    this.list = new PeerList(initial.trust);
     this.list.onChange(() => this.#save());
   }
 
@@ -126,7 +126,7 @@ export class NodeIdentity {
   }
 
   get isListed(): boolean {
-    return this.list.peers.withKey(this.key).standing === 'listed';
+    return this.list.peers.findByKey(this.key).standing === 'listed';
   }
 
   /** Whether the list of nodes has another address for this node. */
@@ -154,11 +154,11 @@ export class NodeIdentity {
     return invitationFor(this.#options);
   }
 
-  forgetInvitation(): void {
-    removePrivate(`${this.#options.folder}/invitation`);
+  deleteInvitation(): void {
+    removePrivate(`${this.#options.directory}/invitation`);
   }
 
-  certify(certificate: NumberedCertificate): void {
+  setCertificate(certificate: NumberedCertificate): void {
     this.#certificate = certificate;
     this.#context = undefined;
     this.#serverOptions = undefined;
@@ -166,7 +166,7 @@ export class NodeIdentity {
   }
 
   readonly context = (): SecureContext => {
-    this.#context ??= tlsContext(this.#own());
+    this.#context ??= tlsContext(this.#keyAndCertificate());
     return this.#context;
   };
 
@@ -174,12 +174,12 @@ export class NodeIdentity {
   readonly serverTls: ServerTls = {
     isClosed: () => this.isClosed,
     options: () => {
-      this.#serverOptions ??= { ...contextOptions(this.#own()), requestCert: !isFront(this.role) };
+      this.#serverOptions ??= { ...contextOptions(this.#keyAndCertificate()), requestCert: !isFrontendRole(this.role) };
       return this.#serverOptions;
     },
   };
 
-  #own(): OwnCertificate {
+  #keyAndCertificate(): OwnCertificate {
     return { key: String(this.#privateKey.export({ type: 'pkcs8', format: 'pem' })), cert: this.#certificate.pem };
   }
 
@@ -193,19 +193,19 @@ export class NodeIdentity {
   }
 
   #write(): void {
-    const { folder } = this.#options;
+    const { directory } = this.#options;
     const { trust } = this.list;
-    if (this.isClosed && trust.changed > 0 && !isNotedClosed(folder)) noteClosed(folder);
-    writePrivate(`${folder}/trust.json`, `${JSON.stringify({ trust, certificate: this.#certificate })}\n`);
-    if (!this.isClosed) removePrivate(`${folder}/closed`);
+    if (this.isClosed && trust.changed > 0 && !hasClosedMarker(directory)) writeClosedMarker(directory);
+    writePrivate(`${directory}/trust.json`, `${JSON.stringify({ trust, certificate: this.#certificate })}\n`);
+    if (!this.isClosed) removePrivate(`${directory}/closed`);
   }
 }
 
 /** Throws for an invitation that is for another node. */
-function invitationFor({ folder, role, name, invitation: given }: NodeIdentityOptions): Invitation | undefined {
-  const path = `${folder}/invitation`;
+function invitationFor({ directory, role, name, invitation: configured }: NodeIdentityOptions): Invitation | undefined {
+  const path = `${directory}/invitation`;
   const text = readPrivate(path);
-  const invitation = text === undefined ? given : invitationString.parse(text);
+  const invitation = text === undefined ? configured : invitationString.parse(text);
   if (text !== undefined && invitation === undefined)
     throw new OffshoreError(
       'bad-option',
@@ -220,10 +220,10 @@ function invitationFor({ folder, role, name, invitation: given }: NodeIdentityOp
   );
 }
 
-function readKept(path: string): v.InferOutput<typeof keptSchema> | undefined {
+function readTrustFile(path: string): v.InferOutput<typeof trustFileSchema> | undefined {
   const text = readPrivate(path);
   try {
-    return text === undefined ? undefined : v.parse(keptSchema, JSON.parse(text));
+    return text === undefined ? undefined : v.parse(trustFileSchema, JSON.parse(text));
   } catch (cause) {
     throw new OffshoreError(
       'bad-option',
@@ -233,11 +233,11 @@ function readKept(path: string): v.InferOutput<typeof keptSchema> | undefined {
   }
 }
 
-function withoutKey({ folder, role, name }: NodeIdentityOptions): OffshoreError {
+function missingKeyError({ directory, role, name }: NodeIdentityOptions): OffshoreError {
   const hint = `Restore node.key and trust.json, or start the node with a new invitation: offshore invite ${role} ${name}`;
   return new OffshoreError(
     'permission-denied',
     { hint },
-    { message: `${folder} belongs to a closed cluster, but the node's key is missing` },
+    { message: `${directory} belongs to a closed cluster, but the node's key is missing` },
   );
 }

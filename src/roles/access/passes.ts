@@ -12,7 +12,7 @@ import type { PeerList } from './peer-list.ts';
 export interface Pass {
   readonly own: PassAnswer['own'];
   /** When the client requested the pass. */
-  readonly askedMs: number;
+  readonly requestedMs: number;
   /** The header for the node with this key. */
   ticketFor(node: string): string | undefined;
 }
@@ -31,13 +31,13 @@ export class Passes {
   readonly #renewing = new Coalesce<'pass', Pass>();
   readonly #closing = new AbortController();
   #pass: Pass | undefined;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #requestedMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: PassesDeps) {
     this.#deps = deps;
   }
 
-  get held(): Pass | undefined {
+  get cached(): Pass | undefined {
     return this.#pass;
   }
 
@@ -45,7 +45,7 @@ export class Passes {
   async current(signal: AbortSignal): Promise<Pass> {
     const pass = this.#pass;
     if (pass === undefined) return this.renew(signal);
-    if (this.#deps.clock.monotonicMs() - pass.askedMs > limits.ticketRenewMs) this.renewSoon();
+    if (this.#deps.clock.monotonicMs() - pass.requestedMs > limits.ticketRenewMs) this.renewSoon();
     return pass;
   }
 
@@ -64,19 +64,19 @@ export class Passes {
 
   async #fetch(signal: AbortSignal): Promise<Pass> {
     const { trackers, list, clock, certified, onPass } = this.#deps;
-    const restMs = this.#askedMs + limits.passRestMs - clock.monotonicMs();
-    if (restMs > 0) await sleep(restMs, clock, signal);
-    const askedMs = clock.monotonicMs();
-    this.#askedMs = askedMs;
+    const cooldownMs = this.#requestedMs + limits.passRenewMsMin - clock.monotonicMs();
+    if (cooldownMs > 0) await sleep(cooldownMs, clock, signal);
+    const requestedMs = clock.monotonicMs();
+    this.#requestedMs = requestedMs;
     const request: PassRequest = {
       known: list.trust.changed,
       ...(certified === undefined ? {} : { certified: certified() }),
     };
     const { trust, ticket, proofs, own } = await trackers.ask('pass', request, passAnswer, signal);
     const headers = new Map(proofs.map(({ node, proof }) => [node, `${ticket}.${proof}`]));
-    const pass: Pass = { own, askedMs, ticketFor: (node) => headers.get(node) };
+    const pass: Pass = { own, requestedMs, ticketFor: (node) => headers.get(node) };
     this.#pass = pass;
-    if (trust !== undefined) list.learn(trust);
+    if (trust !== undefined) list.update(trust);
     onPass?.(pass);
     return pass;
   }

@@ -5,7 +5,7 @@ import type { Access, Authority, Trust } from '../../model/access.ts';
 import { Peers } from '../../security/peers.ts';
 
 /** The empty list that is used until one is received. */
-export function firstTrust(authority: Authority, access: Access): Trust {
+export function initialTrust(authority: Authority, access: Access): Trust {
   return { changed: 0 as LogIndex, access, chunks: 'tls', authority, nodes: [] };
 }
 
@@ -31,13 +31,13 @@ export class PeerList {
     return () => void this.#listeners.delete(listener);
   }
 
-  learn(trust: Trust): void {
+  update(trust: Trust): void {
     const { changed, authority } = this.trust;
     if (trust.changed > changed) this.#set(trust.authority.number < authority.number ? { ...trust, authority } : trust);
   }
 
   /** Switches to a later authority that the known authority has endorsed. */
-  follow(authority: Authority): void {
+  adoptAuthority(authority: Authority): void {
     if (authority.number > this.trust.authority.number) this.#set({ ...this.trust, authority });
   }
 

@@ -7,18 +7,18 @@ import type { Authority } from '../../model/access.ts';
 import { listPrivate, makePrivate, readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 
-export class SecretFolder {
-  readonly #folder: string;
+export class SecretStore {
+  readonly #directory: string;
   /** By file name. */
   readonly #secrets = new Map<string, ClusterSecret>();
 
   /** Throws `bad-option` for a file that holds no secret. */
   constructor(data: string) {
-    this.#folder = `${data}/secrets`;
-    for (const name of listPrivate(this.#folder)) {
+    this.#directory = `${data}/secrets`;
+    for (const name of listPrivate(this.#directory)) {
       const [, digits] = /^([1-9]\d{0,8})(?:\.[0-9a-f]{16})?$/.exec(name) ?? [];
       if (digits === undefined) continue;
-      const path = `${this.#folder}/${name}`;
+      const path = `${this.#directory}/${name}`;
       const secret = ClusterSecret.parse(Number(digits), readPrivate(path) ?? '');
       // `secret make > FILE` leaves the file world-readable.
       makePrivate(path);
@@ -34,8 +34,8 @@ export class SecretFolder {
 
   /** The newest committed secret; candidates are ignored. */
   get newest(): ClusterSecret | undefined {
-    const named = [...this.#secrets].flatMap(([name, secret]) => (name.includes('.') ? [] : [secret]));
-    return named.sort((left, right) => left.authority.number - right.authority.number).at(-1);
+    const committed = [...this.#secrets].flatMap(([name, secret]) => (name.includes('.') ? [] : [secret]));
+    return committed.sort((left, right) => left.authority.number - right.authority.number).at(-1);
   }
 
   /** Newest first. */
@@ -48,24 +48,24 @@ export class SecretFolder {
   }
 
   /** Stores the secret durably as a candidate. */
-  keep(secret: ClusterSecret): void {
+  addCandidate(secret: ClusterSecret): void {
     const { number, key } = secret.authority;
     if (this.of(secret.authority) === undefined) this.#write(`${number}.${key.slice(2, 18)}`, secret);
   }
 
   /** Makes the secret the current one, and deletes older secrets and other candidates with the same number. */
-  settle(secret: ClusterSecret): void {
+  commit(secret: ClusterSecret): void {
     const name = String(secret.authority.number);
     if (this.#secrets.get(name)?.authority.key !== secret.authority.key) this.#write(name, secret);
     for (const [other, { authority }] of this.#secrets) {
       if (other === name || authority.number > secret.authority.number) continue;
-      removePrivate(`${this.#folder}/${other}`);
+      removePrivate(`${this.#directory}/${other}`);
       this.#secrets.delete(other);
     }
   }
 
   #write(name: string, secret: ClusterSecret): void {
-    writePrivate(`${this.#folder}/${name}`, `${secret.reveal()}\n`);
+    writePrivate(`${this.#directory}/${name}`, `${secret.reveal()}\n`);
     this.#secrets.set(name, secret);
   }
 }

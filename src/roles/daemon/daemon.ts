@@ -25,7 +25,7 @@ import { nodeRng } from '../../platform/node-rng.ts';
 import { onStopSignals } from '../../platform/process-signals.ts';
 import { boundYoungGeneration } from '../../platform/memory/young-generation.ts';
 import { tuneCompiler, type Tuning } from '../../platform/tune-compiler.ts';
-import { learnHostNames } from '../http/host-names.ts';
+import { allowHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { withLastDay } from '../../observe/last-day.ts';
@@ -65,7 +65,7 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
     return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs });
   }
   if (debuglog('offshore-buffers').enabled) chunkBuffers.onReturn = (bytes) => bytes.fill(0xdb);
-  learnHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
+  allowHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
   const send = lifecycle.own('send', httpSend({}, { clock }), (each) => each.close());
   void releaseMemoryWhenIdle(clock, lifecycle.own('memory', new AbortController(), (each) => each.abort()).signal);
   const depsOf = async (at: number): Promise<RoleDeps> => {

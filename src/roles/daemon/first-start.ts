@@ -5,7 +5,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import type { TrackerOptions } from '../../config/core/role-options.ts';
 import { writePrivate } from '../../platform/private-files.ts';
-import { SecretFolder } from '../access/secret-folder.ts';
+import { SecretStore } from '../access/secret-folder.ts';
 
 /** Runs before the tracker writes anything. A tracker that has data or is joining creates no cluster, so it passes. */
 export function checkFirstStart({ data, start, markerFile, requiresSecret }: TrackerOptions): void {
@@ -14,7 +14,7 @@ export function checkFirstStart({ data, start, markerFile, requiresSecret }: Tra
     const hint = `Mount its disk. If the disk is lost, set OFFSHORE_JOIN=true and run \`offshore tracker replace\`. To restore a backup or create a new cluster: rm ${shellWord(markerFile)}`;
     throw new OffshoreError('wiped-member', { hint }, { message: `${data} is empty, but this tracker has run before` });
   }
-  if (requiresSecret === true && new SecretFolder(data).newest === undefined) {
+  if (requiresSecret === true && new SecretStore(data).newest === undefined) {
     const hint = `Mount its disk. For a new cluster, write the output of \`offshore secret make\` to ${data}/secrets/1 on every tracker.`;
     throw new OffshoreError(
       'no-secret',

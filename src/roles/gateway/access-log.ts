@@ -3,7 +3,7 @@
 import { createWriteStream, openSync, type WriteStream } from 'node:fs';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import type { AccessLine } from '../../http/service.ts';
+import type { AccessLogEntry } from '../../http/service.ts';
 
 export class AccessLog {
   readonly #stream: WriteStream;
@@ -24,7 +24,7 @@ export class AccessLog {
   }
 
   /** Lines are dropped while the disk cannot keep up. */
-  write(line: AccessLine): void {
+  write(line: AccessLogEntry): void {
     if (this.#stream.writable && this.#stream.writableLength < limits.streamBufferBytesMax)
       this.#stream.write(`${JSON.stringify(line)}\n`);
   }

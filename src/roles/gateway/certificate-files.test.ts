@@ -11,27 +11,27 @@ import { makeTempFolder, removeTempFolder } from '../../../test/support/temp-fol
 import { curve, issueCertificate, toPem } from '../../security/certificate.ts';
 import { readCertificateFiles } from './certificate-files.ts';
 
-const [own, authority] = [
+const [server, authority] = [
   generateKeyPairSync('ec', { namedCurve: curve }),
   generateKeyPairSync('ec', { namedCurve: curve }),
 ];
 const issuer = { subject: { role: 'authority', name: 'authority' }, privateKey: authority.privateKey } as const;
-const der = issueCertificate({ role: 'gateway', name: 'gateway-1' }, own.publicKey, issuer);
+const der = issueCertificate({ role: 'gateway', name: 'gateway-1' }, server.publicKey, issuer);
 const [leaf, root] = [toPem(der), toPem(issueCertificate(issuer.subject, authority.publicKey, issuer))];
-const key = own.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
-let folder = '';
+const key = server.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+let directory = '';
 
 function read(chain: string | Buffer, privateKey: string | Buffer): ReturnType<typeof readCertificateFiles> {
-  const files = { chain: join(folder, 'chain'), key: join(folder, 'key') };
+  const files = { chain: join(directory, 'chain'), key: join(directory, 'key') };
   writeFileSync(files.chain, chain);
   writeFileSync(files.key, privateKey);
   return readCertificateFiles(files);
 }
 
 test.before(async () => {
-  folder = await makeTempFolder();
+  directory = await makeTempFolder();
 });
-test.after(() => removeTempFolder(folder));
+test.after(() => removeTempFolder(directory));
 
 test('PEM files are read the same in every text encoding and with every line ending', () => {
   for (const [name, save] of Object.entries(savedForms))
@@ -41,18 +41,24 @@ test('PEM files are read the same in every text encoding and with every line end
 
 test('DER files, a combined certificate and key file, and a reversed chain are accepted', () => {
   for (const type of ['pkcs8', 'sec1'] as const)
-    assert.equal(read(der, own.privateKey.export({ type, format: 'der' })), { cert: leaf, key }, type);
+    assert.equal(read(der, server.privateKey.export({ type, format: 'der' })), { cert: leaf, key }, type);
   assert.equal(read(key + root + leaf, key + root + leaf), { cert: leaf + root, key });
 });
 
 test('unusable files are rejected with the reason', () => {
-  const locked = { cipher: 'aes-128-cbc', passphrase: 'secret' };
+  const encryption = { cipher: 'aes-128-cbc', passphrase: 'secret' };
   assert.throws(
-    () => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'pem', ...locked })),
+    () => read(leaf, server.privateKey.export({ type: 'pkcs8', format: 'pem', ...encryption })),
     /key is protected by a passphrase/,
   );
-  assert.throws(() => read(leaf, own.privateKey.export({ type: 'sec1', format: 'pem', ...locked })), /passphrase/);
-  assert.throws(() => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'der', ...locked })), /passphrase/);
+  assert.throws(
+    () => read(leaf, server.privateKey.export({ type: 'sec1', format: 'pem', ...encryption })),
+    /passphrase/,
+  );
+  assert.throws(
+    () => read(leaf, server.privateKey.export({ type: 'pkcs8', format: 'der', ...encryption })),
+    /passphrase/,
+  );
   assert.throws(() => read(key, leaf), /swapped/);
   assert.throws(() => read(root, key), /does not match/);
   assert.throws(() => read(leaf, leaf), /no private key/);

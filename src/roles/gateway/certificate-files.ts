@@ -18,44 +18,51 @@ interface Contents {
 
 /** Both in PEM, the server's own certificate first. */
 export function readCertificateFiles(files: CertificateFiles): { readonly cert: string; readonly key: string } {
-  const [inChain, inKey] = [contentsOf(readFileSync(files.chain)), contentsOf(readFileSync(files.key))];
-  const [{ certificates }, { key }] = [inChain, inKey];
-  if (certificates.length === 0 && inChain.key !== undefined && inKey.certificates.length > 0)
-    throw refusal(`the files are swapped: ${files.chain} is the private key, and ${files.key} is the certificate`);
+  const [chainFile, keyFile] = [parseContents(readFileSync(files.chain)), parseContents(readFileSync(files.key))];
+  const [{ certificates }, { key }] = [chainFile, keyFile];
+  if (certificates.length === 0 && chainFile.key !== undefined && keyFile.certificates.length > 0)
+    throw certificateError(
+      `the files are swapped: ${files.chain} is the private key, and ${files.key} is the certificate`,
+    );
   if (certificates.length === 0)
-    throw refusal(
-      inChain.key === undefined
+    throw certificateError(
+      chainFile.key === undefined
         ? `${files.chain} is not a certificate in PEM or DER format. To convert a .pfx or .p12 file: openssl pkcs12 -in FILE -nodes -out both.pem`
         : `${files.chain} contains a private key, but no certificate`,
     );
   if (key === 'encrypted')
-    throw refusal(`${files.key} is protected by a passphrase. To remove it: openssl pkey -in FILE -out plain.key`);
+    throw certificateError(
+      `${files.key} is protected by a passphrase. To remove it: openssl pkey -in FILE -out plain.key`,
+    );
   if (key === undefined)
-    throw refusal(
-      inKey.certificates.length > 0
+    throw certificateError(
+      keyFile.certificates.length > 0
         ? `${files.key} contains a certificate, but no private key`
         : `${files.key} is not a private key in PEM or DER format`,
     );
-  const own = certificates.find((each) => each.checkPrivateKey(key));
-  if (own === undefined) throw refusal(`the key in ${files.key} does not match the certificate in ${files.chain}`);
+  const leaf = certificates.find((each) => each.checkPrivateKey(key));
+  if (leaf === undefined)
+    throw certificateError(`the key in ${files.key} does not match the certificate in ${files.chain}`);
   return {
-    cert: [own, ...certificates.filter((each) => each !== own)].map((each) => each.toString()).join(''),
+    cert: [leaf, ...certificates.filter((each) => each !== leaf)].map((each) => each.toString()).join(''),
     key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
   };
 }
 
-function contentsOf(bytes: Buffer): Contents {
+function parseContents(bytes: Buffer): Contents {
   const text = decodeTextFile(bytes)?.replace(/^[ \t]+|[ \t]+$/gm, '');
   if (text === undefined) {
-    const keys = (['pkcs8', 'pkcs1', 'sec1'] as const).map((type) => keyIn({ key: bytes, format: 'der', type }));
-    return { certificates: certificateIn(bytes), key: keys.find((each) => each !== undefined) };
+    const keys = (['pkcs8', 'pkcs1', 'sec1'] as const).map((type) =>
+      parsePrivateKey({ key: bytes, format: 'der', type }),
+    );
+    return { certificates: parseCertificate(bytes), key: keys.find((each) => each !== undefined) };
   }
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
   const isEncrypted = /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(text);
-  return { certificates: blocks.flatMap(certificateIn), key: isEncrypted ? 'encrypted' : keyIn(text) };
+  return { certificates: blocks.flatMap(parseCertificate), key: isEncrypted ? 'encrypted' : parsePrivateKey(text) };
 }
 
-function certificateIn(encoded: string | Buffer): X509Certificate[] {
+function parseCertificate(encoded: string | Buffer): X509Certificate[] {
   try {
     return [new X509Certificate(encoded)];
   } catch {
@@ -63,7 +70,7 @@ function certificateIn(encoded: string | Buffer): X509Certificate[] {
   }
 }
 
-function keyIn(encoded: Parameters<typeof createPrivateKey>[0]): Contents['key'] {
+function parsePrivateKey(encoded: Parameters<typeof createPrivateKey>[0]): Contents['key'] {
   try {
     return createPrivateKey(encoded);
   } catch (error) {
@@ -71,6 +78,6 @@ function keyIn(encoded: Parameters<typeof createPrivateKey>[0]): Contents['key']
   }
 }
 
-function refusal(message: string): OffshoreError {
+function certificateError(message: string): OffshoreError {
   return new OffshoreError('bad-option', { option: '--certificate' }, { message });
 }

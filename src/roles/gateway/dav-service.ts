@@ -2,18 +2,18 @@
 
 import { randomBytes } from 'node:crypto';
 import { limits } from '../../base/limits.ts';
-import { answerDav, davOptions, folderOf, isDavPath } from '../../dav/answer-dav.ts';
-import { DavError, davRefusal } from '../../dav/dav-error.ts';
+import { handleDav, davOptions, virtualDirectory, isDavPath } from '../../dav/answer-dav.ts';
+import { DavError, davErrorResponse } from '../../dav/dav-error.ts';
 import { RecentChanges } from '../../dav/recent-changes.ts';
 import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
 import type { RoleDeps } from '../role.ts';
-import { guardHeaders, type UserRequests } from './user-requests.ts';
+import { securityHeaders, type UserRequests } from './user-requests.ts';
 
 export class DavService implements HttpService {
   readonly methods = davOptions({ path: '/dav' }).headers?.['allow']?.split(', ') ?? [];
-  readonly bodyBytesHeld = limits.chunkBytesMax;
+  readonly bodyBufferBytes = limits.chunkBytesMax;
   readonly #users: UserRequests;
   readonly #recent: RecentChanges;
   readonly #requests = new FairPool({ resource: 'WebDAV requests', size: limits.davRequestsMax });
@@ -23,24 +23,24 @@ export class DavService implements HttpService {
     this.#recent = new RecentChanges(deps);
   }
 
-  async answer(exchange: HttpExchange): Promise<HttpReply> {
-    const { visitors } = this.#users;
+  async handle(exchange: HttpExchange): Promise<HttpReply> {
+    const { authenticator } = this.#users;
     exchange.route = 'dav';
-    exchange.headers = guardHeaders;
+    exchange.headers = securityHeaders;
     await this.#users.mustServe(exchange.request);
     if (exchange.request.method === 'OPTIONS') return davOptions(exchange.request);
-    const { way, base } = await visitors.routeOf(exchange);
-    visitors.mustKnowSettings();
+    const { security, base } = await authenticator.routeOf(exchange);
+    authenticator.mustHaveSettings();
     const request = { ...exchange.request, base };
-    if (!isDavPath(request.path)) return folderOf(request, '/', ['dav', 'past']);
-    await visitors.mustBeSafe(way);
-    const { files, me } = await this.#users.admit(exchange, visitors.keyInBasic(request), this.#requests);
-    const drawToken = (): string => randomBytes(16).toString('hex');
-    return answerDav(request, { files, me, recent: this.#recent.of(me.key ?? request.address), drawToken });
+    if (!isDavPath(request.path)) return virtualDirectory(request, '/', ['dav', 'past']);
+    await authenticator.mustBeSecure(security);
+    const { files, me } = await this.#users.admit(exchange, authenticator.keyInBasic(request), this.#requests);
+    const generateToken = (): string => randomBytes(16).toString('hex');
+    return handleDav(request, { files, me, recent: this.#recent.of(me.key ?? request.address), generateToken });
   }
 
-  refuse(error: unknown, exchange: HttpExchange): HttpReply {
-    const reply = davRefusal(error instanceof DavError ? error : this.#users.report(error, exchange));
+  errorResponse(error: unknown, exchange: HttpExchange): HttpReply {
+    const reply = davErrorResponse(error instanceof DavError ? error : this.#users.report(error, exchange));
     if (reply.status !== 401) return reply;
     return { ...reply, headers: { ...reply.headers, 'www-authenticate': 'Basic realm="OFFSHORE", charset="UTF-8"' } };
   }

@@ -20,15 +20,15 @@ export interface LinkServiceDeps {
   /** Acts as the gateway itself. */
   readonly files: RemoteFiles;
   /** Absent for a gateway without a key. */
-  readonly links?: Pick<ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>, 'take'> | undefined;
+  readonly links?: Pick<ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>, 'acquire'> | undefined;
   readonly log: Logger;
 }
 
-const common = { [headerNames.protocol]: String(protocolVersion) };
+const commonHeaders = { [headerNames.protocol]: String(protocolVersion) };
 
 export class LinkService implements HttpService {
   readonly methods = linkMethods;
-  readonly bodyBytesHeld = limits.chunkBytesMax;
+  readonly bodyBufferBytes = limits.chunkBytesMax;
   readonly #deps: LinkServiceDeps;
   readonly #requests = new FairPool({ resource: 'link requests', size: limits.linkRequestsMax });
 
@@ -36,7 +36,7 @@ export class LinkService implements HttpService {
     this.#deps = deps;
   }
 
-  async answer(exchange: HttpExchange): Promise<HttpReply> {
+  async handle(exchange: HttpExchange): Promise<HttpReply> {
     const { request, record } = exchange;
     const { method, signal } = request;
     const [, , token = ''] = request.path.split('/', 3);
@@ -44,7 +44,7 @@ export class LinkService implements HttpService {
     record.link = parseLinkToken(token)?.id;
     record.path = pathOfNames(place?.names ?? []);
     exchange.route = method === 'PUT' ? 'sharedUpload' : method === 'POST' ? 'sharedForm' : 'shared';
-    exchange.headers = common;
+    exchange.headers = commonHeaders;
     if (!linkMethods.includes(method)) throw new OffshoreError('method-not-allowed');
     if (place === undefined) throw new OffshoreError('not-found');
     const share = await this.#deps.files.shares.open(token, signal).catch((error: unknown) => {
@@ -55,27 +55,27 @@ export class LinkService implements HttpService {
     const owner = share.user ?? record.link ?? token;
     exchange.admit(this.#requests, owner, record.link ?? token);
     // Signed links are from an open cluster, where the gateway may read everything.
-    const taken = record.link === undefined ? undefined : this.#deps.links?.take(token, owner);
-    if (taken !== undefined) request.atEnd(taken.release);
-    const files = taken?.client.files ?? this.#deps.files;
+    const pooled = record.link === undefined ? undefined : this.#deps.links?.acquire(token, owner);
+    if (pooled !== undefined) request.atEnd(pooled.release);
+    const files = pooled?.client.files ?? this.#deps.files;
     return answerShared(
       { ...request, token, place },
       share,
-      { files, told: (error) => this.#report(error, signal) },
+      { files, reportError: (error) => this.#report(error, signal) },
       signal,
     );
   }
 
-  refuse(error: unknown, exchange: HttpExchange): HttpReply {
-    exchange.noteRefusal(error);
+  errorResponse(error: unknown, exchange: HttpExchange): HttpReply {
+    exchange.logRefusal(error);
     return refuseShared(exchange.request, this.#report(error, exchange.request.signal));
   }
 
   #report(error: unknown, signal: AbortSignal): OffshoreError {
     if (error instanceof AssertionError) throw error;
-    const known = isOffshoreError(error) ? error : new OffshoreError('internal', {}, { cause: error });
-    if (!signal.aborted && known.row.status >= 500 && known.code !== 'overloaded')
+    const reported = isOffshoreError(error) ? error : new OffshoreError('internal', {}, { cause: error });
+    if (!signal.aborted && reported.row.status >= 500 && reported.code !== 'overloaded')
       this.#deps.log.warn('share.failed', errorFields(error));
-    return known;
+    return reported;
   }
 }

@@ -14,11 +14,11 @@ import { serverName } from '../../security/certificate.ts';
 import type { NodeIdentity } from '../access/node-identity.ts';
 import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 
-export class OwnerCertificate implements ServerTls {
+export class CustomCertificate implements ServerTls {
   readonly #files: CertificateFiles;
   readonly #deps: { readonly identity: NodeIdentity | undefined; readonly clock: Clock; readonly log: Logger };
-  #read: { readonly version: string; readonly options: TlsOptions };
-  #lookedMs: number;
+  #loaded: { readonly version: string; readonly options: TlsOptions };
+  #checkedMs: number;
 
   /** Throws `bad-option` for files that cannot be used. */
   constructor(
@@ -27,9 +27,9 @@ export class OwnerCertificate implements ServerTls {
   ) {
     this.#files = files;
     this.#deps = deps;
-    this.#lookedMs = deps.clock.monotonicMs();
+    this.#checkedMs = deps.clock.monotonicMs();
     try {
-      this.#read = this.#readFiles(this.#version());
+      this.#loaded = this.#readFiles(this.#version());
     } catch (cause) {
       throw new OffshoreError(
         'bad-option',
@@ -46,15 +46,15 @@ export class OwnerCertificate implements ServerTls {
   options(client: TlsClient): TlsOptions {
     if (client === 'own' && this.#deps.identity !== undefined) return this.#deps.identity.serverTls.options(client);
     const nowMs = this.#deps.clock.monotonicMs();
-    if (nowMs - this.#lookedMs < limits.certificateLookMs) return this.#read.options;
-    this.#lookedMs = nowMs;
+    if (nowMs - this.#checkedMs < limits.certificateCheckMs) return this.#loaded.options;
+    this.#checkedMs = nowMs;
     try {
       const version = this.#version();
-      if (version !== this.#read.version) this.#read = this.#readFiles(version);
+      if (version !== this.#loaded.version) this.#loaded = this.#readFiles(version);
     } catch (error) {
       this.#deps.log.warn('gateway.certificate-unread', errorFields(error));
     }
-    return this.#read.options;
+    return this.#loaded.options;
   }
 
   #version(): string {
@@ -65,16 +65,17 @@ export class OwnerCertificate implements ServerTls {
   }
 
   #readFiles(version: string): { readonly version: string; readonly options: TlsOptions } {
-    const own = {
+    const tlsOptions = {
       ...readCertificateFiles(this.#files),
       ca: [],
       minVersion: 'TLSv1.2' as const,
     };
     // Throws if OpenSSL would refuse to serve the certificate, for example because the key is too short.
-    createSecureContext(own);
-    if (new X509Certificate(own.cert).checkHost(serverName) !== undefined) return { version, options: own };
+    createSecureContext(tlsOptions);
+    if (new X509Certificate(tlsOptions.cert).checkHost(serverName) !== undefined)
+      return { version, options: tlsOptions };
     const SNICallback: TlsOptions['SNICallback'] = (name, done) =>
       done(null, name === serverName ? this.#deps.identity?.context() : undefined);
-    return { version, options: { ...own, SNICallback } };
+    return { version, options: { ...tlsOptions, SNICallback } };
   }
 }

@@ -21,27 +21,31 @@ function routeOf(
 }
 
 test("plain HTTP to the gateway's own https address is not encrypted", () => {
-  assert.is(routeOf('https://nas:7200', { host: 'nas:7200' }).way, 'plain');
+  assert.is(routeOf('https://nas:7200', { host: 'nas:7200' }).security, 'plain');
   assert.is(
-    routeOf('https://nas:8443', { host: 'nas:8443' }, { hasCertificate: true }).way,
+    routeOf('https://nas:8443', { host: 'nas:8443' }, { hasCertificate: true }).security,
     'plain',
     'a forwarded port',
   );
-  assert.is(routeOf('https://nas:7200', { host: 'nas:7200' }, { protocol: 'tls' }).way, 'tls');
-  assert.is(routeOf('https://nas:7200', { host: 'localhost:7200' }).way, 'local');
+  assert.is(routeOf('https://nas:7200', { host: 'nas:7200' }, { protocol: 'tls' }).security, 'tls');
+  assert.is(routeOf('https://nas:7200', { host: 'localhost:7200' }).security, 'local');
 });
 
 test('a TLS proxy is recognized by Host or X-Forwarded-Proto, and a plain HTTP proxy does not count as encrypted', () => {
   const url = 'https://files.example.org';
-  assert.is(routeOf(url, { host: 'files.example.org' }).way, 'tls');
-  assert.is(routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-proto': 'https' }).way, 'tls');
-  assert.is(routeOf(url, { host: 'files.example.org' }, { hasCertificate: true, address: '127.0.0.1' }).way, 'tls');
-  assert.is(routeOf(url, { host: 'files.example.org', 'x-forwarded-proto': 'http' }).way, 'plain');
+  assert.is(routeOf(url, { host: 'files.example.org' }).security, 'tls');
+  assert.is(routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-proto': 'https' }).security, 'tls');
   assert.is(
-    routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-host': 'files.example.org' }, { hasCertificate: true }).way,
+    routeOf(url, { host: 'files.example.org' }, { hasCertificate: true, address: '127.0.0.1' }).security,
+    'tls',
+  );
+  assert.is(routeOf(url, { host: 'files.example.org', 'x-forwarded-proto': 'http' }).security, 'plain');
+  assert.is(
+    routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-host': 'files.example.org' }, { hasCertificate: true })
+      .security,
     'plain',
   );
-  assert.is(routeOf(url, { host: '10.0.0.9:7200' }).way, 'plain');
+  assert.is(routeOf(url, { host: '10.0.0.9:7200' }).security, 'plain');
 });
 
 test('the base path applies to proxied requests only', () => {

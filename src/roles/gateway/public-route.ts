@@ -1,15 +1,15 @@
 // How a request reached the gateway: whether it was encrypted, and which path prefix a proxy removed. Both are derived
 // from the request and the `gateway` setting. A client that forges these headers affects only its own request.
 
-import type { Header } from '../../http/conditions.ts';
-import type { Peer } from '../../http/service.ts';
-import { isHostName } from '../http/host-names.ts';
+import type { HeaderGetter } from '../../http/conditions.ts';
+import type { HttpPeer } from '../../http/service.ts';
+import { isAllowedHost } from '../http/host-names.ts';
 
 /** `plain`: unencrypted HTTP from another machine. */
-export type Way = 'tls' | 'local' | 'plain';
+export type ConnectionSecurity = 'tls' | 'local' | 'plain';
 
 export interface PublicRoute {
-  readonly way: Way;
+  readonly security: ConnectionSecurity;
   /** See `HttpRequest.base`. */
   readonly base: string;
 }
@@ -25,14 +25,17 @@ const loopbackHost = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?$/;
 const loopbackAddress = /^(?:(?:::ffff:)?127\.|::1$)/;
 
 export function publicRouteOf(
-  header: Header,
-  peer: Omit<Peer, 'prove'>,
+  header: HeaderGetter,
+  peer: Omit<HttpPeer, 'prove'>,
   { url, hasCertificate }: PublicAddress,
 ): PublicRoute {
   const [, scheme, authority = '', path = ''] = /^(https?):\/\/([^/]+)(.*?)\/*$/.exec(url) ?? [];
   const publicHost = withoutDefaultPort(authority, scheme);
-  const first = (name: string): string | undefined => header(name)?.split(',', 1)[0]?.trim().toLowerCase();
-  const [forwardedHost, forwardedScheme] = [first('x-forwarded-host'), first('x-forwarded-proto')];
+  const firstHeaderValue = (name: string): string | undefined => header(name)?.split(',', 1)[0]?.trim().toLowerCase();
+  const [forwardedHost, forwardedScheme] = [
+    firstHeaderValue('x-forwarded-host'),
+    firstHeaderValue('x-forwarded-proto'),
+  ];
   const host = withoutDefaultPort(forwardedHost ?? header('host') ?? '', scheme);
   // By default nginx replaces Host with the gateway's address, adds no header, and speaks HTTP/1.0.
   const isProxied =
@@ -40,17 +43,17 @@ export function publicRouteOf(
   const isPublic =
     host === publicHost ||
     host === publicHost.replace(/:\d+$/, '') ||
-    (isProxied && forwardedHost === undefined && isHostName(host));
+    (isProxied && forwardedHost === undefined && isAllowedHost(host));
   const base = isPublic ? path : '';
-  if (peer.protocol === 'tls' || (scheme === 'https' && forwardedScheme === 'https')) return { way: 'tls', base };
-  if (loopbackHost.test(host) && forwardedScheme !== 'https') return { way: 'local', base };
+  if (peer.protocol === 'tls' || (scheme === 'https' && forwardedScheme === 'https')) return { security: 'tls', base };
+  if (loopbackHost.test(host) && forwardedScheme !== 'https') return { security: 'local', base };
   // A proxy that sends no X-Forwarded-Proto is recognizable only by Host, which proves nothing if the URL points at the
   // gateway itself.
   const mayBeOwnUrl =
     Number(/:(\d+)$/.exec(publicHost)?.[1] ?? 443) === peer.localPort ||
     (hasCertificate && !loopbackAddress.test(peer.address));
   const isBehindTls = scheme === 'https' && forwardedScheme === undefined && host === publicHost && !mayBeOwnUrl;
-  return { way: isBehindTls ? 'tls' : 'plain', base };
+  return { security: isBehindTls ? 'tls' : 'plain', base };
 }
 
 function withoutDefaultPort(host: string, scheme: string | undefined): string {

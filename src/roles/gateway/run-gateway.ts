@@ -20,17 +20,17 @@ import type { RoleDeps, RunningRole } from '../role.ts';
 import { AccessLog } from './access-log.ts';
 import { Gateway } from './gateway.ts';
 import { ClientPool } from '../access/client-pool.ts';
-import { OwnerCertificate } from './owner-certificate.ts';
+import { CustomCertificate } from './owner-certificate.ts';
 import { limits } from '../../base/limits.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
-import { frameListener, frameServerOptions } from '../http/frame-listener.ts';
+import { pipelineListener, pipelineServerOptions } from '../http/frame-listener.ts';
 import { ConsoleService } from './console-service.ts';
 import { DavService } from './dav-service.ts';
 import { gatewayRouter } from './gateway-router.ts';
 import { LinkService } from './link-service.ts';
 import { UserRequests } from './user-requests.ts';
-import { Visitors } from './visitors.ts';
+import { UserAuthenticator } from './visitors.ts';
 
 export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log, rng } = deps;
@@ -44,7 +44,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const clientOn = (send: Send): RemoteFiles => createServingClient({ trackers }, { ...serving, send, identity: cluster });
   const files = lifecycle.own('client', clientOn(access?.dialer.send ?? deps.send), (each) => each.close());
   const links = identity && lifecycle.own('link clients', new ClientPool({
-    make: (token) => {
+    create: (token) => {
       const send = clientSend({ trackers, credential: { [headerNames.link]: token } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
       const client = clientOn(send);
       return { files: client, close: () => client.close().finally(() => send.close()) };
@@ -53,7 +53,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const accessLog = options.accessLog === undefined ? undefined : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
   const gateway = new Gateway(options, { ...deps, files, gate: access });
   const clients = lifecycle.own('user clients', new ClientPool({
-    make: (bearer) => {
+    create: (bearer) => {
       const hasKey = identity !== undefined && bearer.startsWith('Bearer ');
       const send = !hasKey ? httpSend({}, { clock }) : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
       const client: RemoteFiles = createServingClient({ trackers, hasKey }, { ...serving, send });
@@ -61,18 +61,18 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
     },
   }), (each) => each.close());
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });
-  const visitors = new Visitors({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, trackers: guests, clients });
-  const users = new UserRequests(options, { ...deps, visitors });
+  const visitors = new UserAuthenticator({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, trackers: guests, clients });
+  const users = new UserRequests(options, { ...deps, authenticator: visitors });
   const services = { links: new LinkService({ ...deps, files, links }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, name: options.id, users }) };
-  const first = frameListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });
-  const tls = options.certificate === undefined ? identity?.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
-  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, ...frameServerOptions, app: gateway.app, first, tls }, { clock }), (each) => each.close());
+  const first = pipelineListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });
+  const tls = options.certificate === undefined ? identity?.serverTls : new CustomCertificate(options.certificate, { ...deps, identity });
+  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, ...pipelineServerOptions, app: gateway.app, first, tls }, { clock }), (each) => each.close());
   lifecycle.own('change feeds', services.console, (each) => each.stop());
   log.info('role.listening', { role: 'gateway', url: server.url });
   const startMs = clock.monotonicMs();
   const stopping = lifecycle.own('announcement', new AbortController(), (each) => each.abort());
   const membership = access?.run({ incarnation: '', url: options.advertise });
-  const ready = Promise.resolve(membership?.entered).then(() => gateway.begin(stopping.signal)).then(() => {
+  const ready = Promise.resolve(membership?.joined).then(() => gateway.begin(stopping.signal)).then(() => {
     if (!stopping.signal.aborted) log.info('role.ready', { role: 'gateway', ms: Math.round(clock.monotonicMs() - startMs) });
   }, () => undefined);
   return {
@@ -85,7 +85,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
 }
 
 function openIdentity({ data, id, invitation }: GatewayOptions, deps: RoleDeps): NodeIdentity | undefined {
-  if (data !== undefined) return NodeIdentity.open({ folder: data, role: 'gateway', name: id, invitation }, deps);
+  if (data !== undefined) return NodeIdentity.open({ directory: data, role: 'gateway', name: id, invitation }, deps);
   if (invitation === undefined) return undefined;
   throw new OffshoreError('bad-option', { option: '--data' }, { message: '--data is required with an invitation: the gateway needs a directory to store its key' });
 }

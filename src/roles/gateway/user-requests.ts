@@ -8,10 +8,10 @@ import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange } from '../../http/service.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
-import type { Visitor, Visitors } from './visitors.ts';
+import type { AuthenticatedUser, UserAuthenticator } from './visitors.ts';
 
 /** Browsers also send the cookie for pages on other ports of this host. Such pages must not embed the responses. */
-export const guardHeaders = {
+export const securityHeaders = {
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'same-origin',
   'cross-origin-resource-policy': 'same-origin',
@@ -19,16 +19,16 @@ export const guardHeaders = {
 };
 
 export class UserRequests {
-  readonly visitors: Visitors;
-  readonly #serves: 'all' | 'links' | undefined;
+  readonly authenticator: UserAuthenticator;
+  readonly #serveMode: 'all' | 'links' | undefined;
   readonly #log: Logger;
 
   constructor(
     { serve }: { readonly serve?: 'all' | 'links' },
-    deps: { readonly visitors: Visitors; readonly log: Logger },
+    deps: { readonly authenticator: UserAuthenticator; readonly log: Logger },
   ) {
-    this.visitors = deps.visitors;
-    this.#serves = serve;
+    this.authenticator = deps.authenticator;
+    this.#serveMode = serve;
     this.#log = deps.log;
   }
 
@@ -39,27 +39,27 @@ export class UserRequests {
   async mustServe(request: HttpRequest): Promise<void> {
     const hint =
       'Run "offshore secure" to require authentication. Or, if only trusted users can reach this gateway, start it with --serve all';
-    if (!this.visitors.isClosed && this.#serves === undefined)
+    if (!this.authenticator.isClosed && this.#serveMode === undefined)
       throw new OffshoreError(
         'permission-denied',
         { hint },
         { message: 'This gateway serves only links, because its cluster is open' },
       );
-    await this.visitors.mustBeOwnHost(request);
+    await this.authenticator.mustBeAllowedHost(request);
   }
 
   /** Takes a slot only after authentication, so that unauthenticated clients cannot use up the slots. */
-  async admit(exchange: HttpExchange, key: KeyPair | undefined, requests: FairPool): Promise<Visitor> {
-    const visitor = await this.visitors.visitor(
+  async admit(exchange: HttpExchange, key: KeyPair | undefined, requests: FairPool): Promise<AuthenticatedUser> {
+    const user = await this.authenticator.authenticate(
       key,
       exchange.route === 'live' ? 'follow' : 'request',
       exchange.request.signal,
     );
-    const { name, key: keyId } = visitor.me;
-    exchange.request.atEnd(visitor.release);
+    const { name, key: keyId } = user.me;
+    exchange.request.atEnd(user.release);
     exchange.record.user = name;
     exchange.admit(requests, name, keyId ?? '');
-    return visitor;
+    return user;
   }
 
   /** Logs a refused credential or an unexpected error, and returns what the client may see. */
@@ -67,7 +67,7 @@ export class UserRequests {
     if (error instanceof AssertionError) throw error;
     const { method, path, signal, header } = exchange.request;
     if ((header('cookie') ?? header('authorization')) !== undefined || path === '/api/login')
-      exchange.noteRefusal(error);
+      exchange.logRefusal(error);
     if (isOffshoreError(error)) return error;
     if (!signal.aborted) this.#log.error('request.failed', { method, path, ...errorFields(error) });
     return new OffshoreError('internal');

@@ -6,7 +6,7 @@ import { Semaphore } from '../../async/semaphore.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { day, limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
-import type { Me } from '../../console/api/call.ts';
+import type { CurrentUser } from '../../console/api/call.ts';
 import { FairCache } from '../../http/fair-cache.ts';
 import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange } from '../../http/service.ts';
@@ -16,16 +16,16 @@ import { parseLoginCode } from '../../model/console.ts';
 import { addKeyAnswer, type LoginRequest } from '../../protocol/access-api.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import { drawKeyPair, hashOfSecret, parseBearer, toBearer } from '../../security/key-pair.ts';
+import { generateAccessKey, hashOfSecret, parseBearer, toBearer } from '../../security/key-pair.ts';
 import type { ClientPool } from '../access/client-pool.ts';
 import type { NodeIdentity } from '../access/node-identity.ts';
-import { isHostName } from '../http/host-names.ts';
+import { isAllowedHost } from '../http/host-names.ts';
 import type { RoleDeps } from '../role.ts';
-import { type PublicRoute, publicRouteOf, type Way } from './public-route.ts';
+import { type PublicRoute, publicRouteOf, type ConnectionSecurity } from './public-route.ts';
 import { orAborted } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
 
-export interface VisitorsDeps extends Pick<RoleDeps, 'clock'> {
+export interface UserAuthenticatorDeps extends Pick<RoleDeps, 'clock'> {
   /** Acts as the gateway itself. */
   readonly files: RemoteFiles;
   readonly identity: NodeIdentity | undefined;
@@ -36,25 +36,27 @@ export interface VisitorsDeps extends Pick<RoleDeps, 'clock'> {
   readonly clients: ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>;
 }
 
-export interface Visitor {
+export interface AuthenticatedUser {
   readonly files: RemoteFiles;
-  readonly me: Me;
+  readonly me: CurrentUser;
   readonly release: () => void;
 }
 
-const everybody: Me = { name: 'anyone', uid: 0, gid: 0, groups: [0], rank: 'root', key: undefined };
+const anonymousUser: CurrentUser = { name: 'anyone', uid: 0, gid: 0, groups: [0], rank: 'root', key: undefined };
 
-export class Visitors {
+export class UserAuthenticator {
   readonly #hasCertificate: boolean;
-  readonly #deps: VisitorsDeps;
-  readonly #known = new FairCache<{ readonly me: Me; readonly untilMs: number }>({ entriesMax: limits.gatewayKeysMax });
+  readonly #deps: UserAuthenticatorDeps;
+  readonly #userCache = new FairCache<{ readonly me: CurrentUser; readonly untilMs: number }>({
+    entriesMax: limits.gatewayKeysMax,
+  });
   /** Each unknown key costs a client and a tracker connection, and an attacker can invent any number of keys. */
   readonly #logins = new Semaphore({ permits: limits.gatewayLoginsMax, waitersMax: limits.httpConnectionsMax });
-  #followers = 0;
+  #subscriberCount = 0;
   #settings: ReadonlyMap<string, string> | undefined;
   #refresh: { readonly done: Promise<void>; untilMs: number } | undefined;
 
-  constructor({ hasCertificate }: { readonly hasCertificate: boolean }, deps: VisitorsDeps) {
+  constructor({ hasCertificate }: { readonly hasCertificate: boolean }, deps: UserAuthenticatorDeps) {
     this.#hasCertificate = hasCertificate;
     this.#deps = deps;
   }
@@ -70,12 +72,12 @@ export class Visitors {
   }
 
   /** Throws until a tracker has responded: a listing with the wrong base path looks empty to WebDAV clients. */
-  mustKnowSettings(): void {
+  mustHaveSettings(): void {
     if (this.#settings === undefined) throw new OffshoreError('no-tracker');
   }
 
-  async mustBeSafe(way: Way): Promise<void> {
-    if (way !== 'plain' || !this.isClosed || (await this.#setting('console-http')) === 'on') return;
+  async mustBeSecure(security: ConnectionSecurity): Promise<void> {
+    if (security !== 'plain' || !this.isClosed || (await this.#setting('console-http')) === 'on') return;
     const hint =
       'Start the gateway with --certificate, or put it behind a TLS proxy. On a trusted network, root can allow plain HTTP: offshore config set console-http on';
     throw new OffshoreError(
@@ -86,9 +88,9 @@ export class Visitors {
   }
 
   /** Prevents DNS rebinding: any site can point its own name at this gateway, and an open cluster requires no key. */
-  async mustBeOwnHost({ header }: HttpRequest): Promise<void> {
+  async mustBeAllowedHost({ header }: HttpRequest): Promise<void> {
     const host = header('host') ?? '';
-    if (this.isClosed || isHostName(host) || host === hostOf(await this.#setting('gateway'))) return;
+    if (this.isClosed || isAllowedHost(host) || host === hostOf(await this.#setting('gateway'))) return;
     throw new OffshoreError(
       'permission-denied',
       {},
@@ -96,71 +98,75 @@ export class Visitors {
     );
   }
 
-  async mustBeOwnPage({ header }: HttpRequest): Promise<void> {
+  async mustBeSameOrigin({ header }: HttpRequest): Promise<void> {
     const origin = hostOf(header('origin') ?? '');
     if (origin !== '' && (origin === header('host') || origin === hostOf(await this.#setting('gateway')))) return;
     throw new OffshoreError('permission-denied', {}, { message: 'This request must come from the console page' });
   }
 
   /** Throws `key-refused`. */
-  async visitor(key: KeyPair | undefined, use: 'request' | 'follow', signal: AbortSignal): Promise<Visitor> {
+  async authenticate(
+    key: KeyPair | undefined,
+    use: 'request' | 'follow',
+    signal: AbortSignal,
+  ): Promise<AuthenticatedUser> {
     const { clients, clock } = this.#deps;
     if (this.isClosed && key === undefined) throw new OffshoreError('key-refused');
     if (key === undefined || !this.isClosed) {
       // All users share one client here, and pages that wait for changes would occupy all of its connections.
-      if (use === 'follow') this.#followers += 1;
-      const { client, release } = clients.take(
-        use === 'follow' ? `${this.#followers % limits.consoleFollowerClients}` : '',
+      if (use === 'follow') this.#subscriberCount += 1;
+      const { client, release } = clients.acquire(
+        use === 'follow' ? `${this.#subscriberCount % limits.consoleFollowerClients}` : '',
         '',
       );
-      return { files: client.files, me: everybody, release };
+      return { files: client.files, me: anonymousUser, release };
     }
     const bearer = toBearer(key);
-    const known = this.#known.get(bearer);
-    const admit = async (): Promise<Visitor> => {
-      const { client, release } = clients.take(bearer, known?.me.name ?? '');
+    const cached = this.#userCache.get(bearer);
+    const admit = async (): Promise<AuthenticatedUser> => {
+      const { client, release } = clients.acquire(bearer, cached?.me.name ?? '');
       const { files } = client;
       try {
-        const isFresh = known !== undefined && known.untilMs > clock.monotonicMs();
-        return { files, me: isFresh ? known.me : await this.#ask(files, bearer, known?.me, signal), release };
+        const isFresh = cached !== undefined && cached.untilMs > clock.monotonicMs();
+        return { files, me: isFresh ? cached.me : await this.#fetchUser(files, bearer, cached?.me, signal), release };
       } catch (error) {
         release();
         throw error;
       }
     };
-    return known === undefined ? this.#logins.run(signal, admit) : admit();
+    return cached === undefined ? this.#logins.run(signal, admit) : admit();
   }
 
   /** Redeems a login code and returns the new key. Over plain HTTP the key expires after a day, and root is refused. */
   async logIn(
     code: string,
-    { way, device }: { readonly way: Way; readonly device: string },
+    { security, device }: { readonly security: ConnectionSecurity; readonly device: string },
     signal: AbortSignal,
   ): Promise<KeyPair> {
-    const invited = parseLoginCode(code);
-    if (invited === undefined || !this.isClosed) throw new OffshoreError('invitation-refused');
-    if (way === 'plain' && invited.name === 'root')
+    const invitation = parseLoginCode(code);
+    if (invitation === undefined || !this.isClosed) throw new OffshoreError('invitation-refused');
+    if (security === 'plain' && invitation.name === 'root')
       throw new OffshoreError('permission-denied', {}, { message: 'root cannot log in without HTTPS' });
-    const key = drawKeyPair();
+    const key = generateAccessKey();
     const request: LoginRequest = {
-      user: invited.name,
-      token: invited.token,
+      user: invitation.name,
+      token: invitation.token,
       key: { id: key.id, hash: hashOfSecret(key.secret) },
       name: device,
-      browser: way === 'plain' ? 'day' : 'in-use',
+      browser: security === 'plain' ? 'day' : 'in-use',
     };
     await this.#deps.trackers.ask('login', request, addKeyAnswer, signal);
     return key;
   }
 
-  forget(key: KeyPair): void {
-    this.#known.remove(toBearer(key));
+  evict(key: KeyPair): void {
+    this.#userCache.remove(toBearer(key));
   }
 
   /** Without a key it deletes the cookie. */
-  cookie(key: KeyPair | undefined, { way, base }: PublicRoute): string {
-    const seconds = key === undefined ? 0 : (way === 'plain' ? day : limits.browserKeyMs) / 1000;
-    return `${this.#cookieName(base)}=${key === undefined ? '' : `${key.id}.${key.secret}`}; Path=${base.split(';', 1)[0] || '/'}; Max-Age=${seconds}; HttpOnly; SameSite=Strict${way === 'tls' ? '; Secure' : ''}`;
+  cookie(key: KeyPair | undefined, { security, base }: PublicRoute): string {
+    const seconds = key === undefined ? 0 : (security === 'plain' ? day : limits.browserKeyMs) / 1000;
+    return `${this.#cookieName(base)}=${key === undefined ? '' : `${key.id}.${key.secret}`}; Path=${base.split(';', 1)[0] || '/'}; Max-Age=${seconds}; HttpOnly; SameSite=Strict${security === 'tls' ? '; Secure' : ''}`;
   }
 
   /** A page on another port of this host can set a cookie of the same name, and the two cannot be told apart. */
@@ -168,10 +174,10 @@ export class Visitors {
     if (!this.isClosed) return undefined;
     const cookies = (header('cookie') ?? '').split(/[;,] */);
     const named = (name: string): readonly string[] => cookies.filter((each) => each.startsWith(`${name}=`));
-    const own = named(this.#cookieName(base));
+    const current = named(this.#cookieName(base));
     // Earlier releases named the cookie after the first node on the list.
-    const former = `offshore-${this.#deps.identity?.list.trust.nodes[0]?.key.slice(0, 12)}`;
-    const [cookie, other] = new Set(own.length > 0 ? own : named(former));
+    const legacyName = `offshore-${this.#deps.identity?.list.trust.nodes[0]?.key.slice(0, 12)}`;
+    const [cookie, other] = new Set(current.length > 0 ? current : named(legacyName));
     if (other === undefined) return parseBearer(`Bearer ${cookie?.slice(cookie.indexOf('=') + 1)}`);
     throw new OffshoreError(
       'permission-denied',
@@ -194,14 +200,19 @@ export class Visitors {
   }
 
   /** While there is no leader, the cached identity stays valid, so that the page can show what is wrong. */
-  async #ask(files: RemoteFiles, bearer: string, before: Me | undefined, outer: AbortSignal): Promise<Me> {
+  async #fetchUser(
+    files: RemoteFiles,
+    bearer: string,
+    cachedUser: CurrentUser | undefined,
+    outer: AbortSignal,
+  ): Promise<CurrentUser> {
     const { clock } = this.#deps;
-    const asking = (signal: AbortSignal): ReturnType<typeof files.access.me> => files.access.me(signal);
-    const user = await (before === undefined
-      ? asking(outer)
-      : within(outer, limits.consoleStatusMs, clock, asking)
+    const fetchIdentity = (signal: AbortSignal): ReturnType<typeof files.access.me> => files.access.me(signal);
+    const user = await (cachedUser === undefined
+      ? fetchIdentity(outer)
+      : within(outer, limits.consoleStatusMs, clock, fetchIdentity)
     ).catch((error: unknown) => {
-      if (before === undefined || (isOffshoreError(error) && error.row.status < 499)) throw error;
+      if (cachedUser === undefined || (isOffshoreError(error) && error.row.status < 499)) throw error;
     });
     const rank =
       user?.scopes.length !== 0
@@ -213,10 +224,10 @@ export class Visitors {
             : 'user';
     const me =
       user === undefined
-        ? before
+        ? cachedUser
         : ({ name: user.name, uid: user.uid, gid: user.gid, groups: user.groups, key: user.key, rank } as const);
     if (me === undefined) throw new OffshoreError('key-refused');
-    this.#known.set(bearer, { me, untilMs: clock.monotonicMs() + limits.consoleSilenceMsMax }, me.name);
+    this.#userCache.set(bearer, { me, untilMs: clock.monotonicMs() + limits.consoleKeepAliveMs }, me.name);
     return me;
   }
 
@@ -225,16 +236,16 @@ export class Visitors {
     const { files, clock } = this.#deps;
     if (this.#refresh === undefined || this.#refresh.untilMs < clock.monotonicMs()) {
       const { signal } = new AbortController();
-      const asked = files.settings.list(signal).then((all) => {
+      const pending = files.settings.list(signal).then((all) => {
         this.#settings = new Map(all.map((each) => [each.name, each.value]));
       });
       const waitMs = this.#refresh === undefined ? limits.gatewaySettingsMsMax : limits.consoleStatusMs;
-      const done = within(signal, waitMs, clock, (inner) => orAborted(asked, inner)).catch(() => undefined);
+      const done = within(signal, waitMs, clock, (inner) => orAborted(pending, inner)).catch(() => undefined);
       const refresh = { done, untilMs: Number.POSITIVE_INFINITY };
       const expire = (): void => {
         refresh.untilMs = clock.monotonicMs() + limits.consoleStatusMs;
       };
-      asked.then(expire, expire);
+      pending.then(expire, expire);
       this.#refresh = refresh;
     }
     await this.#refresh.done;

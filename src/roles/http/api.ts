@@ -14,7 +14,7 @@ import type { Headers } from '../../protocol/send.ts';
 import { BodyBudget, BodyPool } from './body-budget.ts';
 import { answer, frameKey, knockOf, type Serving, servings, socketOf, type Frame } from './exchange.ts';
 import { refuseWebPages } from './web-pages.ts';
-import { type Gate, openGate, stranger } from './gate.ts';
+import { type Gate, openGate, unauthenticatedCaller } from './gate.ts';
 import { RefusalLog } from './refusal-log.ts';
 
 export interface ApiDeps {
@@ -52,7 +52,7 @@ function frameRequests(deps: ApiDeps, bodies: BodyPool): Serving['serve'] {
     if (common[headerNames.cluster] !== cluster || common[headerNames.trust] !== trust) {
       common = { ...unfounded, ...(cluster === undefined ? {} : { [headerNames.cluster]: cluster }), ...(trust === undefined ? {} : { [headerNames.trust]: trust }) };
     }
-    const frame: Frame = { common, gate, caller: stranger, wallMs, budget: new BodyBudget(bodies), moved: { in: 0, out: 0 }, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
+    const frame: Frame = { common, gate, caller: unauthenticatedCaller, wallMs, budget: new BodyBudget(bodies), moved: { in: 0, out: 0 }, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
     c.set(frameKey, frame);
     let response: Response;
     try {

@@ -42,7 +42,7 @@ export class BodyPool {
     const isGreedy = share !== undefined && share.bytes > 0 && share.bytes + bytes > bytesMax / 2;
     const isFull = this.#bytes > 0 && this.#bytes + bytes > bytesMax;
     const nowMs = isGreedy || isFull ? this.#clock.monotonicMs() : 0;
-    if (isFull && !isGreedy && user !== undefined) this.#waiting = { user, untilMs: nowMs + limits.userWaitsMs };
+    if (isFull && !isGreedy && user !== undefined) this.#waiting = { user, untilMs: nowMs + limits.userWaitingMs };
     const doOthersWait = this.#waiting !== undefined && this.#waiting.user !== user && this.#waiting.untilMs > nowMs;
     // Slow bodies hold their bytes for minutes, so some room must be there before another user asks for it.
     const isOverShare = isGreedy && (doOthersWait || share.bytes + bytes > 0.75 * bytesMax);

@@ -16,8 +16,8 @@ import { decodeJson, encodeJson } from '../../protocol/json-body.ts';
 import { routes, type RouteName } from '../../protocol/routes.ts';
 import type { Headers as SentHeaders } from '../../protocol/send.ts';
 import type { BodyBudget } from './body-budget.ts';
-import { type Connection, connectionOf } from '../../platform/tls/both-protocols.ts';
-import { admit, type Caller, type Gate, type Knock } from './gate.ts';
+import { type ConnectionInfo, connectionOf } from '../../platform/tls/both-protocols.ts';
+import { authorizeRoute, type RouteCaller, type Gate, type Credentials } from './gate.ts';
 
 /** What `api.ts` puts into every request's context under `frameKey`. */
 export interface Frame {
@@ -27,7 +27,7 @@ export interface Frame {
   readonly budget: BodyBudget;
   readonly gate: Gate;
   /** Known once the route is. */
-  caller: Caller;
+  caller: RouteCaller;
   readonly wallMs: () => number;
   /** Bytes of the request's body, and of the answer's. */
   readonly moved: { in: number; out: number };
@@ -62,12 +62,12 @@ export function mount(app: Hono, route: RouteName, handler: Handler): void {
   const { serve, guards } = servingOf(app);
   const admitted: Handler = (c, signal) => {
     const frame = frameOf(c);
-    const run = (caller: Caller): Promise<Response> => {
+    const run = (caller: RouteCaller): Promise<Response> => {
       frame.caller = caller;
       frame.budget.countFor(caller.user);
       return handler(c, signal);
     };
-    const caller = admit(frame.gate, route, knockOf(c));
+    const caller = authorizeRoute(frame.gate, route, knockOf(c));
     return caller instanceof Promise ? caller.then(run) : run(caller);
   };
   const guarded = guards.reduce((inner, { prefix, around }) => (pattern.startsWith(prefix) ? around(inner) : inner), admitted);
@@ -170,8 +170,8 @@ export function socketOf(c: Context): Partial<SocketBindings & FrameBindings> {
 }
 
 /** Without a socket, in tests and in the simulation, the environment of the request says what its connection is. */
-export function knockOf(c: Context): Knock {
-  const { incoming, framed, connection } = (c.env ?? {}) as Partial<SocketBindings & FrameBindings & { readonly connection: Connection }>;
+export function knockOf(c: Context): Credentials {
+  const { incoming, framed, connection } = (c.env ?? {}) as Partial<SocketBindings & FrameBindings & { readonly connection: ConnectionInfo }>;
   return { connection: connection ?? connectionOf((framed ?? incoming)?.socket), header: (name) => c.req.header(name) };
 }
 

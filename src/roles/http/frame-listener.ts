@@ -3,13 +3,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { limits } from '../../base/limits.ts';
-import { type FrameDeps, HttpFrame } from '../../http/frame.ts';
+import { type HttpPipelineDeps, HttpPipeline } from '../../http/frame.ts';
 import type { HttpService } from '../../http/service.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import { RefusalLog } from './refusal-log.ts';
 import { SocketTransport } from './socket-transport.ts';
 
-export interface FrameListenerDeps extends Omit<FrameDeps, 'refusals'> {
+export interface PipelineListenerDeps extends Omit<HttpPipelineDeps, 'refusals'> {
   readonly log: Logger;
   readonly onBug: (error: Error) => void;
 }
@@ -17,17 +17,17 @@ export interface FrameListenerDeps extends Omit<FrameDeps, 'refusals'> {
 /** Undefined for a request to the node itself, such as `/readyz`. */
 export type Router = (incoming: IncomingMessage) => HttpService | undefined;
 
-export const frameServerOptions = { bodies: 'endless', connectionsMax: limits.httpConnectionsMax } as const;
+export const pipelineServerOptions = { bodies: 'endless', connectionsMax: limits.httpConnectionsMax } as const;
 
 /** The listener returns whether it handles the request. */
-export function frameListener(
+export function pipelineListener(
   route: Router,
-  deps: FrameListenerDeps,
+  deps: PipelineListenerDeps,
 ): (incoming: IncomingMessage, outgoing: ServerResponse) => boolean {
-  const frame = new HttpFrame({ ...deps, refusals: new RefusalLog(deps) });
+  const pipeline = new HttpPipeline({ ...deps, refusals: new RefusalLog(deps) });
   const pipelined = new WeakMap<Socket, number>();
   const serve = (service: HttpService, incoming: IncomingMessage, outgoing: ServerResponse): void =>
-    void frame.serve(new SocketTransport(incoming, outgoing), service).then(
+    void pipeline.serve(new SocketTransport(incoming, outgoing), service).then(
       // The rest of a refused body must not be read as the next request.
       () => incoming.resume(),
       (error: unknown) => {
@@ -37,7 +37,7 @@ export function frameListener(
       },
     );
   // A pipelined request starts when its response has the socket. Before that it would not notice a disconnect.
-  const serveInTurn = (service: HttpService, incoming: IncomingMessage, outgoing: ServerResponse): void => {
+  const serveQueued = (service: HttpService, incoming: IncomingMessage, outgoing: ServerResponse): void => {
     const { socket } = incoming;
     const waiting = pipelined.get(socket) ?? 0;
     if (waiting >= limits.httpPipelinedMax) return void socket.destroy();
@@ -49,7 +49,7 @@ export function frameListener(
   };
   return (incoming, outgoing) => {
     const service = route(incoming);
-    if (service !== undefined) (outgoing.socket === null ? serveInTurn : serve)(service, incoming, outgoing);
+    if (service !== undefined) (outgoing.socket === null ? serveQueued : serve)(service, incoming, outgoing);
     return service !== undefined;
   };
 }

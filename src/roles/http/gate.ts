@@ -2,27 +2,27 @@
 // and this module enforces it for requests and upgraded connections alike.
 
 import { OffshoreError } from '../../base/errors.ts';
-import type { Actor, Asker } from '../../model/access.ts';
-import type { Connection } from '../../platform/tls/both-protocols.ts';
+import type { Actor, Requester } from '../../model/access.ts';
+import type { ConnectionInfo } from '../../platform/tls/both-protocols.ts';
 import { type Party, type Route, type RouteName, routes } from '../../protocol/routes.ts';
-import type { Peer } from '../../security/peers.ts';
+import type { PeerIdentity } from '../../security/peers.ts';
 
 /** The parts of a request that identify its sender. */
-export interface Knock {
-  readonly connection: Connection;
+export interface Credentials {
+  readonly connection: ConnectionInfo;
   readonly header: (name: string) => string | undefined;
 }
 
-export interface Caller {
+export interface RouteCaller {
   /** Empty for an unauthenticated caller. */
   readonly parties: readonly Party[];
   /** The user, or the creator of the link in use. Per-user limits are keyed by it. */
   readonly user?: string;
   /** Set only at trackers. */
-  readonly by?: Asker;
+  readonly by?: Requester;
   readonly actor?: Actor;
   /** Set if the caller is a node. */
-  readonly peer?: Exclude<Peer, { readonly standing: 'unknown' }>;
+  readonly peer?: Exclude<PeerIdentity, { readonly standing: 'unknown' }>;
   /** A gateway or an S3 role acts for the user, and does not reveal bundle ids to that user. */
   readonly isMediated?: boolean;
   /** At seeders: what the ticket allows. */
@@ -32,15 +32,15 @@ export interface Caller {
 export interface Gate {
   isClosed(): boolean;
   /** Throws for an invalid, expired or revoked credential. */
-  identify(knock: Knock): Caller | Promise<Caller>;
+  authenticate(credentials: Credentials): RouteCaller | Promise<RouteCaller>;
   /** For the header `offshore-trust`. */
   trustChanged?(): number | undefined;
 }
 
-export const stranger: Caller = { parties: [] };
+export const unauthenticatedCaller: RouteCaller = { parties: [] };
 
 /** The gate of a keyless node in an open cluster. */
-export const openGate: Gate = { isClosed: () => false, identify: () => stranger };
+export const openGate: Gate = { isClosed: () => false, authenticate: () => unauthenticatedCaller };
 
 /** Root has all rights of operators, and operators have all rights of users. */
 export const partiesOf = {
@@ -50,25 +50,29 @@ export const partiesOf = {
 } as const satisfies Record<string, readonly Party[]>;
 
 /** Throws `permission-denied`, or the gate's error. */
-export function admit(gate: Gate, name: RouteName, knock: Knock): Caller | Promise<Caller> {
+export function authorizeRoute(
+  gate: Gate,
+  name: RouteName,
+  credentials: Credentials,
+): RouteCaller | Promise<RouteCaller> {
   const route: Route = routes[name];
-  if (route.who.includes('anyone')) return stranger;
-  const authorize = (caller: Caller): Caller => {
-    if (caller.parties.length > 0) knock.connection.prove();
+  if (route.who.includes('anyone')) return unauthenticatedCaller;
+  const authorize = (caller: RouteCaller): RouteCaller => {
+    if (caller.parties.length > 0) credentials.connection.prove();
     if (caller.parties.some((party) => route.who.includes(party)) || (route.always === undefined && !gate.isClosed()))
       return caller;
-    throw caller.parties.length === 0 ? needsKey(gate) : notAllowed(route.who);
+    throw caller.parties.length === 0 ? keyRequired(gate) : notAllowed(route.who);
   };
-  const caller = gate.identify(knock);
+  const caller = gate.authenticate(credentials);
   return caller instanceof Promise ? caller.then(authorize) : authorize(caller);
 }
 
 /** For actions that are more restricted than their route. An open cluster allows them to every caller. */
-export function mustBe(party: Party, caller: Caller, gate: Gate): void {
+export function requireParty(party: Party, caller: RouteCaller, gate: Gate): void {
   if (gate.isClosed() && !caller.parties.includes(party)) throw notAllowed([party]);
 }
 
-function needsKey(gate: Gate): OffshoreError {
+function keyRequired(gate: Gate): OffshoreError {
   const message = gate.isClosed()
     ? 'Permission denied: this cluster is closed, and the request has no key'
     : 'Permission denied: this operation requires a key, even in an open cluster';
@@ -78,15 +82,15 @@ function needsKey(gate: Gate): OffshoreError {
   return new OffshoreError('permission-denied', { hint }, { message });
 }
 
-function notAllowed(who: readonly Party[]): OffshoreError {
-  if (who.includes('user'))
+function notAllowed(allowed: readonly Party[]): OffshoreError {
+  if (allowed.includes('user'))
     return new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
-  if (who.includes('operator'))
+  if (allowed.includes('operator'))
     return new OffshoreError('permission-denied', {
       hint: 'Only root and the operators group may do this, and the key must not be restricted with --path.',
     });
   return new OffshoreError('permission-denied', {
-    hint: who.includes('root')
+    hint: allowed.includes('root')
       ? 'Only root may do this, and the key must not be restricted with --path.'
       : 'Only cluster nodes may do this.',
   });

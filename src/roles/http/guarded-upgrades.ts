@@ -9,7 +9,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { Logger } from '../../observe/log.ts';
 import { refuseUpgrade } from '../../platform/raft-stream.ts';
 import { connectionOf } from '../../platform/tls/both-protocols.ts';
-import { admit, type Caller, type Gate, type Knock } from './gate.ts';
+import { authorizeRoute, type RouteCaller, type Gate, type Credentials } from './gate.ts';
 import { RefusalLog } from './refusal-log.ts';
 
 type UpgradeRoute = 'stream' | 'relays' | 'readPages';
@@ -18,14 +18,20 @@ export interface GuardedUpgradesDeps {
   readonly gate: Gate;
   readonly log: Logger;
   readonly clock: Clock;
-  readonly accept: (request: IncomingMessage, socket: Socket, head: Buffer, caller: Caller, knock: Knock) => void;
+  readonly accept: (
+    request: IncomingMessage,
+    socket: Socket,
+    head: Buffer,
+    caller: RouteCaller,
+    credentials: Credentials,
+  ) => void;
 }
 
 export class GuardedUpgrades {
   readonly #route: UpgradeRoute;
   readonly #deps: GuardedUpgradesDeps;
   readonly #refusals: RefusalLog;
-  readonly #open = new Map<Socket, Knock>();
+  readonly #open = new Map<Socket, Credentials>();
 
   constructor(route: UpgradeRoute, deps: GuardedUpgradesDeps) {
     this.#route = route;
@@ -35,26 +41,29 @@ export class GuardedUpgrades {
 
   readonly onUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     socket.on('error', () => socket.destroy());
-    const knock: Knock = { connection: connectionOf(socket), header: (name) => request.headers[name]?.toString() };
-    void this.#admit(knock).then(
+    const credentials: Credentials = {
+      connection: connectionOf(socket),
+      header: (name) => request.headers[name]?.toString(),
+    };
+    void this.#authorize(credentials).then(
       (caller) => {
         if (socket.destroyed) return;
-        this.#open.set(socket, knock);
+        this.#open.set(socket, credentials);
         socket.once('close', () => this.#open.delete(socket));
-        this.#deps.accept(request, socket, head, caller, knock);
+        this.#deps.accept(request, socket, head, caller, credentials);
       },
       (error: unknown) => {
-        this.#refusals.note(error, { route: this.#route, address: knock.connection.address });
+        this.#refusals.note(error, { route: this.#route, address: credentials.connection.address });
         refuseUpgrade(socket, isOffshoreError(error) ? error.code : 'internal');
       },
     );
   };
 
-  judgeAgain(): void {
-    for (const [socket, knock] of this.#open) this.#admit(knock).catch(() => socket.destroy());
+  reauthorize(): void {
+    for (const [socket, credentials] of this.#open) this.#authorize(credentials).catch(() => socket.destroy());
   }
 
-  async #admit(knock: Knock): Promise<Caller> {
-    return admit(this.#deps.gate, this.#route, knock);
+  async #authorize(credentials: Credentials): Promise<RouteCaller> {
+    return authorizeRoute(this.#deps.gate, this.#route, credentials);
   }
 }

@@ -3,19 +3,19 @@
 // accepted: IP addresses, `localhost`, names without a dot, and names reserved for the local network or machine (RFC
 // 6761, 6762, 8375, and ICANN's `internal`).
 
-const ownNames = new Set<string>();
+const allowedNames = new Set<string>();
 const localName = /^(?:[^.]+|.+\.(?:localhost|local|internal|home\.arpa))$/;
 const address = /^(?:\d{1,3}(?:\.\d{1,3}){3}|\[[0-9a-f:.]+\])$/;
 
 /** Called at process start with the host names or URLs from its options. */
-export function learnHostNames(names: Iterable<string>): void {
-  for (const name of names) ownNames.add(hostOf(name.replace(/^[a-z]+:\/\//i, '')));
+export function allowHostNames(names: Iterable<string>): void {
+  for (const name of names) allowedNames.add(hostOf(name.replace(/^[a-z]+:\/\//i, '')));
 }
 
 /** `host` is the value of the Host header, with or without a port. */
-export function isHostName(host: string): boolean {
+export function isAllowedHost(host: string): boolean {
   const name = hostOf(host);
-  return address.test(name) || localName.test(name) || ownNames.has(name);
+  return address.test(name) || localName.test(name) || allowedNames.has(name);
 }
 
 function hostOf(host: string): string {

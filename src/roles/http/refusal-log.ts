@@ -6,7 +6,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { limits, second } from '../../base/limits.ts';
 import type { Logger } from '../../observe/log.ts';
 
-const refusals: ReadonlySet<string> = new Set([
+const refusalCodes: ReadonlySet<string> = new Set([
   'permission-denied',
   'key-refused',
   'ticket-refused',
@@ -30,12 +30,12 @@ export class RefusalLog {
     error: unknown,
     request: { readonly route: string; readonly address: string; readonly user?: string | undefined },
   ): void {
-    if (!isOffshoreError(error) || !refusals.has(error.code)) return;
+    if (!isOffshoreError(error) || !refusalCodes.has(error.code)) return;
     const now = Math.floor(this.#deps.clock.monotonicMs() / second);
     if (now !== this.#second) [this.#second, this.#written] = [now, []];
     // One address gets at most half of the lines, so that its flood cannot hide other refusals.
-    const own = this.#written.filter((address) => address === request.address).length;
-    if (own >= limits.refusalsLoggedMax - this.#written.length) return;
+    const linesForAddress = this.#written.filter((address) => address === request.address).length;
+    if (linesForAddress >= limits.refusalsLoggedMax - this.#written.length) return;
     this.#written.push(request.address);
     this.#deps.log.warn('access.refused', { ...request, code: error.code });
   }

@@ -6,18 +6,18 @@ import { Canceller } from '../../async/canceller.ts';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { Transport } from '../../http/frame.ts';
+import type { HttpTransport } from '../../http/frame.ts';
 import type { HttpReply } from '../../http/reply.ts';
-import type { Peer } from '../../http/service.ts';
+import type { HttpPeer } from '../../http/service.ts';
 import { askForBody, timeOutOnlySilentPeer } from '../../platform/http-server.ts';
 import { countSocketBuffer } from '../../platform/memory/garbage.ts';
 import { connectionOf } from '../../platform/tls/both-protocols.ts';
 
-export class SocketTransport implements Transport {
+export class SocketTransport implements HttpTransport {
   readonly method: string;
   readonly target: string;
   readonly headers = new Map<string, string>();
-  readonly peer: Peer;
+  readonly peer: HttpPeer;
   readonly body: AsyncIterable<Uint8Array>;
   readonly signal: AbortSignal;
   status = 0;
@@ -42,11 +42,11 @@ export class SocketTransport implements Transport {
       const earlier = this.headers.get(name);
       this.headers.set(name, earlier === undefined ? value : `${earlier},${value}`);
     }
-    const gone = new Canceller();
-    this.signal = gone.signal;
+    const disconnect = new Canceller();
+    this.signal = disconnect.signal;
     outgoing.on('close', () => {
       this.#isClosed = true;
-      if (!outgoing.writableFinished) gone.abort(hungUp());
+      if (!outgoing.writableFinished) disconnect.abort(disconnectedError());
       this.#wake?.();
     });
     timeOutOnlySilentPeer(outgoing, () => this.#isReading);
@@ -72,29 +72,29 @@ export class SocketTransport implements Transport {
       await this.#stream(head, this.method === 'HEAD' ? [] : body, Number(headers['content-length']));
     }
     // The request keeps its slot until a slow client has received the last byte.
-    while (!this.#isClosed && !outgoing.writableFinished) await this.#change();
+    while (!this.#isClosed && !outgoing.writableFinished) await this.#drainOrClose();
   }
 
   /** The headers are sent with the first piece, so that an earlier error can still become an error response. */
   async #stream(head: string[], body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, length: number): Promise<void> {
     const outgoing = this.#outgoing;
     for await (const part of body) {
-      if (this.#isClosed) throw hungUp();
+      if (this.#isClosed) throw disconnectedError();
       this.bytesOut += part.length;
-      const sent = (): void => chunkBuffers.sent(part);
+      const onSent = (): void => chunkBuffers.sent(part);
       if (!outgoing.headersSent) {
         outgoing.writeHead(this.status, head);
-        if (part.length === length) return void outgoing.end(part, sent);
+        if (part.length === length) return void outgoing.end(part, onSent);
         outgoing.on('drain', () => this.#wake?.());
       }
-      if (!outgoing.write(part, sent)) await this.#change();
+      if (!outgoing.write(part, onSent)) await this.#drainOrClose();
     }
     if (!outgoing.headersSent) outgoing.writeHead(this.status, head);
     outgoing.end();
   }
 
   /** Resolves when the socket has drained or the response has closed. */
-  #change(): Promise<void> {
+  #drainOrClose(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
     });
@@ -118,13 +118,13 @@ export class SocketTransport implements Transport {
         this.#isReading = true;
       }
     } catch (cause) {
-      throw hungUp(cause);
+      throw disconnectedError(cause);
     } finally {
       this.#isReading = false;
     }
   }
 }
 
-function hungUp(cause?: unknown): OffshoreError {
+function disconnectedError(cause?: unknown): OffshoreError {
   return new OffshoreError('aborted', { reason: 'the peer closed the connection' }, { cause });
 }

@@ -4,7 +4,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../base/errors.ts';
-import { isHostName, learnHostNames } from './host-names.ts';
+import { isAllowedHost, allowHostNames } from './host-names.ts';
 import { refuseWebPages } from './web-pages.ts';
 
 type Headers = Readonly<Record<string, string>>;
@@ -50,7 +50,7 @@ test('DNS rebinding is rejected with a message that explains how to allow the ho
     'Browser requests for host "evil.example" are not allowed. To allow them, start this node with --allowed-hosts=evil.example';
   assert.is(verdict(rebound), expectedMessage);
   assert.is(verdict({ ...rebound, 'accept-encoding': 'identity', range: 'bytes=0-' }), expectedMessage);
-  learnHostNames(['http://Files.Example.org:7000', 'node.example.net']);
+  allowHostNames(['http://Files.Example.org:7000', 'node.example.net']);
   for (const host of ['files.example.org', 'files.example.org:1', 'NODE.example.net.'])
     assert.is(verdict({ ...browser, host }), 'allowed', host);
 });
@@ -67,15 +67,15 @@ test('clients other than browsers may use any host name', () => {
 });
 
 test('shared links and health checks are exempt', () => {
-  const elsewhere = { ...browser, host: 'files.example.com', origin: 'https://blog.example' };
+  const crossSite = { ...browser, host: 'files.example.com', origin: 'https://blog.example' };
   for (const path of ['/shared/token/film.mp4', '/healthz', '/readyz', '/version'])
-    assert.is(verdict(elsewhere, { path }), 'allowed', path);
+    assert.is(verdict(crossSite, { path }), 'allowed', path);
   for (const path of ['/metrics', '/v1/logs', '/sharedness'])
-    assert.is.not(verdict(elsewhere, { path }), 'allowed', path);
+    assert.is.not(verdict(crossSite, { path }), 'allowed', path);
 });
 
 test('IP addresses, single-label names and local domains are allowed, because an outsider cannot register them', () => {
-  const own = [
+  const localHosts = [
     '127.0.0.1:7001',
     '[::1]:7001',
     '10.0.0.1',
@@ -87,7 +87,7 @@ test('IP addresses, single-label names and local domains are allowed, because an
     'pc.home.arpa',
     'x.internal',
   ];
-  for (const host of own) assert.ok(isHostName(host), host);
+  for (const host of localHosts) assert.ok(isAllowedHost(host), host);
   for (const host of [
     'evil.example',
     '127.0.0.1.evil.example',
@@ -96,7 +96,7 @@ test('IP addresses, single-label names and local domains are allowed, because an
     '1.2.3.4.5',
     '::1.evil.example',
   ])
-    assert.not.ok(isHostName(host), host);
+    assert.not.ok(isAllowedHost(host), host);
 });
 
 test.run();

@@ -9,7 +9,7 @@ import { envName } from '../../config/core/option-table.ts';
 import type { Env } from '../../config/core/parse.ts';
 import { knownFlags, readRoleOptions, type ProcessOptions } from '../../config/core/role-options.ts';
 import type { NodeRole } from '../../model/access.ts';
-import { holdsSecret, type Invitation, invitationString } from '../../model/access-strings.ts';
+import { containsSecret, type Invitation, invitationString } from '../../model/access-strings.ts';
 import { parseNodeUrl } from '../../platform/http-send.ts';
 import { ByteInput, StreamSource } from '../../shell/streams/input.ts';
 import { readPasted } from '../../shell/text/pasted-text.ts';
@@ -23,44 +23,45 @@ export interface NewNode {
   readonly options: ProcessOptions;
 }
 
-const usualPorts: Readonly<Record<NodeRole, number>> = { tracker: 7000, seeder: 7101, gateway: 7200, s3: 7100 };
-const portsTried = 64;
+const defaultPorts: Readonly<Record<NodeRole, number>> = { tracker: 7000, seeder: 7101, gateway: 7200, s3: 7100 };
+const portAttemptsMax = 64;
 
-/** `given`: options of the role, which override the derived ones. Throws `bad-option`. */
-export async function planNewNode(given: readonly string[]): Promise<NewNode> {
-  if (given.some(holdsSecret))
-    throw refusal(
+/** `fromEnvironment`: options of the role, which override the derived ones. Throws `bad-option`. */
+export async function planNewNode(userArguments: readonly string[]): Promise<NewNode> {
+  if (userArguments.some(containsSecret))
+    throw usageError(
       'The invitation cannot be passed as an argument, because ps would show it',
       'Run the command without it, and paste it at the prompt.',
     );
   const invitation = invitationString.parse(await readInvitation());
   if (invitation === undefined)
-    throw refusal(
+    throw usageError(
       'The input must contain exactly one complete invitation',
       'It begins with OFSJ1. Check that you copied all of it.',
     );
   const { role, name, trackers } = invitation;
-  if (role === 'user') throw refusal(`This invitation is for the user ${name}`, 'Use it with: offshore login');
+  if (role === 'user') throw usageError(`This invitation is for the user ${name}`, 'Use it with: offshore login');
   const has = (option: string): boolean =>
-    given.some((word) => word === `--${option}` || word.startsWith(`--${option}=`));
-  const folder = process.getuid?.() === 0 ? `/var/lib/offshore/${name}` : `${homedir()}/.local/share/offshore/${name}`;
+    userArguments.some((word) => word === `--${option}` || word.startsWith(`--${option}=`));
+  const defaultDirectory =
+    process.getuid?.() === 0 ? `/var/lib/offshore/${name}` : `${homedir()}/.local/share/offshore/${name}`;
   const words = [
     `--role=${role}`,
     `--id=${name}`,
     ...(role === 'tracker'
       ? [`--peers=${trackers.map((each) => `${each.name}=${each.url}`).join(',')}`, '--join']
       : [`--trackers=${trackers.map(({ url }) => url).join(',')}`]),
-    ...(has('data') ? [] : [`--data=${folder}`]),
-    ...(has('listen') ? [] : [`--listen=${await freeAddress(trackers[0]?.url ?? '', usualPorts[role])}`]),
-    ...given.map((word, at) => withAbsolutePath(word, given[at - 1] ?? '')),
+    ...(has('data') ? [] : [`--data=${defaultDirectory}`]),
+    ...(has('listen') ? [] : [`--listen=${await freeAddress(trackers[0]?.url ?? '', defaultPorts[role])}`]),
+    ...userArguments.map((word, at) => withAbsolutePath(word, userArguments[at - 1] ?? '')),
   ];
-  const read = readRoleOptions(words, {});
-  if (!read.ok)
-    throw refusal(
-      read.problems.map(({ option, problem }) => `${option} ${problem}`).join('; '),
+  const parsed = readRoleOptions(words, {});
+  if (!parsed.ok)
+    throw usageError(
+      parsed.problems.map(({ option, problem }) => `${option} ${problem}`).join('; '),
       `See: offshore --role=${role} --help`,
     );
-  return { invitation, data: read.value.roles[0]?.options.data ?? folder, words, options: read.value };
+  return { invitation, data: parsed.value.roles[0]?.options.data ?? defaultDirectory, words, options: parsed.value };
 }
 
 /** A service runs in another working directory. */
@@ -82,8 +83,8 @@ export function ignoredVariables({ invitation: { role } }: NewNode, env: Env): r
 }
 
 async function readInvitation(): Promise<string> {
-  const given = process.env['OFFSHORE_INVITE'] ?? '';
-  if (given !== '') return given;
+  const fromEnvironment = process.env['OFFSHORE_INVITE'] ?? '';
+  if (fromEnvironment !== '') return fromEnvironment;
   const source = new StreamSource(process.stdin);
   const isTerminal = process.stdin.isTTY === true;
   const showPrompt = async (prompt: string): Promise<void> => void (isTerminal && process.stderr.write(prompt));
@@ -98,10 +99,10 @@ async function readInvitation(): Promise<string> {
 async function freeAddress(trackerUrl: string, firstPort: number): Promise<string> {
   const tracker = parseNodeUrl(trackerUrl);
   const socket = createSocket(tracker?.host.includes(':') === true ? 'udp6' : 'udp4');
-  const host = await new Promise<string>((found, failed) => {
+  const host = await new Promise<string>((onAddress, reject) => {
     const fail = (): void =>
-      failed(
-        refusal(
+      reject(
+        usageError(
           `This machine cannot reach ${trackerUrl}`,
           'Check the network, or set the address with --listen=ADDRESS:PORT',
         ),
@@ -109,14 +110,14 @@ async function freeAddress(trackerUrl: string, firstPort: number): Promise<strin
     socket
       .once('error', fail)
       .connect(tracker?.port ?? 1, tracker?.host, (error?: Error) =>
-        error === undefined ? found(socket.address().address) : fail(),
+        error === undefined ? onAddress(socket.address().address) : fail(),
       );
   }).finally(() => socket.close());
   let port = firstPort;
-  while (port < firstPort + portsTried && !(await isPortFree(port, host))) port += 1;
+  while (port < firstPort + portAttemptsMax && !(await isPortFree(port, host))) port += 1;
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-function refusal(message: string, hint: string): OffshoreError {
+function usageError(message: string, hint: string): OffshoreError {
   return new OffshoreError('bad-option', { hint }, { message });
 }

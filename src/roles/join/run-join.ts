@@ -6,11 +6,11 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hintOf, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { shellWord } from '../../base/shell-word.ts';
-import { leaveInvitation } from '../access/node-identity.ts';
+import { saveInvitation } from '../access/node-identity.ts';
 import { runDaemon } from '../daemon/daemon.ts';
 import { ownProgram } from '../local-cluster/node-process.ts';
 import { ignoredVariables, type NewNode, planNewNode } from './new-node.ts';
-import { frontOptionsOf, serviceUser, unitName, unitText } from './service-unit.ts';
+import { frontendOptionsOf, serviceUser, unitName, unitText } from './service-unit.ts';
 
 /** `argv` begins with `join` or `service`. */
 export async function runJoin([command = '', ...argv]: readonly string[]): Promise<number> {
@@ -38,15 +38,15 @@ export async function runJoin([command = '', ...argv]: readonly string[]): Promi
   }
 }
 
-async function plan(command: string, given: readonly string[]): Promise<NewNode> {
-  const node = await planNewNode(given);
+async function plan(command: string, userArguments: readonly string[]): Promise<NewNode> {
+  const node = await planNewNode(userArguments);
   for (const warning of ignoredVariables(node, process.env))
     process.stderr.write(`offshore: ${command}: warning: ${warning}\n`);
   return node;
 }
 
 function join({ invitation, data, words, options }: NewNode): Promise<number> {
-  leaveInvitation(data, invitation);
+  saveInvitation(data, invitation);
   process.stderr.write(
     `To start this node again: offshore ${words.map(shellWord).join(' ')}\n${nextStep({ invitation, options })}`,
   );
@@ -74,7 +74,7 @@ function addService(node: NewNode): void {
     );
   }
   prepareFiles(node);
-  leaveInvitation(node.data, node.invitation);
+  saveInvitation(node.data, node.invitation);
   run('chown', `${serviceUser}:${serviceUser}`, '--', node.data, `${node.data}/invitation`);
   writeFileSync(path, unitText(node, program));
   run('systemctl', 'daemon-reload');
@@ -87,7 +87,7 @@ function addService(node: NewNode): void {
 
 /** The service's user must be able to read the certificate and append to the access log. */
 function prepareFiles({ options }: NewNode): void {
-  const { certificate, accessLog } = frontOptionsOf(options);
+  const { certificate, accessLog } = frontendOptionsOf(options);
   for (const path of certificate === undefined ? [] : [certificate.chain, certificate.key]) {
     if (spawnSync('runuser', ['-u', serviceUser, '--', 'test', '-r', path]).status === 0) continue;
     const hint = `Give the user ${serviceUser} read access to the file and its parent directories.`;

@@ -6,7 +6,7 @@ import type { NewNode } from './new-node.ts';
 
 export const serviceUser = 'offshore';
 
-const limitsOfService = [
+const hardeningOptions = [
   'NoNewPrivileges=yes',
   'ProtectSystem=strict',
   'ProtectHome=read-only',
@@ -38,7 +38,7 @@ export function unitText(
   { invitation: { role, name }, data, words, options }: NewNode,
   program: readonly string[],
 ): string {
-  const { accessLog } = frontOptionsOf(options);
+  const { accessLog } = frontendOptionsOf(options);
   const writable = [data, ...(accessLog === undefined ? [] : [dirname(accessLog)])].map(quoted).join(' ');
   const hasLowPort = options.roles.some(({ options: { listen } }) => listen.port > 0 && listen.port < 1024);
   const capabilities = hasLowPort ? 'CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE' : '';
@@ -64,7 +64,7 @@ User=${serviceUser}
 Group=${serviceUser}
 UMask=0027
 CapabilityBoundingSet=${capabilities}
-${limitsOfService.join('\n')}
+${hardeningOptions.join('\n')}
 
 [Install]
 WantedBy=multi-user.target
@@ -72,7 +72,7 @@ WantedBy=multi-user.target
 }
 
 /** Empty for a tracker or a seeder. */
-export function frontOptionsOf({ roles: [first] }: ProcessOptions): Partial<GatewayOptions> {
+export function frontendOptionsOf({ roles: [first] }: ProcessOptions): Partial<GatewayOptions> {
   return first?.role === 'gateway' || first?.role === 's3' ? first.options : {};
 }
 

@@ -3,13 +3,17 @@
 import { ClusterSettings } from '../../client/admin/settings-admin.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
-interface Move {
+interface GatewayChange {
   /** URLs of the gateways that were stopped. A `gateway` setting that points elsewhere is left unchanged. */
   readonly from: readonly string[];
   readonly to: string | undefined;
 }
 
-export async function moveLinks({ from, to }: Move, trackers: TrackerClient, signal: AbortSignal): Promise<void> {
+export async function updateGatewaySetting(
+  { from, to }: GatewayChange,
+  trackers: TrackerClient,
+  signal: AbortSignal,
+): Promise<void> {
   const settings = new ClusterSettings({ trackers });
   const gateway = (await settings.list(signal)).find(({ name }) => name === 'gateway');
   if (gateway === undefined || !from.includes(gateway.value)) return;

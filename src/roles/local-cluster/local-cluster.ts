@@ -8,7 +8,7 @@ import type { NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
 import { processOf, readClusterFile, withClusterLock, writeClusterFile, type ClusterFile, type ClusterNode } from './cluster-file.ts';
-import { moveLinks } from './links-move.ts';
+import { updateGatewaySetting } from './links-move.ts';
 import { isPortFree, logTail, putAside, signalProcess, startProcess, waitForEnd } from './node-process.ts';
 import { probeNode, type Readiness } from './probe-node.ts';
 import { whyEnded } from './node-end.ts';
@@ -16,15 +16,15 @@ import { argumentsOf, planLaterNode, planNodes, settleShape, urlsOf, type Cluste
 import type { Send } from '../../protocol/send.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import type { ClusterSecret } from '../../security/cluster-secret.ts';
-import { toBearer, drawKeyPair, hashOfSecret } from '../../security/key-pair.ts';
+import { toBearer, generateAccessKey, hashOfSecret } from '../../security/key-pair.ts';
 import { clientSend } from '../access/client-send.ts';
-import type { KeptKeys } from '../access/kept-keys.ts';
-import { firstTrust, PeerList } from '../access/peer-list.ts';
-import { drawIfNew, equip, keepRootKey, newestSecret, secretOf, isClosed } from './node-keys.ts';
+import type { SavedKeys } from '../access/kept-keys.ts';
+import { initialTrust, PeerList } from '../access/peer-list.ts';
+import { generateSecretIfNew, provisionCredentials, storeRootKey, newestSecret, secretOf, isClosed } from './node-keys.ts';
 import { type AddKeyRequest, addKeyAnswer } from '../../protocol/access-api.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
-import { isFront } from '../../model/access.ts';
+import { isFrontendRole } from '../../model/access.ts';
 
 export interface LocalClusterDeps {
   readonly clock: Clock;
@@ -33,7 +33,7 @@ export interface LocalClusterDeps {
   /** node and the program's file. */
   readonly program: readonly string[];
   /** Where the shell of this user finds its keys. */
-  readonly keys: KeptKeys;
+  readonly keys: SavedKeys;
   /** One line of progress for a person. */
   readonly say: (line: string) => void;
 }
@@ -77,7 +77,7 @@ export class LocalCluster {
         // Before a restore puts the trackers' folders aside.
         const known = (how.kind === 'restore' ? newestSecret : secretOf)(taking(existing?.nodes ?? planned));
         if (access === 'open' && known !== undefined) throw new OffshoreError('bad-option', {}, { message: '--open requires a new cluster, but this one already has a secret. To open it: offshore secure off' });
-        const secret = known ?? (access === 'closed' && how.kind === 'again' ? drawIfNew([...planned, ...existing?.nodes ?? []]) : undefined);
+        const secret = known ?? (access === 'closed' && how.kind === 'again' ? generateSecretIfNew([...planned, ...existing?.nodes ?? []]) : undefined);
         const shape = await this.#withRoomForS3(wanted, { asked, secret }, existing?.nodes ?? []);
         planned = this.#plan(shape, asked);
         const nodes = this.#nodesOf(planned, existing?.nodes ?? [], how);
@@ -87,7 +87,7 @@ export class LocalCluster {
       await this.#waitUntilReady(taking(file.nodes), timeoutMs, signal);
       await this.#giveRootOwnKey(file, signal);
       const to = file.nodes.find(({ role }) => role === 'gateway')?.url;
-      if (leftOut.length > 0) await this.#asRoot(file, (trackers) => moveLinks({ from: leftOut, to }, trackers, signal));
+      if (leftOut.length > 0) await this.#asRoot(file, (trackers) => updateGatewaySetting({ from: leftOut, to }, trackers, signal));
       return { file: this.#mustRead(), started };
     } catch (error) {
       if (started.length > 0) {
@@ -189,7 +189,7 @@ export class LocalCluster {
 
   /** Ends gateways and S3 roles that are not wanted any more; answers the URLs of the gateways. */
   async #endSurplus(present: readonly ClusterNode[], wanted: readonly ClusterNode[], signal: AbortSignal): Promise<readonly string[]> {
-    const fronts = present.filter((node) => isFront(node.role) && !wanted.some(({ name }) => name === node.name));
+    const fronts = present.filter((node) => isFrontendRole(node.role) && !wanted.some(({ name }) => name === node.name));
     await Promise.all(fronts.map((node) => this.#endOne(node, 'SIGTERM', signal)));
     const surplus = fronts.filter(({ role }) => role === 'gateway');
     if (surplus.length > 0) this.#deps.say(`removed gateways: ${surplus.map(({ name }) => name).join(', ')}. Links that point to them no longer work`);
@@ -199,7 +199,7 @@ export class LocalCluster {
   /** Those planned, and those that came later. A restored cluster has its founding trackers only, and they begin anew. */
   #nodesOf(planned: readonly ClusterNode[], present: readonly ClusterNode[], how: StartMode): readonly ClusterNode[] {
     const known = planned.map((node) => ({ ...present.find((each) => each.name === node.name) ?? node, ...(node.capacityBytes === undefined ? {} : { capacityBytes: node.capacityBytes }) }));
-    const later = present.filter((node) => !isFront(node.role) && !planned.some((each) => each.name === node.name));
+    const later = present.filter((node) => !isFrontendRole(node.role) && !planned.some((each) => each.name === node.name));
     if (how.kind !== 'restore') return [...known, ...later];
     const trackers = [...known, ...later].filter((node) => node.role === 'tracker');
     for (const tracker of trackers) mustNotRun(tracker);
@@ -211,8 +211,8 @@ export class LocalCluster {
   #keepKey({ trackerUrls, nodes }: ClusterFile, secret: ClusterSecret | undefined, how: StartMode): void {
     const { keys, say } = this.#deps;
     try {
-      if (secret === undefined) keys.release(trackerUrls);
-      else if (isClosed(nodes)) keepRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'go' : 'stay');
+      if (secret === undefined) keys.removeAddresses(trackerUrls);
+      else if (isClosed(nodes)) storeRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'go' : 'stay');
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
       if (secret !== undefined) say(`cannot save root's key (${error.message}); to use it, set OFFSHORE_DISKS=${this.#dir}`);
@@ -225,10 +225,10 @@ export class LocalCluster {
     try {
       const kept = keys.forTrackers(file.trackerUrls)?.credential;
       if (kept === undefined || kept.id !== secretOf(taking(file.nodes))?.firstKey().id) return;
-      const pair = drawKeyPair();
+      const pair = generateAccessKey();
       const request: AddKeyRequest = { key: { id: pair.id, hash: hashOfSecret(pair.secret) }, name: 'cluster up', use: 'files', scopes: [] };
       await this.#asRoot(file, (trackers) => trackers.ask('addKey', request, addKeyAnswer, signal));
-      keys.keep({ ...kept, ...pair });
+      keys.save({ ...kept, ...pair });
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
     }
@@ -237,7 +237,7 @@ export class LocalCluster {
   async #asRoot<Result>({ trackerUrls: trackers, nodes }: ClusterFile, ask: (client: TrackerClient) => Promise<Result>): Promise<Result> {
     const secret = secretOf(taking(nodes));
     const credential = secret && { [headerNames.key]: toBearer(secret.firstKey()) };
-    const send = secret && credential && clientSend({ trackers, credential }, { ...this.#deps, plain: this.#deps.send, list: new PeerList(firstTrust(secret.authority, 'closed')) });
+    const send = secret && credential && clientSend({ trackers, credential }, { ...this.#deps, plain: this.#deps.send, list: new PeerList(initialTrust(secret.authority, 'closed')) });
     const client = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...this.#deps, send: send ?? this.#deps.send, identity: new ClusterIdentity() });
     return ask(client).finally(() => send?.close());
   }
@@ -276,7 +276,7 @@ export class LocalCluster {
     }
     let current = file;
     writeClusterFile(current);
-    if (secret !== undefined) equip(how.kind === 'restore' ? taking(file.nodes) : wanted, { nodes: taking(file.nodes), secret }, how.kind === 'restore' ? 'all' : 'keyless');
+    if (secret !== undefined) provisionCredentials(how.kind === 'restore' ? taking(file.nodes) : wanted, { nodes: taking(file.nodes), secret }, how.kind === 'restore' ? 'all' : 'keyless');
     this.#keepKey(file, secret, how);
     for (const node of wanted) {
       const { pid, startTime } = await startProcess({ program: this.#deps.program, args: argumentsOf(node, file.nodes, how, secret === undefined ? 'keyless' : 'with-keys'), log: node.log });

@@ -7,12 +7,12 @@ import type { NodeRole } from '../../model/access.ts';
 import type { Credential } from '../../model/access-strings.ts';
 import { listPrivate } from '../../platform/private-files.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
-import type { KeptKeys } from '../access/kept-keys.ts';
-import { hasNodeKey, leaveInvitation } from '../access/node-identity.ts';
-import { SecretFolder } from '../access/secret-folder.ts';
+import type { SavedKeys } from '../access/kept-keys.ts';
+import { hasNodeKey, saveInvitation } from '../access/node-identity.ts';
+import { SecretStore } from '../access/secret-folder.ts';
 import { readClusterFile } from './cluster-file.ts';
 
-export interface NodeFolder {
+export interface NodeDirectory {
   readonly role: NodeRole;
   readonly name: string;
   readonly url: string;
@@ -23,43 +23,43 @@ export interface NodeFolder {
  * The newest secret on any tracker. Undefined if the cluster has none, or while its owner is still copying the first
  * secret to the trackers by hand.
  */
-export function secretOf(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
-  const isWaiting = ({ role, data }: NodeFolder): boolean =>
-    role === 'tracker' && new SecretFolder(data).newest === undefined && hasData(data) && !hasNodeKey(data);
+export function secretOf(nodes: readonly NodeDirectory[]): ClusterSecret | undefined {
+  const isWaiting = ({ role, data }: NodeDirectory): boolean =>
+    role === 'tracker' && new SecretStore(data).newest === undefined && hasData(data) && !hasNodeKey(data);
   return nodes.some(isWaiting) ? undefined : newestSecret(nodes);
 }
 
 /**
  * For a restore, where every tracker starts empty: the owner needs to write the saved secret into only one directory.
  */
-export function newestSecret(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
+export function newestSecret(nodes: readonly NodeDirectory[]): ClusterSecret | undefined {
   return nodes
-    .flatMap(({ role, data }) => (role === 'tracker' ? (new SecretFolder(data).newest ?? []) : []))
+    .flatMap(({ role, data }) => (role === 'tracker' ? (new SecretStore(data).newest ?? []) : []))
     .sort((left, right) => left.authority.number - right.authority.number)
     .at(-1);
 }
 
-export function drawIfNew(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
-  return nodes.some(({ data }) => hasData(data)) ? undefined : ClusterSecret.draw(1);
+export function generateSecretIfNew(nodes: readonly NodeDirectory[]): ClusterSecret | undefined {
+  return nodes.some(({ data }) => hasData(data)) ? undefined : ClusterSecret.generate(1);
 }
 
 /**
  * Prepares nodes that are about to start. `all` also invites nodes that have keys, because the backup that the trackers
  * are restored from may not list them.
  */
-export function equip(
-  starting: readonly NodeFolder[],
-  cluster: { readonly nodes: readonly NodeFolder[]; readonly secret: ClusterSecret },
+export function provisionCredentials(
+  starting: readonly NodeDirectory[],
+  cluster: { readonly nodes: readonly NodeDirectory[]; readonly secret: ClusterSecret },
   invited: 'keyless' | 'all',
 ): void {
   const { secret } = cluster;
   const trackers = cluster.nodes.filter(({ role }) => role === 'tracker').map(({ name, url }) => ({ name, url }));
   for (const { role, name, data } of starting) {
     // A tracker that has data but has lost its secret must report that itself.
-    if (role === 'tracker' && !hasData(data)) new SecretFolder(data).settle(secret);
-    const isDue = invited === 'all' || !hasNodeKey(data) || existsSync(`${data}/invitation`);
-    if (role !== 'tracker' && isDue)
-      leaveInvitation(data, {
+    if (role === 'tracker' && !hasData(data)) new SecretStore(data).commit(secret);
+    const needsInvitation = invited === 'all' || !hasNodeKey(data) || existsSync(`${data}/invitation`);
+    if (role !== 'tracker' && needsInvitation)
+      saveInvitation(data, {
         role,
         name,
         trackers,
@@ -74,14 +74,14 @@ export function firstKeyOf(secret: ClusterSecret, trackers: readonly string[]): 
 }
 
 /** The shell uses root's key for this cluster, unless its user has logged in with another key. */
-export function keepRootKey(
-  keys: KeptKeys,
+export function storeRootKey(
+  keys: SavedKeys,
   secret: ClusterSecret,
   trackers: readonly string[],
-  others: 'stay' | 'go',
+  otherKeys: 'stay' | 'go',
 ): void {
-  const kept = keys.all().find(({ credential }) => credential.authority.key === secret.authority.key)?.credential;
-  keys.keep(kept === undefined || others === 'go' ? firstKeyOf(secret, trackers) : { ...kept, trackers });
+  const stored = keys.all().find(({ credential }) => credential.authority.key === secret.authority.key)?.credential;
+  keys.save(stored === undefined || otherKeys === 'go' ? firstKeyOf(secret, trackers) : { ...stored, trackers });
 }
 
 /** Undefined if this directory holds a different cluster, or an open one. */
@@ -95,11 +95,11 @@ export function firstKeyOfLocal(dir: string, trackers: readonly string[]): Crede
  * Also true for a cluster that is about to be created closed. False while an owner adds a secret to an open cluster,
  * because the trackers know no key yet.
  */
-export function isClosed(nodes: readonly NodeFolder[]): boolean {
+export function isClosed(nodes: readonly NodeDirectory[]): boolean {
   const trackers = nodes.filter(({ role }) => role === 'tracker');
   return trackers.some(({ data }) => existsSync(`${data}/closed`)) || !trackers.some(({ data }) => hasData(data));
 }
 
-function hasData(folder: string): boolean {
-  return listPrivate(folder).some((name) => !['secrets', 'invitation', 'lost+found'].includes(name));
+function hasData(directory: string): boolean {
+  return listPrivate(directory).some((name) => !['secrets', 'invitation', 'lost+found'].includes(name));
 }

@@ -3,7 +3,7 @@
 import { OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
 import { toBaseUrl } from '../../config/core/address.ts';
-import { isFront } from '../../model/access.ts';
+import { isFrontendRole } from '../../model/access.ts';
 
 export interface ClusterShape {
   /** Absent: 127.0.0.1. */
@@ -94,7 +94,7 @@ export type StartMode = { readonly kind: 'again' | 'join' } | { readonly kind: '
 export function argumentsOf(node: PlannedNode, all: readonly PlannedNode[], how: StartMode = { kind: 'again' }, keys: 'with-keys' | 'keyless' = 'keyless'): string[] {
   const trackers = all.filter((each) => each.role === 'tracker');
   const address = [`--role=${node.role}`, `--id=${node.name}`, `--listen=${node.url.slice('http://'.length)}`];
-  if (isFront(node.role)) return [...address, `--trackers=${urlsOf(trackers).join(',')}`, ...(keys === 'keyless' ? [] : [`--data=${node.data}`])];
+  if (isFrontendRole(node.role)) return [...address, `--trackers=${urlsOf(trackers).join(',')}`, ...(keys === 'keyless' ? [] : [`--data=${node.data}`])];
   const common = [...address, `--data=${node.data}`];
   if (node.role === 'seeder') return [...common, `--trackers=${urlsOf(trackers).join(',')}`, `--host=${node.name}`, ...(node.capacityBytes === undefined ? [] : [`--capacity=${node.capacityBytes}`])];
   const joins = how.kind === 'join' || node.fate === 'later';

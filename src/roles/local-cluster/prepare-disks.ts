@@ -5,8 +5,8 @@
 import { trackerTable } from '../../config/core/option-table.ts';
 import { nodeRoles } from '../../model/access.ts';
 import { listPrivate } from '../../platform/private-files.ts';
-import { ownKeys } from '../shell/find-key.ts';
-import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
+import { userKeyStore } from '../shell/find-key.ts';
+import { generateSecretIfNew, provisionCredentials, storeRootKey, secretOf } from './node-keys.ts';
 
 const usage =
   'usage: OFFSHORE_PEERS=NAME=URL,… offshore prepare-disks DIR\nDIR must contain a directory for each node: tracker-1, seeder-1, gateway-1, …\n';
@@ -24,11 +24,11 @@ export function prepareDisks([dir, ...more]: readonly string[]): number {
       ? []
       : [{ role, name, url: url ?? '', data: `${dir}/${name}` }];
   });
-  const secret = secretOf(nodes) ?? drawIfNew(nodes);
+  const secret = secretOf(nodes) ?? generateSecretIfNew(nodes);
   if (secret === undefined) return 0;
-  equip(nodes, { nodes, secret }, 'keyless');
-  keepRootKey(
-    ownKeys(process.env),
+  provisionCredentials(nodes, { nodes, secret }, 'keyless');
+  storeRootKey(
+    userKeyStore(process.env),
     secret,
     peers.value.map(({ url }) => url),
     'stay',

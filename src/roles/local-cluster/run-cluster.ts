@@ -16,7 +16,7 @@ import { variableWarnings } from '../variable-warnings.ts';
 import { LocalCluster, type BroughtUp, type NodeState } from './local-cluster.ts';
 import { ownProgram } from './node-process.ts';
 import type { ClusterShape } from './plan.ts';
-import { ownKeys } from '../shell/find-key.ts';
+import { userKeyStore } from '../shell/find-key.ts';
 
 const verbs = ['up', 'down', 'status', 'kill', 'stop', 'start'] as const;
 type Verb = (typeof verbs)[number];
@@ -38,7 +38,7 @@ export async function runCluster(argv: readonly string[]): Promise<number> {
   const off = onStopSignals({ first: () => interrupt.abort(), again: () => process.exit(exitInterrupted) });
   const send = httpSend({}, { clock: nodeClock });
   const cluster = new LocalCluster(resolve(read.values.dir), {
-    clock: nodeClock, send, rng: nodeRng(), program: ownProgram(), keys: ownKeys(process.env), say: (line) => process.stderr.write(`${line}\n`),
+    clock: nodeClock, send, rng: nodeRng(), program: ownProgram(), keys: userKeyStore(process.env), say: (line) => process.stderr.write(`${line}\n`),
   });
   try {
     return await runVerb(read, cluster, interrupt.signal);

@@ -1,21 +1,21 @@
 // Caches the key lookups that a tracker answered from one version of its state (docs/decisions/0298). An entry may be
 // used only after a tracker has confirmed, for the request at hand, that this version is still current.
 
-import { registerSpareMemory } from '../../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../../async/spare-memory.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { S3PlacesQuery } from '../../protocol/s3-api.ts';
-import type { FoundPlace } from '../../s3/cluster.ts';
+import type { KeyLookup } from '../../s3/cluster.ts';
 
-export class PlaceCache {
+export class KeyLookupCache {
   readonly #bytesMax: number;
   /** A lookup depends on the caller's permissions, so callers never share entries. */
-  #byCaller = new WeakMap<object, Map<string, FoundPlace>>();
+  #byCaller = new WeakMap<object, Map<string, KeyLookup>>();
   #bytes = 0;
   #stateTag = '';
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
-    registerSpareMemory(this);
+    registerReclaimableMemory(this);
   }
 
   /** Identifies the state that all entries were read from. */
@@ -23,9 +23,9 @@ export class PlaceCache {
     return this.#stateTag;
   }
 
-  get(caller: object, query: S3PlacesQuery): FoundPlace | undefined {
-    const place = this.#byCaller.get(caller)?.get(nameOf(query));
-    return query.open === true && place?.content === undefined ? undefined : place;
+  get(caller: object, query: S3PlacesQuery): KeyLookup | undefined {
+    const lookup = this.#byCaller.get(caller)?.get(cacheKeyOf(query));
+    return query.open === true && lookup?.content === undefined ? undefined : lookup;
   }
 
   /** Evicts all entries if the state has changed. Returns whether it is unchanged. */
@@ -36,16 +36,16 @@ export class PlaceCache {
     return false;
   }
 
-  /** `place` must be from the state `stateTag`. A full cache is cleared. */
-  set(caller: object, query: S3PlacesQuery, place: FoundPlace): void {
-    const name = nameOf(query);
-    const bytes = 2 * name.length + estimateBytes(place);
+  /** `lookup` must be from the state `stateTag`. A full cache is cleared. */
+  set(caller: object, query: S3PlacesQuery, lookup: KeyLookup): void {
+    const name = cacheKeyOf(query);
+    const bytes = 2 * name.length + estimateBytes(lookup);
     if (bytes > this.#bytesMax) return;
     if (this.#bytes + bytes > this.#bytesMax) this.releaseMemory();
     this.#bytes += bytes;
-    const places = this.#byCaller.get(caller);
-    if (places === undefined) this.#byCaller.set(caller, new Map([[name, place]]));
-    else places.set(name, place);
+    const lookups = this.#byCaller.get(caller);
+    if (lookups === undefined) this.#byCaller.set(caller, new Map([[name, lookup]]));
+    else lookups.set(name, lookup);
   }
 
   releaseMemory(): void {
@@ -55,13 +55,13 @@ export class PlaceCache {
 }
 
 /** Neither a bucket name nor a version id contains a slash. */
-function nameOf({ bucket, version = '', key = '' }: S3PlacesQuery): string {
+function cacheKeyOf({ bucket, version = '', key = '' }: S3PlacesQuery): string {
   return `${bucket}/${version}/${key}`;
 }
 
 const objectBytes = 200;
 
-function estimateBytes({ bucket, way, olderWay, older, content, scopes = [], user }: FoundPlace): number {
+function estimateBytes({ bucket, way, olderWay, older, content, scopes = [], user }: KeyLookup): number {
   let bytes = 2 * objectBytes + nodeBytes(bucket) + 8 * (user?.groups.length ?? 0);
   for (const node of way) bytes += nodeBytes(node);
   for (const node of olderWay) bytes += nodeBytes(node);

@@ -14,9 +14,9 @@ import { S3Service } from '../../s3/s3-service.ts';
 import { NodeAccess } from '../access/node-access.ts';
 import { NodeIdentity } from '../access/node-identity.ts';
 import { AccessLog } from '../gateway/access-log.ts';
-import { OwnerCertificate } from '../gateway/owner-certificate.ts';
+import { CustomCertificate } from '../gateway/owner-certificate.ts';
 import { createApi } from '../http/api.ts';
-import { frameListener, frameServerOptions } from '../http/frame-listener.ts';
+import { pipelineListener, pipelineServerOptions } from '../http/frame-listener.ts';
 import { mountNodeRoutes } from '../http/node-routes.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
@@ -25,7 +25,7 @@ import { ClusterForS3 } from './s3-cluster.ts';
 export async function runS3(options: S3Options, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log } = deps;
   const { id: name, data, invitation, domain } = options;
-  const identity = NodeIdentity.open({ folder: data, role: 's3', name, invitation }, deps);
+  const identity = NodeIdentity.open({ directory: data, role: 's3', name, invitation }, deps);
   if (identity === undefined) {
     const hint = `As root, run \`offshore invite s3 ${name}\`. If the cluster has no users yet, run \`offshore secure\` first.`;
     throw new OffshoreError('invitation-refused', { hint }, { message: 'An S3 role requires an invitation' });
@@ -58,7 +58,7 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
     ],
   });
   const service = new S3Service({ domain }, { ...deps, cluster });
-  const first = frameListener((incoming) => (isForNode(incoming, domain) ? undefined : service), {
+  const first = pipelineListener((incoming) => (isForNode(incoming, domain) ? undefined : service), {
     ...deps,
     accessLog,
     onBug: fail,
@@ -66,19 +66,19 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   const tls =
     options.certificate === undefined
       ? identity.serverTls
-      : new OwnerCertificate(options.certificate, { ...deps, identity });
+      : new CustomCertificate(options.certificate, { ...deps, identity });
   const server = lifecycle.own(
     'http',
-    await startHttpServer({ ...options.listen, ...frameServerOptions, app, first, tls }, { clock }),
+    await startHttpServer({ ...options.listen, ...pipelineServerOptions, app, first, tls }, { clock }),
     (each) => each.close(),
   );
   log.info('role.listening', { role: 's3', url: server.url });
   const startMs = clock.monotonicMs();
-  const { entered, failed } = access.run({ incarnation: '', url: options.advertise });
+  const { joined, failed } = access.run({ incarnation: '', url: options.advertise });
   return {
     name,
     url: options.advertise,
-    ready: entered.then(
+    ready: joined.then(
       () => log.info('role.ready', { role: 's3', ms: Math.round(clock.monotonicMs() - startMs) }),
       () => undefined,
     ),

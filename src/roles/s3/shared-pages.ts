@@ -16,7 +16,7 @@ import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
 const rowBytes = Math.floor(limits.sharedCallBytesMax / pageRowsMax);
 
-export class SharedPages {
+export class ListingBatcher {
   readonly #trackers: TrackerClient;
   readonly #route: SharedRoute<S3KeysQuery, S3KeysAnswer>;
 

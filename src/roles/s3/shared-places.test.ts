@@ -4,31 +4,31 @@ import type { InferOutput } from 'valibot';
 import { MiB } from '../../base/limits.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import type { s3PlacesRequest } from '../../protocol/s3-api.ts';
-import { PlaceCache } from './place-cache.ts';
-import { SharedPlaces } from './shared-places.ts';
+import { KeyLookupCache } from './place-cache.ts';
+import { KeyLookupBatcher } from './shared-places.ts';
 
 const { signal } = new AbortController();
 
 /** A fake tracker that labels each result with its key and state tag, and records the keys that it looks up. */
 function setUp(cacheBytes = MiB) {
-  const cache = new PlaceCache(cacheBytes);
+  const cache = new KeyLookupCache(cacheBytes);
   const tracker = { stateTag: 'one', lookedUp: [] as unknown[], beforeResponse: (): void => undefined };
   const query = async (_route: string, { places, cached }: InferOutput<typeof s3PlacesRequest>) => {
     const { stateTag } = tracker;
-    const wanted = cached?.stateTag === stateTag ? places.slice(0, cached.from) : places;
-    tracker.lookedUp.push(...wanted.map(({ key }) => key));
+    const misses = cached?.stateTag === stateTag ? places.slice(0, cached.from) : places;
+    tracker.lookedUp.push(...misses.map(({ key }) => key));
     tracker.beforeResponse();
-    const results = wanted.map(({ key, open }) => {
+    const results = misses.map(({ key, open }) => {
       const content = open && { kind: 'inline', base64: '' };
       return { value: { storageClass: `${key} ${stateTag}`, bucket: 0, way: [], content } };
     });
     return { common: {}, stateTag, nodes: [{}], results };
   };
   const newCaller = () => {
-    const places = new SharedPlaces({ trackers: { query } as never, clock: nodeClock, cache });
-    return (keys: string, more = {}) =>
+    const places = new KeyLookupBatcher({ trackers: { query } as never, clock: nodeClock, cache });
+    return (keys: string, overrides = {}) =>
       Promise.all(
-        [...keys].map(async (key) => (await places.find({ bucket: 'b', key, ...more }, signal)).storageClass),
+        [...keys].map(async (key) => (await places.find({ bucket: 'b', key, ...overrides }, signal)).storageClass),
       );
   };
   cache.revalidate(tracker.stateTag);
@@ -53,7 +53,7 @@ test('a lookup is not reused for another caller, bucket or version, or for conte
   const { tracker, find, newCaller } = setUp();
   await find('a');
   await newCaller()('a');
-  for (const more of [{ bucket: 'other' }, { version: 'null' }, { open: true }]) await find('a', more);
+  for (const overrides of [{ bucket: 'other' }, { version: 'null' }, { open: true }]) await find('a', overrides);
   assert.is(tracker.lookedUp.length, 5);
 });
 

@@ -10,48 +10,48 @@ import type { NodeInfo } from '../../model/node-info.ts';
 import { type S3PlacesAnswer, type S3PlacesQuery, s3Place, s3PlacesAnswer } from '../../protocol/s3-api.ts';
 import type { SharedResult } from '../../protocol/shared-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { FoundPlace } from '../../s3/cluster.ts';
-import type { PlaceCache } from './place-cache.ts';
+import type { KeyLookup } from '../../s3/cluster.ts';
+import type { KeyLookupCache } from './place-cache.ts';
 
-interface SharedPlacesDeps {
+interface KeyLookupBatcherDeps {
   readonly trackers: Pick<TrackerClient, 'query' | 'read'>;
   readonly clock: Clock;
-  readonly cache: PlaceCache;
+  readonly cache: KeyLookupCache;
 }
 
-export class SharedPlaces {
-  readonly #deps: SharedPlacesDeps;
-  readonly #route: SharedRoute<S3PlacesQuery, FoundPlace>;
+export class KeyLookupBatcher {
+  readonly #deps: KeyLookupBatcherDeps;
+  readonly #route: SharedRoute<S3PlacesQuery, KeyLookup>;
 
-  constructor(deps: SharedPlacesDeps) {
+  constructor(deps: KeyLookupBatcherDeps) {
     this.#deps = deps;
-    this.#route = new SharedRoute<S3PlacesQuery, FoundPlace>(
+    this.#route = new SharedRoute<S3PlacesQuery, KeyLookup>(
       { itemsMax: limits.sharedReadsMax, bytesOf: ({ key = '' }) => 3 * key.length },
       { clock: deps.clock, call: (queries, signal) => this.#findAll(queries, signal) },
     );
   }
 
-  async find(query: S3PlacesQuery, signal: AbortSignal): Promise<FoundPlace> {
+  async find(query: S3PlacesQuery, signal: AbortSignal): Promise<KeyLookup> {
     return (
       (await this.#route.read(query, signal)) ??
       this.#deps.trackers.read('s3Place', { ...query, open: undefined }, s3Place, signal)
     );
   }
 
-  async #findAll(queries: readonly S3PlacesQuery[], signal: AbortSignal): Promise<readonly SharedResult<FoundPlace>[]> {
+  async #findAll(queries: readonly S3PlacesQuery[], signal: AbortSignal): Promise<readonly SharedResult<KeyLookup>[]> {
     const { trackers, cache } = this.#deps;
     const { stateTag } = cache;
     const lookups = queries.map((query, at) => ({ query, at, place: cache.get(this, query) }));
     const misses = lookups.filter(({ place }) => place === undefined);
     const sent = misses.concat(lookups.filter(({ place }) => place !== undefined));
     const request = { places: sent.map(({ query }) => query), cached: { stateTag, from: misses.length } };
-    const answer = await trackers.query('s3Places', request, s3PlacesAnswer, signal);
-    const fresh = unpacked(answer);
-    const expected = answer.stateTag === stateTag ? misses.length : sent.length;
+    const response = await trackers.query('s3Places', request, s3PlacesAnswer, signal);
+    const fresh = unpackResults(response);
+    const expected = response.stateTag === stateTag ? misses.length : sent.length;
     if (fresh.length !== expected) throw new OffshoreError('bad-answer', { results: fresh.length, expected });
     // While the state changes between any two calls, entries would be evicted before their first use.
-    const isStable = cache.revalidate(answer.stateTag);
-    const results = new Array<SharedResult<FoundPlace>>(sent.length);
+    const isStable = cache.revalidate(response.stateTag);
+    const results = new Array<SharedResult<KeyLookup>>(sent.length);
     sent.forEach(({ query, at, place }, position) => {
       const result = fresh[position];
       if (isStable && result?.value !== undefined) cache.set(this, query, result.value);
@@ -61,7 +61,7 @@ export class SharedPlaces {
   }
 }
 
-function unpacked({ common, nodes, results }: S3PlacesAnswer): readonly SharedResult<FoundPlace>[] {
+function unpackResults({ common, nodes, results }: S3PlacesAnswer): readonly SharedResult<KeyLookup>[] {
   const { index, allOpen, level, scopes, user } = common;
   const nodeAt = (at: number): NodeInfo => {
     const node = nodes[at];
@@ -72,7 +72,7 @@ function unpacked({ common, nodes, results }: S3PlacesAnswer): readonly SharedRe
   return results.map(({ value, error }) => {
     if (value === undefined) return { error };
     const { storageClass, arrivedMs, bucket, way, olderWay = [], older = [], content } = value;
-    const place = {
+    const lookup = {
       index,
       allOpen,
       level,
@@ -86,6 +86,6 @@ function unpacked({ common, nodes, results }: S3PlacesAnswer): readonly SharedRe
       arrivedMs,
       content,
     };
-    return { value: place as FoundPlace };
+    return { value: lookup as KeyLookup };
   });
 }

@@ -5,14 +5,14 @@
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { FeedPage } from '../../model/feed.ts';
-import { type ChunkName, nameText } from './unnamed-chunks.ts';
+import { type ChunkName, formatChunkName } from './unnamed-chunks.ts';
 
-export type Abandonment = 'abandoned' | 'rescued';
+export type AbandonState = 'abandoned' | 'rescued';
 
 export class AbandonedChunks {
   readonly #clock: Clock;
   /** Oldest first. */
-  readonly #marks = new Map<string, { state: Abandonment; readonly untilMs: number }>();
+  readonly #marks = new Map<string, { state: AbandonState; readonly untilMs: number }>();
 
   constructor(deps: { readonly clock: Clock }) {
     this.#clock = deps.clock;
@@ -24,32 +24,32 @@ export class AbandonedChunks {
       if (untilMs > nowMs && this.#marks.size < limits.abandonedChunksMax) break;
       this.#marks.delete(text);
     }
-    this.#marks.delete(nameText(name));
-    this.#marks.set(nameText(name), { state: 'abandoned', untilMs: nowMs + limits.abandonedMsMax });
+    this.#marks.delete(formatChunkName(name));
+    this.#marks.set(formatChunkName(name), { state: 'abandoned', untilMs: nowMs + limits.abandonedMsMax });
   }
 
   /**
    * Call this before the touch reaches the store: a deletion that was queued earlier then makes the touch return false.
    */
   rescue(name: ChunkName): void {
-    const mark = this.#marks.get(nameText(name));
+    const mark = this.#marks.get(formatChunkName(name));
     if (mark !== undefined) mark.state = 'rescued';
   }
 
   isAbandoned(name: ChunkName): boolean {
-    return this.#marks.get(nameText(name))?.state === 'abandoned';
+    return this.#marks.get(formatChunkName(name))?.state === 'abandoned';
   }
 
   /** Clears the mark of each chunk that a file now references. */
-  follow({ events }: FeedPage): void {
+  applyFeed({ events }: FeedPage): void {
     if (this.#marks.size === 0) return;
-    for (const event of events) if (event.liveness === 'live') this.#marks.delete(nameText(event));
+    for (const event of events) if (event.liveness === 'live') this.#marks.delete(formatChunkName(event));
   }
 
   /** For a chunk that the log has condemned. A mark applies to one condemnation. */
-  take(name: ChunkName): Abandonment | undefined {
-    const mark = this.#marks.get(nameText(name));
-    this.#marks.delete(nameText(name));
+  take(name: ChunkName): AbandonState | undefined {
+    const mark = this.#marks.get(formatChunkName(name));
+    this.#marks.delete(formatChunkName(name));
     return mark !== undefined && mark.untilMs > this.#clock.monotonicMs() ? mark.state : undefined;
   }
 }

@@ -32,7 +32,7 @@ const [one, other] = ['one, two, three', 'four, five'].map((text) => nameBytes(n
   ReturnType<typeof nameBytes>,
   ReturnType<typeof nameBytes>,
 ];
-const wanted = [
+const requested = [
   {
     chunk: one.chunk,
     bytes: one.bytes.length,
@@ -49,11 +49,11 @@ test('parts are read from a local copy if there is one, and otherwise from anoth
   const [first, second] = [world.seeder(1), world.seeder(2)];
   await first.store.put([toStore(one, 6)]);
   await second.store.put([toStore(other, 6)]);
-  const bytes = await partsAt(world, first).read(copies3, wanted, never);
+  const bytes = await partsAt(world, first).read(copies3, requested, never);
   assert.is(new TextDecoder().decode(bytes), 'twoonefive');
   assert.is(
     await codeOf(
-      partsAt(world, first).read(copies3, [{ ...wanted[0], parts: [{ offset: 14, bytes: 2 }] } as never], never),
+      partsAt(world, first).read(copies3, [{ ...requested[0], parts: [{ offset: 14, bytes: 2 }] } as never], never),
     ),
     'bad-request',
   );
@@ -74,9 +74,9 @@ test('a chunk is read only once when its files are moved out one at a time', asy
   const chunk = { chunk: one.chunk, bytes: one.bytes.length };
   const move = (offset: number, bytes: number): ReturnType<ChunkParts['bundle']> =>
     parts.bundle(copies3, [{ ...chunk, parts: [{ offset, bytes }] }], to, never);
-  const made = [...(await Promise.all([move(0, 3), move(5, 3)])), await move(10, 5)];
+  const created = [...(await Promise.all([move(0, 3), move(5, 3)])), await move(10, 5)];
   assert.equal(
-    made.map((each) => each.chunk),
+    created.map((each) => each.chunk),
     ['one', 'two', 'three'].map((text) => nameBytes(new TextEncoder().encode(text)).chunk),
   );
   assert.is(reads, 1);
@@ -92,8 +92,8 @@ test('a chunk that is needed in full is not stored again', async () => {
     { offset: 5, bytes: bytes - 5 },
   ];
   const to = { classCode: copies3, known: index(5), stamp: index(7), reach: 'everywhere' } as const;
-  const made = await partsAt(world, first).bundle(copies3, [{ chunk: one.chunk, bytes, parts }], to, never);
-  assert.equal(made, { chunk: one.chunk, bytes });
+  const created = await partsAt(world, first).bundle(copies3, [{ chunk: one.chunk, bytes, parts }], to, never);
+  assert.equal(created, { chunk: one.chunk, bytes });
   assert.is(first.store.lookup(keyOf(one))?.stamp, 6);
 });
 
@@ -103,12 +103,12 @@ test('a new chunk is stored on every seeder of its partition, even if a seeder o
   await first.store.put([toStore(one, 6)]);
   await others[0]?.store.put([toStore(other, 6)]);
   const to = { classCode: copies3, known: index(5), stamp: index(7), reach: 'everywhere' } as const;
-  for (const maker of [first, others[1] as WorldSeeder]) {
-    const made = await partsAt(world, maker)
-      .bundle(copies3, wanted, to, never)
+  for (const builder of [first, others[1] as WorldSeeder]) {
+    const created = await partsAt(world, builder)
+      .bundle(copies3, requested, to, never)
       .catch((error: unknown) => error);
     const expected = nameBytes(concatBytes([new TextEncoder().encode('twoonefive')]));
-    if (maker === first) assert.equal(made, { chunk: expected.chunk, bytes: 10 });
+    if (builder === first) assert.equal(created, { chunk: expected.chunk, bytes: 10 });
     for (const { store } of others) assert.is(store.lookup(keyOf(expected))?.stamp, 7);
   }
 });

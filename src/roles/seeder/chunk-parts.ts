@@ -9,7 +9,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ClusterId, SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
-import type { PartedChunk } from '../../model/chunk-parts.ts';
+import type { ChunkWithParts } from '../../model/chunk-parts.ts';
 import { type Layout, listsOf, seederById } from '../../model/layout.ts';
 import { type ClassCode, formatStorageClass, fromClassCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames } from '../../protocol/headers.ts';
@@ -34,7 +34,7 @@ export interface ChunkPartsDeps {
 export class ChunkParts {
   readonly #options: { readonly self: () => SeederId; readonly cluster: () => ClusterId };
   readonly #deps: ChunkPartsDeps;
-  readonly #flights = new Coalesce<string, Uint8Array>();
+  readonly #inFlight = new Coalesce<string, Uint8Array>();
   /** The last bundle that was read in full. A client that moves its files one by one requests it a thousand times. */
   #recent: { readonly name: string; readonly bytes: Uint8Array } | undefined;
 
@@ -43,13 +43,14 @@ export class ChunkParts {
     this.#deps = deps;
   }
 
-  async read(classCode: ClassCode, chunks: readonly PartedChunk[], signal: AbortSignal): Promise<Uint8Array> {
+  async read(classCode: ClassCode, chunks: readonly ChunkWithParts[], signal: AbortSignal): Promise<Uint8Array> {
     mustFit(chunks);
     const layout = await this.#layout(signal);
     const found = await mapLimit(
       chunks,
       limits.fetchesInFlight,
-      async (each, inner) => (await this.#here(classCode, each)) ?? (await this.#whole(classCode, each, layout, inner)),
+      async (each, inner) =>
+        (await this.#readLocal(classCode, each)) ?? (await this.#readVerified(classCode, each, layout, inner)),
       signal,
     );
     return concatBytes(found.flat());
@@ -58,7 +59,7 @@ export class ChunkParts {
   /** `to` gives the class of the new chunk. Errors from reading and storing are passed on. */
   async bundle(
     from: ClassCode,
-    chunks: readonly PartedChunk[],
+    chunks: readonly ChunkWithParts[],
     to: WriteRequest,
     signal: AbortSignal,
   ): Promise<BundleAnswer> {
@@ -68,22 +69,22 @@ export class ChunkParts {
     const found = await mapLimit(
       chunks,
       limits.fetchesInFlight,
-      (each, inner) => this.#whole(from, each, current, inner),
+      (each, inner) => this.#readVerified(from, each, current, inner),
       signal,
     );
     const bytes = concatBytes(found.flat());
     const { chunk, blockCrcs } = await hasher.hash(bytes);
     // The new bundle equals a stored chunk that is still needed in full. Storing it again would only leave an extra
     // copy behind when it is deleted.
-    const isThere = from === to.classCode && chunks.some((each) => each.chunk === chunk);
-    if (isThere) return { chunk, bytes: bytes.length };
+    const isAlreadyStored = from === to.classCode && chunks.some((each) => each.chunk === chunk);
+    if (isAlreadyStored) return { chunk, bytes: bytes.length };
     const key = { classCode: to.classCode, chunk, shard: 0 };
     await this.#store({ key, parts: [bytes], blockCrcs, stamp: to.stamp }, current, to, signal);
     return { chunk, bytes: bytes.length };
   }
 
   /** Reads locally without hashing the whole chunk. Undefined if this seeder has no intact copy. */
-  async #here(classCode: ClassCode, { chunk, parts }: PartedChunk): Promise<readonly Uint8Array[] | undefined> {
+  async #readLocal(classCode: ClassCode, { chunk, parts }: ChunkWithParts): Promise<readonly Uint8Array[] | undefined> {
     const { store } = this.#deps;
     const key = { classCode, chunk, shard: 0 };
     if (fromClassCode(classCode).kind !== 'copies' || store.lookup(key) === undefined) return undefined;
@@ -97,16 +98,16 @@ export class ChunkParts {
     }
   }
 
-  async #whole(
+  async #readVerified(
     classCode: ClassCode,
-    { chunk, bytes, parts }: PartedChunk,
+    { chunk, bytes, parts }: ChunkWithParts,
     layout: Layout,
     signal: AbortSignal,
   ): Promise<readonly Uint8Array[]> {
     const name = `${classCode} ${chunk}`;
     const found = async (inner: AbortSignal): Promise<Uint8Array> =>
       (await this.#deps.source.findWhole({ classCode, chunk, bytes }, layout, inner)).bytes;
-    const whole = this.#recent?.name === name ? this.#recent.bytes : await this.#flights.run(name, signal, found);
+    const whole = this.#recent?.name === name ? this.#recent.bytes : await this.#inFlight.run(name, signal, found);
     if (whole.length !== bytes)
       throw new OffshoreError('bad-request', { field: 'bytes', problem: 'must match the length of the chunk' });
     if (parts.every((part) => part.bytes === bytes)) return parts.map(() => whole);
@@ -118,30 +119,30 @@ export class ChunkParts {
   /**
    * Coordinates the write, or forwards it to a coordinator: a chunk's partition is unknown until the chunk is built.
    */
-  async #store(made: ChunkToStore, layout: Layout, to: WriteRequest, signal: AbortSignal): Promise<void> {
+  async #store(newChunk: ChunkToStore, layout: Layout, to: WriteRequest, signal: AbortSignal): Promise<void> {
     const { coordinator, send } = this.#deps;
-    if (standingOf(layout, this.#options.self(), made.key, to.known).kind === 'listed') {
-      await coordinator.storeAndRelay([made], to, signal);
+    if (standingOf(layout, this.#options.self(), newChunk.key, to.known).kind === 'listed') {
+      await coordinator.storeAndRelay([newChunk], to, signal);
       return;
     }
-    let failure = new OffshoreError('layout-changed', { chunk: made.key.chunk });
-    for (const id of listsOf(layout, to.classCode, made.key.chunk)?.now ?? []) {
+    let failure = new OffshoreError('layout-changed', { chunk: newChunk.key.chunk });
+    for (const id of listsOf(layout, to.classCode, newChunk.key.chunk)?.now ?? []) {
       const seeder = seederById(layout, id);
       if (seeder?.state !== 'up') continue;
       const path = pathTo('putChunk', {
         class: formatStorageClass(fromClassCode(to.classCode)),
-        chunk: made.key.chunk,
+        chunk: newChunk.key.chunk,
       });
-      const answer = await send(
-        { to: seeder.url, method: 'PUT', path, headers: this.#headers(to), body: made.parts },
+      const response = await send(
+        { to: seeder.url, method: 'PUT', path, headers: this.#headers(to), body: newChunk.parts },
         signal,
       ).catch((error: unknown) => {
         if (!isOffshoreError(error) || signal.aborted) throw error;
         failure = error;
       });
-      if (answer === undefined) continue;
-      if (answer.status < 400) return;
-      failure = fromProblemAnswer(answer, seeder.name);
+      if (response === undefined) continue;
+      if (response.status < 400) return;
+      failure = fromProblemAnswer(response, seeder.name);
     }
     throw failure;
   }
@@ -162,7 +163,7 @@ export class ChunkParts {
   }
 }
 
-function mustFit(chunks: readonly PartedChunk[]): void {
+function mustFit(chunks: readonly ChunkWithParts[]): void {
   let sum = 0;
   for (const { bytes, parts } of chunks) {
     for (const part of parts) {

@@ -183,7 +183,7 @@ test('a seeder too far behind is left out until it caught up', async () => {
   await one.coordinator.storeAndRelay([toStore(bodyOf('small'), 12)], request, never);
   assert.equal(relayTargets(world), ['http://s2']);
   world.heal();
-  await world.clock.advance(limits.spareRelayMs);
+  await world.clock.advance(limits.deferredRelayMs);
   await world.settle();
   await one.coordinator.storeAndRelay([toStore(bodyOf('later'), 12)], request, never);
 

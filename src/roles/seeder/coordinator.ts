@@ -18,13 +18,13 @@ import { fromProblemAnswer } from '../../protocol/problem.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { encodePack, type StoredChunk } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
-import type { RelayLines } from '../../platform/relays/relay-lines.ts';
+import type { RelaySenders } from '../../platform/relays/relay-lines.ts';
 import type { ChunkStore, ChunkToStore } from '../../storage/chunks/chunk-store.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import type { AbandonedChunks } from './abandoned-chunks.ts';
 import { standingOf, type LayoutView, type Standing } from './layout-view.ts';
 import { PutQueue } from './put-queue.ts';
-import { SpareRelays } from './relays/spare-relays.ts';
+import { DeferredRelays } from './relays/spare-relays.ts';
 import { bodiesOf } from './stored-body.ts';
 
 export interface WriteRequest {
@@ -77,8 +77,8 @@ export class Coordinator {
   readonly #log: Logger;
   readonly #stopping: AbortSignal;
   /** Connections for single chunks; absent where there are no sockets. */
-  readonly #relays: RelayLines | undefined;
-  readonly #spare: SpareRelays<Relay>;
+  readonly #relays: RelaySenders | undefined;
+  readonly #spare: DeferredRelays<Relay>;
   /** Until when a seeder that failed a relay is left out. */
   readonly #restingUntil = new Map<SeederId, number>();
   /** Bytes under way to each seeder; one that is far behind is left out as well. */
@@ -86,7 +86,7 @@ export class Coordinator {
 
   constructor(
     options: { readonly id: () => SeederId; readonly name: NodeName; readonly cluster: () => ClusterId },
-    deps: { readonly store: ChunkStore; readonly abandoned: AbandonedChunks; readonly layout: LayoutView; readonly hasher: ChunkHasher; readonly send: Send; readonly clock: Clock; readonly log: Logger; readonly stopping: AbortSignal; readonly relays?: RelayLines },
+    deps: { readonly store: ChunkStore; readonly abandoned: AbandonedChunks; readonly layout: LayoutView; readonly hasher: ChunkHasher; readonly send: Send; readonly clock: Clock; readonly log: Logger; readonly stopping: AbortSignal; readonly relays?: RelaySenders },
   ) {
     this.#self = options;
     this.#store = deps.store;
@@ -99,7 +99,7 @@ export class Coordinator {
     this.#log = deps.log;
     this.#stopping = deps.stopping;
     this.#relays = deps.relays;
-    this.#spare = new SpareRelays(deps);
+    this.#spare = new DeferredRelays(deps);
   }
 
   /** Under which shard number this seeder stores its part of a chunk. Throws `layout-changed` when the sender's list has moved on, or this seeder is not in it. */
@@ -179,7 +179,7 @@ export class Coordinator {
 
   async #put(bodies: readonly ChunkToStore[], { reach }: WriteRequest): Promise<void> {
     // What must be everywhere takes the place of chunks that are given up afterwards.
-    const bytes = bodies.reduce((sum, { parts }) => sum + totalBytes(parts) + limits.unnamedOverheadBytes, 0);
+    const bytes = bodies.reduce((sum, { parts }) => sum + totalBytes(parts) + limits.unreferencedOverheadBytes, 0);
     await this.#puts.run(bytes, () => this.#store.put(bodies, reach === 'everywhere' ? 'reserve-too' : 'ordinary'));
     if (reach === undefined) return;
     for (const { key, parts } of bodies) {
@@ -332,7 +332,7 @@ export class Coordinator {
 function maySpare(flights: readonly Flight[]): boolean {
   const [flight] = flights;
   if (flight === undefined || flights.length > 1 || flight.own?.parts !== flight.whole.parts) return false;
-  return flight.untried.length >= flight.min && totalBytes(flight.whole.parts) <= limits.spareRelayBytesMax;
+  return flight.untried.length >= flight.min && totalBytes(flight.whole.parts) <= limits.deferredRelayBytesMax;
 }
 
 /** More copies must come than are held or under way. */

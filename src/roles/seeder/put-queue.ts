@@ -13,7 +13,7 @@ const { signal: never } = new AbortController();
 
 export class PutQueue {
   readonly #deps: { readonly clock: Clock };
-  readonly #room = new Semaphore({ permits: limits.putBytesMax, waitersMax: limits.uploadWaitersMax });
+  readonly #capacity = new Semaphore({ permits: limits.putBytesMax, waitersMax: limits.uploadWaitersMax });
   #waitingBytes = 0;
 
   constructor(deps: { readonly clock: Clock }) {
@@ -24,11 +24,11 @@ export class PutQueue {
   async run(bytes: number, put: () => Promise<void>): Promise<void> {
     const { clock } = this.#deps;
     const permits = Math.min(Math.max(1, bytes), limits.putBytesMax);
-    if (this.#room.waiting === 0 && this.#room.free >= permits) return this.#room.run(never, put, permits);
+    if (this.#capacity.waiting === 0 && this.#capacity.free >= permits) return this.#capacity.run(never, put, permits);
     if (this.#waitingBytes + bytes > limits.putWaitingBytesMax)
       throw new OffshoreError('overloaded', { queuedBytes: this.#waitingBytes });
     this.#waitingBytes += bytes;
-    const release = await within(never, limits.putWaitMsMax, clock, (signal) => this.#room.acquire(signal, permits))
+    const release = await within(never, limits.putWaitMsMax, clock, (signal) => this.#capacity.acquire(signal, permits))
       .catch((error: unknown) => {
         throw isOffshoreError(error, 'timeout') ? new OffshoreError('overloaded', {}, { cause: error }) : error;
       })

@@ -7,7 +7,7 @@ import { startHttpServer } from '../../platform/http-server.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import { drawIncarnation, sha256Of } from '../../platform/node-crypto.ts';
 import { nodeFileIo } from '../../platform/node-file-io.ts';
-import { RelayLines } from '../../platform/relays/relay-lines.ts';
+import { RelaySenders } from '../../platform/relays/relay-lines.ts';
 import { routes } from '../../protocol/routes.ts';
 import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';
@@ -25,10 +25,10 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   const lifecycle = new Lifecycle({ clock });
   const files = nodeFileIo();
   const hasher = lifecycle.own('hash pool', nodeHasher({ reservedCores: 1 }), (each) => each.close());
-  const identity = NodeIdentity.open({ folder: options.data, role: 'seeder', name: options.id, invitation: options.invitation }, deps);
+  const identity = NodeIdentity.open({ directory: options.data, role: 'seeder', name: options.id, invitation: options.invitation }, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const dialer = access?.dialer;
-  const relays = new RelayLines({ clock, allowsPlain: (url) => dialer?.isPlainTo(url) ?? true });
+  const relays = new RelaySenders({ clock, allowsPlain: (url) => dialer?.isPlainTo(url) ?? true });
   const intake = new RelayIntake({}, { ...deps, hasher, dialer, station: () => seeder.station() });
   const seeder = await Seeder.open({ ...options, host: options.host ?? hostname() }, {
     ...deps, files, openKv: checkedOpen(openLevelKv, files), hasher, sha256: sha256Of, drawIncarnation, relays, invited: (text) => intake.invited(text),
@@ -39,7 +39,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   const pagesDeps = { ...deps, gate, station: () => seeder.station() };
   const pages = new GuardedUpgrades('readPages', { ...deps, gate, accept: (_request, socket, _head, _caller, knock) => servePages(socket, knock, pagesDeps) });
   const upgrades = new GuardedUpgrades('relays', { ...deps, gate, accept: (request, socket, head) => relays.accept(request, socket, head) });
-  identity?.list.onChange(() => upgrades.judgeAgain());
+  identity?.list.onChange(() => upgrades.reauthorize());
   const onUpgrade: typeof upgrades.onUpgrade = (request, ...rest) => (request.url === routes.readPages.pattern ? pages : upgrades).onUpgrade(request, ...rest);
   const server = await startHttpServer({ ...options.listen, app: seeder.app, onUpgrade, tls: identity?.serverTls }, { clock });
   lifecycle.own('http', server, (each) => each.close());
@@ -47,7 +47,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
 
   const startMs = clock.monotonicMs();
   const membership = access?.run({ incarnation: seeder.incarnation, url: options.advertise });
-  const ready = Promise.resolve(membership?.entered).then(() => seeder.begin()).then(
+  const ready = Promise.resolve(membership?.joined).then(() => seeder.begin()).then(
     () => log.info('role.ready', { role: 'seeder', ms: Math.round(clock.monotonicMs() - startMs) }),
     // Stopped or failed before it was ready: `failed` tells which.
     () => undefined,

@@ -18,7 +18,7 @@ import { MemoryKvDisk } from '../../../test/doubles/storage/kv-memory.ts';
 import { SeederIdentity } from './identity.ts';
 import { Seeder } from './seeder.ts';
 
-const drawIncarnation = (): Incarnation => 'a7'.repeat(16) as Incarnation;
+const generateIncarnation = (): Incarnation => 'a7'.repeat(16) as Incarnation;
 
 /** Opens a seeder whose data directory is in `files`. */
 function openSeeder(
@@ -41,7 +41,7 @@ function openSeeder(
     },
     {
       files,
-      openKv: (folder) => disk.open(folder),
+      openKv: (directory) => disk.open(directory),
       clock,
       rng: seededRng(1),
       log: silentLog,
@@ -51,14 +51,17 @@ function openSeeder(
       send,
       hasher: plainHasher,
       sha256,
-      drawIncarnation,
+      drawIncarnation: generateIncarnation,
     },
   );
 }
 
 test('a seeder whose registration was rejected does not sign out, because a running seeder has the same identity', async () => {
   const files = new MemoryFileIo();
-  const identity = await SeederIdentity.open({ folder: '/data', name: 's1' as NodeName }, { files, drawIncarnation });
+  const identity = await SeederIdentity.open(
+    { folder: '/data', name: 's1' as NodeName },
+    { files, drawIncarnation: generateIncarnation },
+  );
   await identity.join('c1'.repeat(32) as never, 1 as never);
   const requests: string[] = [];
   const send: Send = async ({ path }) => {
@@ -100,9 +103,9 @@ test('a seeder with nothing to delete reports its collection progress within sec
     return { status: 200, headers, body: [Buffer.from(JSON.stringify(responses[pathname]))] };
   };
   const seeder = await openSeeder(send, { clock });
-  const begun = seeder.begin();
+  const started = seeder.begin();
   await clock.advance(limits.seederSafetyMs * 2);
-  await begun;
+  await started;
   assert.is(collectedThrough, 5);
 
   index = 20;

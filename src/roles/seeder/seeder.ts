@@ -11,7 +11,7 @@ import { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import { healthy, unhealthy, type Health } from '../../observe/health.ts';
 import { errorFields } from '../../observe/log.ts';
-import type { RelayLines } from '../../platform/relays/relay-lines.ts';
+import type { RelaySenders } from '../../platform/relays/relay-lines.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { OpenKv } from '../../storage/kv/kv.ts';
 import { createApi } from '../http/api.ts';
@@ -42,7 +42,7 @@ export interface SeederPorts {
   readonly sha256: Sha256;
   readonly drawIncarnation: () => Incarnation;
   /** Where there are sockets: connections for relays, and what another seeder's invitation to open one is told to. */
-  readonly relays?: RelayLines;
+  readonly relays?: RelaySenders;
   readonly invited?: (text: string) => void;
   /** Absent for a seeder without a key. */
   readonly gate?: Gate | undefined;

@@ -21,12 +21,12 @@ export class StampGuard {
     this.#deps = deps;
   }
 
-  async mustBelieve(stamp: LogIndex, signal: AbortSignal): Promise<void> {
-    const isBelieved = (): boolean => stamp <= Math.max(this.#index, this.#deps.cursor()) + limits.stampAheadMax;
-    if (isBelieved()) return;
+  async validate(stamp: LogIndex, signal: AbortSignal): Promise<void> {
+    const isPlausible = (): boolean => stamp <= Math.max(this.#index, this.#deps.cursor()) + limits.stampAheadMax;
+    if (isPlausible()) return;
     const index = await this.#deps.readIndex(signal);
     this.#index = Math.max(this.#index, index);
-    if (!isBelieved())
+    if (!isPlausible())
       throw new OffshoreError('bad-request', { field: 'stamp', problem: 'must not be ahead of the log' });
   }
 }

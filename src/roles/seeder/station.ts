@@ -3,7 +3,7 @@
 
 import { anySignal, orAborted } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
-import { Rests } from '../../async/rests.ts';
+import { ConditionWaiters } from '../../async/rests.ts';
 import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { AssertionError, mustExist, unreachable } from '../../base/assert.ts';
@@ -14,7 +14,7 @@ import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import type { Metrics } from '../../observe/metrics.ts';
-import type { RelayLines } from '../../platform/relays/relay-lines.ts';
+import type { RelaySenders } from '../../platform/relays/relay-lines.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { ChunkStore, ShardOf, StoreCondition } from '../../storage/chunks/chunk-store.ts';
 import type { FileIo } from '../../storage/file-io.ts';
@@ -28,7 +28,7 @@ import { Collector } from './duties/collect.ts';
 import { FeedFollower } from './duties/follow-feed.ts';
 import { Heartbeat } from './duties/heartbeat.ts';
 import { SecondLook } from './duties/look-again.ts';
-import { QuietBeats } from './duties/quiet-beats.ts';
+import { QuietHeartbeats } from './duties/quiet-beats.ts';
 import { Releaser } from './duties/release.ts';
 import { WantedFetcher } from './duties/fetch-wanted.ts';
 import { Scrubber } from './duties/scrub.ts';
@@ -40,7 +40,7 @@ import { Pace } from './pace.ts';
 import { PartitionLedger } from './partition-ledger.ts';
 import { StampGuard } from './stamp-guard.ts';
 import type { Trackers } from './trackers.ts';
-import { UnnamedChunks } from './unnamed-chunks.ts';
+import { UnreferencedChunks } from './unnamed-chunks.ts';
 import { Upkeep } from './upkeep.ts';
 
 export interface StationOptions {
@@ -59,7 +59,7 @@ export interface StationDeps {
   readonly sha256: Sha256;
   readonly send: Send;
   /** Connections that other seeders opened for what this one relays. */
-  readonly relays?: RelayLines;
+  readonly relays?: RelaySenders;
   readonly hasher: ChunkHasher;
   readonly clock: Clock;
   readonly log: Logger;
@@ -88,20 +88,20 @@ export class Station {
   readonly secondLook: SecondLook;
   readonly converter: ChunkConverter;
   readonly parts: ChunkParts;
-  readonly unnamed: UnnamedChunks;
+  readonly unnamed: UnreferencedChunks;
   readonly abandoned: AbandonedChunks;
   readonly collector: Collector;
   readonly stamps: StampGuard;
   readonly #deps: StationDeps;
   readonly #follower: FeedFollower;
   readonly #heartbeat: Heartbeat;
-  readonly #beats: QuietBeats;
+  readonly #beats: QuietHeartbeats;
   readonly #fetcher: WantedFetcher;
   readonly #releaser: Releaser;
   readonly #scrubber: Scrubber;
   readonly #verifier: UnhashedVerifier;
   readonly #goodbye = new AbortController();
-  readonly #rests: Rests;
+  readonly #rests: ConditionWaiters;
   #beating: Promise<void> = Promise.resolve();
   #running: Promise<unknown> = Promise.resolve();
   /** `empty`: nothing was here when it started, so there is nothing to check. */
@@ -130,14 +130,14 @@ export class Station {
     this.store = store;
     this.layout = layout;
     this.#standing = standing;
-    this.#rests = new Rests({ clock: deps.clock, ...(deps.losesWakeUp === undefined ? {} : { isMissed: deps.losesWakeUp }) });
+    this.#rests = new ConditionWaiters({ clock: deps.clock, ...(deps.losesWakeUp === undefined ? {} : { isMissed: deps.losesWakeUp }) });
     this.pace = new Pace({ clock: deps.clock, upkeep: this.upkeep });
     const common = { ...deps, store, layout, upkeep: this.upkeep, pace: this.pace };
     this.abandoned = new AbandonedChunks(deps);
     this.coordinator = new Coordinator({ id: self, name: identity.name, cluster }, { ...common, abandoned: this.abandoned });
-    this.#follower = new FeedFollower({ self }, { ...common, ledger, onPage: (page) => this.abandoned.follow(page) });
+    this.#follower = new FeedFollower({ self }, { ...common, ledger, onPage: (page) => this.abandoned.applyFeed(page) });
     this.#heartbeat = new Heartbeat({ self, incarnation: identity.incarnation }, { ...common, follower: this.#follower });
-    this.#beats = new QuietBeats({ heartbeat: this.#heartbeat, clock: deps.clock, onCheck: () => this.#rests.look() });
+    this.#beats = new QuietHeartbeats({ heartbeat: this.#heartbeat, clock: deps.clock, onCheck: () => this.#rests.notify() });
     const source = new ChunkSource({ self, cluster }, common);
     this.#fetcher = new WantedFetcher({ self }, { ...common, source });
     this.converter = new ChunkConverter({ self, cluster }, { ...common, source, coordinator: this.coordinator });
@@ -145,7 +145,7 @@ export class Station {
     this.secondLook = new SecondLook({ ...common, hurry: (doubted) => this.#fetcher.hurry(doubted) });
     this.#releaser = new Releaser({ self, incarnation: identity.incarnation }, common);
     this.#scrubber = new Scrubber({ path: `${options.folder}/scrub` }, common);
-    this.unnamed = new UnnamedChunks({ store });
+    this.unnamed = new UnreferencedChunks({ store });
     this.stamps = new StampGuard({ cursor: () => store.cursor(), readIndex: (signal) => deps.trackers.index(layout.current()?.version ?? (0 as LogIndex), signal) });
     this.#verifier = new UnhashedVerifier(common);
     this.collector = new Collector({ self, incarnation: identity.incarnation }, { ...common, abandoned: this.abandoned });
@@ -163,11 +163,11 @@ export class Station {
       await this.#follower.round(signal);
       this.#standing = 'following';
       followed();
-      this.#rests.look();
+      this.#rests.notify();
       // A quiet leader releases the heartbeat that it holds as soon as anything is written.
-      if (this.#heartbeat.isQuiet) await this.#rests.rest(limits.quietSafetyMs, () => !this.#heartbeat.isQuiet || this.#follower.hasWork, signal);
+      if (this.#heartbeat.isQuiet) await this.#rests.wait(limits.quietSafetyMs, () => !this.#heartbeat.isQuiet || this.#follower.hasWork, signal);
       else await this.#follower.wait(signal);
-      this.#rests.look();
+      this.#rests.notify();
     });
     const repairing = this.#watch('fetch-wanted', limits.dutyRestMs, async (signal) => {
       this.#deps.metrics.count('offshore_chunks_repaired_total', {}, await this.#fetcher.round(signal));
@@ -232,7 +232,7 @@ export class Station {
 
   async #beat(signal: AbortSignal): Promise<void> {
     try {
-      const version = await this.#beats.beat(signal);
+      const version = await this.#beats.send(signal);
       if (version !== undefined) await this.layout.atLeast(version, signal);
     } catch (error) {
       // Trackers that went back to a backup from before this seeder came do not know it, or gave its id to another.
@@ -240,7 +240,7 @@ export class Station {
       throw error;
     } finally {
       // The process is awake anyway.
-      this.#rests.look();
+      this.#rests.notify();
     }
   }
 
@@ -284,7 +284,7 @@ export class Station {
     let seen = '';
     let untilMs = 0;
     return this.#loop(duty, restMs, async (signal) => {
-      await this.#rests.rest(untilMs - clock.monotonicMs(), () => present() !== seen, signal);
+      await this.#rests.wait(untilMs - clock.monotonicMs(), () => present() !== seen, signal);
       // Before the round: what changes during it may have come too late for it.
       seen = present();
       untilMs = 0;

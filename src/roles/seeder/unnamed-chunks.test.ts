@@ -6,7 +6,7 @@ import { GiB, limits, MiB } from '../../base/limits.ts';
 import type { ChunkKey } from '../../model/chunk.ts';
 import { classCode, defaultClass } from '../../model/storage-class.ts';
 import type { ChunkInfo } from '../../storage/chunks/chunk-store.ts';
-import { type ChunkName, type Sender, UnnamedChunks } from './unnamed-chunks.ts';
+import { type ChunkName, type Uploader, UnreferencedChunks } from './unnamed-chunks.ts';
 
 const nameOf = (number: number): ChunkName => ({
   classCode: classCode(defaultClass),
@@ -15,8 +15,8 @@ const nameOf = (number: number): ChunkName => ({
 
 /** A fake store that tracks only free space and chunk liveness. */
 class Disk {
-  readonly unnamed = new UnnamedChunks({ store: this });
-  readonly held = new Map<ChunkId, ChunkInfo['liveness']>();
+  readonly unreferenced = new UnreferencedChunks({ store: this });
+  readonly stored = new Map<ChunkId, ChunkInfo['liveness']>();
   readonly totalBytes: number;
   freeBytes: number;
 
@@ -26,7 +26,7 @@ class Disk {
   }
 
   lookup(key: ChunkKey): ChunkInfo | undefined {
-    const liveness = this.held.get(key.chunk);
+    const liveness = this.stored.get(key.chunk);
     return liveness && ({ key, liveness } as ChunkInfo);
   }
 
@@ -35,12 +35,12 @@ class Disk {
   }
 
   /** Sends up to `count` new chunks, stopping at the first rejection. Returns how many were stored. */
-  async send(sender: Sender, count: number, bytes = 4 * MiB): Promise<number> {
+  async send(sender: Uploader, count: number, bytes = 4 * MiB): Promise<number> {
     for (let sent = 0; sent < count; sent += 1) {
-      const name = nameOf(this.held.size);
+      const name = nameOf(this.stored.size);
       try {
-        await this.unnamed.admit(sender, [{ ...name, bytes }], async () => {
-          this.held.set(name.chunk, 'fresh');
+        await this.unreferenced.admit(sender, [{ ...name, bytes }], async () => {
+          this.stored.set(name.chunk, 'fresh');
           this.freeBytes -= bytes;
         });
       } catch (error) {
@@ -52,7 +52,7 @@ class Disk {
   }
 
   publishAll(): void {
-    for (const chunk of this.held.keys()) this.held.set(chunk, 'live');
+    for (const chunk of this.stored.keys()) this.stored.set(chunk, 'live');
   }
 }
 
@@ -66,7 +66,7 @@ test('a file of 420 GiB in 107,520 chunks fits on a 600 GiB disk, and so does an
 test('the unreferenced chunks of one user leave a tenth of the free space, however many there are', async () => {
   for (const bytes of [4 * MiB, 32 * 1024]) {
     const disk = new Disk(GiB);
-    await disk.send('bob', 2 * limits.unnamedTrackedMax, bytes);
+    await disk.send('bob', 2 * limits.unreferencedTrackedMax, bytes);
     assert.ok(Math.abs(disk.freeBytes / GiB - 0.1) < 0.01, `${disk.freeBytes} bytes are free`);
     assert.is(await disk.send('anna', 10), 10);
     assert.is(await disk.send('bob', 1), 0);
@@ -77,11 +77,11 @@ test('the unreferenced chunks of one user leave a tenth of the free space, howev
 test('only the sender of a chunk can abandon it, and only until another upload or a file uses it', async () => {
   const disk = new Disk(GiB);
   await disk.send('anna', 4);
-  disk.unnamed.share(nameOf(1));
-  await disk.unnamed.admit('anna', [{ ...nameOf(2), bytes: MiB }], async () => undefined);
-  disk.held.set(nameOf(3).chunk, 'live');
-  const exclusive = (sender: Sender): number[] =>
-    [0, 1, 2, 3].filter((number) => disk.unnamed.exclusive(sender, nameOf(number)) !== undefined);
+  disk.unreferenced.markShared(nameOf(1));
+  await disk.unreferenced.admit('anna', [{ ...nameOf(2), bytes: MiB }], async () => undefined);
+  disk.stored.set(nameOf(3).chunk, 'live');
+  const exclusive = (sender: Uploader): number[] =>
+    [0, 1, 2, 3].filter((number) => disk.unreferenced.findExclusive(sender, nameOf(number)) !== undefined);
 
   assert.equal([exclusive('anna'), exclusive('bob'), exclusive(undefined)], [[0], [], []]);
 });

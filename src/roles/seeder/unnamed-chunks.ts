@@ -19,7 +19,7 @@ export interface SentChunk extends ChunkName {
 }
 
 /** Undefined for root and in an open cluster, where no limit applies. */
-export type Sender = string | undefined;
+export type Uploader = string | undefined;
 
 interface Entry extends ChunkName {
   readonly account: Account;
@@ -31,7 +31,7 @@ interface Entry extends ChunkName {
 }
 
 interface Account {
-  readonly sender: Sender;
+  readonly sender: Uploader;
   /** Oldest first. */
   readonly entries: Set<Entry>;
   /** Yields the oldest entry, which must then be deleted. A new iterator would have to skip all deleted ones first. */
@@ -40,11 +40,11 @@ interface Account {
 }
 
 /** How many of the oldest chunks are looked up for each new one. */
-const lookupsEach = 2;
+const lookupsPerChunk = 2;
 
-export class UnnamedChunks {
+export class UnreferencedChunks {
   readonly #store: Pick<ChunkStore, 'lookup' | 'space'>;
-  readonly #accounts = new Map<Sender, Account>();
+  readonly #accounts = new Map<Uploader, Account>();
   readonly #entries = new Map<string, Entry>();
   #freeBytes = 0;
   /** Bytes that are charged but still included in the free space. */
@@ -56,14 +56,14 @@ export class UnnamedChunks {
   }
 
   /** Runs `write` unless the sender has used up its share. Throws `disk-full`, which clients retry: a publish frees the share. */
-  async admit<T>(sender: Sender, sent: readonly SentChunk[], write: () => Promise<T>): Promise<T> {
+  async admit<T>(sender: Uploader, sent: readonly SentChunk[], write: () => Promise<T>): Promise<T> {
     const sentBytes = sent.reduce((sum, { bytes }) => sum + bytes, 0);
     this.#unmeasuredBytes += sentBytes;
-    if (sender !== undefined) await this.#mustHaveRoom(sender, sent.length);
+    if (sender !== undefined) await this.#checkShare(sender, sent.length);
     // Chunks are charged before the write, because a failed write may still leave them here.
-    let onEnd = (): void => undefined;
+    let onWritten = (): void => undefined;
     const writing = new Promise<void>((resolve) => {
-      onEnd = resolve;
+      onWritten = resolve;
     });
     const entries = sent.flatMap((chunk) => this.#charge(sender, chunk, writing) ?? []);
     this.#writingBytes += sentBytes;
@@ -72,24 +72,24 @@ export class UnnamedChunks {
     } finally {
       this.#writingBytes -= sentBytes;
       for (const entry of entries) entry.writing = undefined;
-      onEnd();
+      onWritten();
     }
   }
 
   /** Records that an upload relies on the chunk without having sent it. */
-  share(name: ChunkName): void {
-    const entry = this.#entries.get(nameText(name));
+  markShared(name: ChunkName): void {
+    const entry = this.#entries.get(formatChunkName(name));
     if (entry !== undefined) entry.isShared = true;
   }
 
   /** Waits for the pending writes of these chunks. */
-  async written(names: readonly ChunkName[]): Promise<void> {
-    await Promise.all(names.map((name) => this.#entries.get(nameText(name))?.writing));
+  async waitForWrites(names: readonly ChunkName[]): Promise<void> {
+    await Promise.all(names.map((name) => this.#entries.get(formatChunkName(name))?.writing));
   }
 
   /** The chunk, if this sender sent it, no other upload has used it, and no file references it. */
-  exclusive(sender: Sender, name: ChunkName): ChunkInfo | undefined {
-    const entry = this.#entries.get(nameText(name));
+  findExclusive(sender: Uploader, name: ChunkName): ChunkInfo | undefined {
+    const entry = this.#entries.get(formatChunkName(name));
     return entry !== undefined && entry.account.sender === sender && !entry.isShared
       ? this.#find(name, 'fresh')
       : undefined;
@@ -107,14 +107,14 @@ export class UnnamedChunks {
     return undefined;
   }
 
-  async #mustHaveRoom(user: string, chunks: number): Promise<void> {
-    this.#sweepAnother();
+  async #checkShare(user: string, chunks: number): Promise<void> {
+    this.#sweepNextAccount();
     const account = this.#accounts.get(user);
     if (account === undefined) return;
-    this.#sweep(account, lookupsEach * chunks);
+    this.#sweep(account, lookupsPerChunk * chunks);
     const isFull = (): boolean =>
-      account.bytes > limits.unnamedShareMax * (account.bytes + Math.max(0, this.#freeBytes - this.#writingBytes));
-    const stepBytes = Math.min(limits.unnamedMeasureBytes, this.#freeBytes * limits.unnamedMeasureShare);
+      account.bytes > limits.unreferencedShareMax * (account.bytes + Math.max(0, this.#freeBytes - this.#writingBytes));
+    const stepBytes = Math.min(limits.unreferencedMeasureBytes, this.#freeBytes * limits.unreferencedMeasureShare);
     if (isFull() || this.#unmeasuredBytes > stepBytes) {
       this.#freeBytes = (await this.#store.space()).freeBytes;
       this.#unmeasuredBytes = 0;
@@ -128,26 +128,26 @@ export class UnnamedChunks {
     }
   }
 
-  #charge(sender: Sender, { bytes, ...name }: SentChunk, writing: Promise<void>): Entry | undefined {
-    const known = this.#entries.get(nameText(name));
-    if (known !== undefined && this.#isUnnamed(known)) {
-      known.isShared = true;
+  #charge(sender: Uploader, { bytes, ...name }: SentChunk, writing: Promise<void>): Entry | undefined {
+    const existing = this.#entries.get(formatChunkName(name));
+    if (existing !== undefined && this.#isUnreferenced(existing)) {
+      existing.isShared = true;
       return undefined;
     }
-    if (known !== undefined) this.#drop(known);
+    if (existing !== undefined) this.#drop(existing);
     const account = this.#accounts.get(sender) ?? newAccount(sender);
     // An existing copy arrived by relay or before a restart, so its sender is unknown.
     const isShared = this.#find(name, 'fresh') !== undefined;
-    const entry = { ...name, account, bytes: bytes + limits.unnamedOverheadBytes, writing, isShared };
-    if (account.entries.size >= limits.unnamedTrackedMax) {
+    const entry = { ...name, account, bytes: bytes + limits.unreferencedOverheadBytes, writing, isShared };
+    if (account.entries.size >= limits.unreferencedTrackedMax) {
       const oldest: Entry = account.oldest.next().value;
-      if (sender !== undefined && this.#isUnnamed(oldest)) entry.bytes += oldest.bytes;
+      if (sender !== undefined && this.#isUnreferenced(oldest)) entry.bytes += oldest.bytes;
       this.#drop(oldest);
     }
     account.entries.add(entry);
     account.bytes += entry.bytes;
     this.#accounts.set(sender, account);
-    this.#entries.set(nameText(name), entry);
+    this.#entries.set(formatChunkName(name), entry);
     return entry;
   }
 
@@ -159,7 +159,7 @@ export class UnnamedChunks {
     const before = account.entries.size;
     for (let left = Math.min(lookups, before); left > 0; left -= 1) {
       const entry: Entry = account.oldest.next().value;
-      if (this.#isUnnamed(entry)) {
+      if (this.#isUnreferenced(entry)) {
         account.entries.delete(entry);
         account.entries.add(entry);
       } else this.#drop(entry);
@@ -170,32 +170,32 @@ export class UnnamedChunks {
   /**
    * Sweeps accounts round-robin; otherwise the accounts of users and links that never send again would stay forever.
    */
-  #sweepAnother(): void {
+  #sweepNextAccount(): void {
     const [account] = this.#accounts.values();
     if (account === undefined) return;
     this.#accounts.delete(account.sender);
     this.#accounts.set(account.sender, account);
-    this.#sweep(account, lookupsEach);
+    this.#sweep(account, lookupsPerChunk);
   }
 
   #drop(entry: Entry): void {
     const { account } = entry;
-    this.#entries.delete(nameText(entry));
+    this.#entries.delete(formatChunkName(entry));
     account.entries.delete(entry);
     account.bytes -= entry.bytes;
     if (account.entries.size === 0) this.#accounts.delete(account.sender);
   }
 
-  #isUnnamed(entry: Entry): boolean {
+  #isUnreferenced(entry: Entry): boolean {
     return entry.writing !== undefined || this.#find(entry, 'fresh') !== undefined;
   }
 }
 
-function newAccount(sender: Sender): Account {
+function newAccount(sender: Uploader): Account {
   const entries = new Set<Entry>();
   return { sender, entries, oldest: entries.values(), bytes: 0 };
 }
 
-export function nameText({ classCode, chunk }: ChunkName): string {
+export function formatChunkName({ classCode, chunk }: ChunkName): string {
   return `${classCode} ${chunk}`;
 }

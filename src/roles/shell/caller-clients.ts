@@ -15,25 +15,25 @@ export class CallerClients {
   readonly #clients = new Map<number, RemoteFiles>();
   readonly #caller = new AsyncLocalStorage<number>();
 
-  constructor(own: RemoteFiles, connect: (uid: number) => RemoteFiles) {
+  constructor(rootClient: RemoteFiles, connect: (uid: number) => RemoteFiles) {
     this.#connect = connect;
-    this.remote = new Proxy(own, {
+    this.remote = new Proxy(rootClient, {
       get: (_, name: keyof RemoteFiles) => {
         const uid = this.#caller.getStore();
-        const client = uid === undefined ? own : this.#clientOf(uid);
+        const client = uid === undefined ? rootClient : this.#clientOf(uid);
         const member = client[name];
         return typeof member === 'function' ? member.bind(client) : member;
       },
     });
   }
 
-  around(device: KernelDevice): KernelDevice {
+  wrapDevice(device: KernelDevice): KernelDevice {
     return {
-      receive: (take) =>
+      receive: (onMessage) =>
         device.receive((message) => {
           const uid = callerOf(message.bytes);
-          if (uid === undefined) this.#caller.exit(take, message);
-          else this.#caller.run(uid, take, message);
+          if (uid === undefined) this.#caller.exit(onMessage, message);
+          else this.#caller.run(uid, onMessage, message);
         }),
       answer: (parts) => device.answer(parts),
       notify: (message) => device.notify(message),
@@ -47,8 +47,8 @@ export class CallerClients {
   }
 
   #clientOf(uid: number): RemoteFiles {
-    const known = this.#clients.get(uid);
-    if (known !== undefined) return known;
+    const cached = this.#clients.get(uid);
+    if (cached !== undefined) return cached;
     if (this.#clients.size >= limits.usersAndGroupsMax)
       throw new OffshoreError('overloaded', { users: this.#clients.size });
     const client = this.#connect(uid);

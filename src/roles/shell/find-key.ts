@@ -13,7 +13,7 @@ import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
 import { ownPath } from '../../shell/core/own-folders.ts';
 import { keyVariables } from '../../shell/options/variable-names.ts';
-import { KeptKeys } from '../access/kept-keys.ts';
+import { SavedKeys } from '../access/kept-keys.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -23,8 +23,8 @@ export interface FoundKey {
   readonly path?: string;
 }
 
-export function ownKeys(env: Env): KeptKeys {
-  return new KeptKeys(ownPath(env, 'config', 'clusters') ?? `${homeOrNothing()}/.config/offshore/clusters`);
+export function userKeyStore(env: Env): SavedKeys {
+  return new SavedKeys(ownPath(env, 'config', 'clusters') ?? `${homeOrPlaceholder()}/.config/offshore/clusters`);
 }
 
 export async function findKey(
@@ -32,23 +32,23 @@ export async function findKey(
   env: Env,
   deps: { readonly send: Send; readonly clock: Clock },
 ): Promise<FoundKey | undefined> {
-  const given = givenKey(env);
-  if (given !== undefined) return { credential: given };
-  const own = ownKeys(env);
-  const kept = own.forTrackers(trackers);
-  if (kept !== undefined) return kept;
-  const borrowed = sudoKeys(env)?.forTrackers(trackers)?.credential ?? (await localFirstKey(trackers, env));
-  if (borrowed !== undefined) return { credential: borrowed };
-  const all = own.all();
+  const fromEnvironment = keyFromEnvironment(env);
+  if (fromEnvironment !== undefined) return { credential: fromEnvironment };
+  const store = userKeyStore(env);
+  const stored = store.forTrackers(trackers);
+  if (stored !== undefined) return stored;
+  const fallback = sudoKeys(env)?.forTrackers(trackers)?.credential ?? (await localFirstKey(trackers, env));
+  if (fallback !== undefined) return { credential: fallback };
+  const all = store.all();
   // The cluster may be known under another name.
-  const authority = all.length === 0 ? undefined : await askAuthority(trackers, deps);
+  const authority = all.length === 0 ? undefined : await fetchAuthority(trackers, deps);
   const found = all.find(({ credential }) => credential.authority.key === authority);
   if (found !== undefined) readPrivate(found.path, 'owner-only');
   return found;
 }
 
 /** The key from OFFSHORE_KEY or OFFSHORE_KEY_FILE. Error messages never include their contents. */
-export function givenKey(env: Env): Credential | undefined {
+export function keyFromEnvironment(env: Env): Credential | undefined {
   const file = env['OFFSHORE_KEY_FILE'] ?? '';
   const [name, text] =
     (env['OFFSHORE_KEY'] ?? '') !== ''
@@ -74,15 +74,15 @@ export function givenKey(env: Env): Credential | undefined {
 /** Warns when a command uses a different key than the environment suggests. */
 export function keyWarnings(env: Env): readonly string[] {
   const set = keyVariables.filter((name) => env[name] !== undefined);
-  const filled = set.filter((name) => env[name] !== '');
-  if (filled.length > 1) return ['OFFSHORE_KEY_FILE is ignored, because OFFSHORE_KEY is set'];
-  return filled.length > 0
+  const nonEmpty = set.filter((name) => env[name] !== '');
+  if (nonEmpty.length > 1) return ['OFFSHORE_KEY_FILE is ignored, because OFFSHORE_KEY is set'];
+  return nonEmpty.length > 0
     ? []
     : set.map((name) => `${name} is empty, so the key stored on this machine is used, if any`);
 }
 
 /** Only root may mount, and sudo changes the home directory. */
-function sudoKeys(env: Env): KeptKeys | undefined {
+function sudoKeys(env: Env): SavedKeys | undefined {
   const user = process.getuid?.() === 0 ? env['SUDO_USER'] : undefined;
   const home =
     user === undefined
@@ -91,7 +91,7 @@ function sudoKeys(env: Env): KeptKeys | undefined {
           ?.split('\n')
           .map((line) => line.split(':'))
           .find(([name]) => name === user)?.[5];
-  return home === undefined ? undefined : new KeptKeys(`${home}/.config/offshore/clusters`);
+  return home === undefined ? undefined : new SavedKeys(`${home}/.config/offshore/clusters`);
 }
 
 async function localFirstKey(trackers: readonly string[], env: Env): Promise<Credential | undefined> {
@@ -106,25 +106,25 @@ async function localFirstKey(trackers: readonly string[], env: Env): Promise<Cre
 }
 
 /** The response is not authenticated; TLS verifies the authority afterwards. */
-async function askAuthority(
+async function fetchAuthority(
   trackers: readonly string[],
   { send, clock }: { readonly send: Send; readonly clock: Clock },
 ): Promise<unknown> {
   const done = new AbortController();
-  const ask = async (to: string, signal: AbortSignal): Promise<unknown> =>
+  const fetchFrom = async (to: string, signal: AbortSignal): Promise<unknown> =>
     (
       parseJson(await send({ to, method: 'GET', path: pathTo('authority'), headers: {}, body: [] }, signal)) as
         | { authority?: { key?: unknown } }
         | undefined
     )?.authority?.key;
   return within(done.signal, limits.connectTimeoutMs, clock, (signal) =>
-    Promise.any(trackers.map((url) => ask(url, signal))),
+    Promise.any(trackers.map((url) => fetchFrom(url, signal))),
   )
     .catch(() => undefined)
     .finally(() => done.abort());
 }
 
-function homeOrNothing(): string {
+function homeOrPlaceholder(): string {
   try {
     return homedir();
   } catch {

@@ -53,13 +53,13 @@ export const runLocal: ShellDeps['runLocal'] = async (...call) => (await import(
 export function lateLogins(load: () => Promise<Omit<Logins, 'machine'>>): Logins {
   return {
     machine: hostname().slice(0, 64) || 'machine',
-    drawKey: async () => (await load()).drawKey(),
-    drawSecret: async () => (await load()).drawSecret(),
-    openSecret: async (...call) => (await load()).openSecret(...call),
-    firstKeyIn: async (...call) => (await load()).firstKeyIn(...call),
+    generateKey: async () => (await load()).generateKey(),
+    generateSecret: async () => (await load()).generateSecret(),
+    deriveFromSecret: async (...call) => (await load()).deriveFromSecret(...call),
+    readFirstKey: async (...call) => (await load()).readFirstKey(...call),
     accept: async (...call) => (await load()).accept(...call),
     check: async (...call) => (await load()).check(...call),
-    keep: async (...call) => (await load()).keep(...call),
-    forget: async (...call) => (await load()).forget(...call),
+    save: async (...call) => (await load()).save(...call),
+    remove: async (...call) => (await load()).remove(...call),
   };
 }

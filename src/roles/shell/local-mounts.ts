@@ -47,7 +47,7 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       const counters = { onSync: countSyncs(nodeClock, onBusy), onRemove: countUpTo(limits.busyRemovals, onBusy) };
       const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
       const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
-        { remote: callers?.remote ?? remote, ...cached, device: callers?.around(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn, ...counters });
+        { remote: callers?.remote ?? remote, ...cached, device: callers?.wrapDevice(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn, ...counters });
       const off = onAbort(signal, () => void end(mount, device).catch(warnOf(warn)));
       maybeRaisePriority();
       mounted();

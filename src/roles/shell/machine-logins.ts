@@ -14,12 +14,12 @@ import type { Headers, Send } from '../../protocol/send.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
-import { drawKeyPair, hashOfSecret, toBearer } from '../../security/key-pair.ts';
+import { generateAccessKey, hashOfSecret, toBearer } from '../../security/key-pair.ts';
 import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
-import { firstTrust, PeerList } from '../access/peer-list.ts';
-import { SecretFolder } from '../access/secret-folder.ts';
-import { type FoundKey, ownKeys } from './find-key.ts';
+import { initialTrust, PeerList } from '../access/peer-list.ts';
+import { SecretStore } from '../access/secret-folder.ts';
+import { type FoundKey, userKeyStore } from './find-key.ts';
 
 export interface LoginDeps {
   readonly plain: Send;
@@ -33,8 +33,8 @@ export function sendWithKey(
   { trackers, as }: { readonly trackers: readonly string[]; readonly as?: number | undefined },
   deps: LoginDeps,
 ): HttpSend {
-  const list = new PeerList(firstTrust(credential.authority, 'closed'));
-  if (path !== undefined) list.onChange(() => noteAuthority(path, list.trust.authority));
+  const list = new PeerList(initialTrust(credential.authority, 'closed'));
+  if (path !== undefined) list.onChange(() => saveAuthority(path, list.trust.authority));
   const headers = {
     [headerNames.key]: toBearer(credential),
     ...(as === undefined ? {} : { [headerNames.as]: String(as) }),
@@ -46,11 +46,11 @@ export function machineLogins(
   env: Readonly<Record<string, string | undefined>>,
   deps: LoginDeps,
 ): Omit<Logins, 'machine'> {
-  const ask = async <Result>(
+  const withClient = async <Result>(
     to: { readonly trackers: readonly string[]; readonly authority: Authority; readonly credential: Headers },
     use: (client: TrackerClient) => Promise<Result>,
   ): Promise<Result> => {
-    const send = clientSend(to, { ...deps, list: new PeerList(firstTrust(to.authority, 'closed')) });
+    const send = clientSend(to, { ...deps, list: new PeerList(initialTrust(to.authority, 'closed')) });
     const client = new TrackerClient(
       { trackers: to.trackers, timeoutMs: limits.requestTimeoutMs },
       { ...deps, send, identity: new ClusterIdentity() },
@@ -58,38 +58,40 @@ export function machineLogins(
     return use(client).finally(() => send.close());
   };
   return {
-    drawKey: async () => {
-      const pair = drawKeyPair();
+    generateKey: async () => {
+      const pair = generateAccessKey();
       return { ...pair, hash: hashOfSecret(pair.secret) };
     },
-    drawSecret: async () => ClusterSecret.draw(1).reveal(),
-    openSecret: async (text, number) => {
+    generateSecret: async () => ClusterSecret.generate(1).reveal(),
+    deriveFromSecret: async (text, number) => {
       const secret = ClusterSecret.parse(number, text);
       return secret && { authority: secret.authority, firstKey: secret.firstKey() };
     },
-    firstKeyIn: async (data) => {
-      const secret = new SecretFolder(data).newest;
+    readFirstKey: async (data) => {
+      const secret = new SecretStore(data).newest;
       return secret && { ...secret.firstKey(), authority: secret.authority };
     },
-    accept: async ({ name: user, trackers: named, authority: known, token }, name, signal) => {
-      const { id, secret } = drawKeyPair();
+    accept: async ({ name: user, trackers: invitedTrackers, authority: invitedAuthority, token }, name, signal) => {
+      const { id, secret } = generateAccessKey();
       const request: LoginRequest = { user, token, key: { id, hash: hashOfSecret(secret) }, name };
-      const to = { trackers: named.map(({ url }) => url), authority: known, credential: {} };
-      const { authority, trackers } = await ask(to, (client) => client.ask('login', request, addKeyAnswer, signal));
+      const to = { trackers: invitedTrackers.map(({ url }) => url), authority: invitedAuthority, credential: {} };
+      const { authority, trackers } = await withClient(to, (client) =>
+        client.ask('login', request, addKeyAnswer, signal),
+      );
       return { id, secret, authority, trackers };
     },
     check: (credential, signal) =>
-      ask(
+      withClient(
         { ...credential, credential: { [headerNames.key]: toBearer(credential) } },
         async (client) => (await client.read('me', {}, meAnswer, signal)).user?.name ?? '',
       ),
-    keep: async (credential) => ownKeys(env).keep(credential),
-    forget: async (trackers) => {
-      const kept = ownKeys(env)
+    save: async (credential) => userKeyStore(env).save(credential),
+    remove: async (trackers) => {
+      const stored = userKeyStore(env)
         .all()
         .filter(({ credential }) => credential.trackers.some((url) => trackers.includes(url)));
-      for (const { path } of kept) removePrivate(path);
-      return kept.length > 0;
+      for (const { path } of stored) removePrivate(path);
+      return stored.length > 0;
     },
   };
 }
@@ -98,11 +100,11 @@ export function machineLogins(
  * Records the new authority, so that a tracker with an older secret is never trusted again. A write error does not fail
  * the command.
  */
-function noteAuthority(path: string, authority: Authority): void {
+function saveAuthority(path: string, authority: Authority): void {
   try {
-    const kept = keyString.parse(readPrivate(path) ?? '');
-    if (kept !== undefined && kept.authority.number < authority.number)
-      writePrivate(path, `${keyString.format({ ...kept, authority })}\n`);
+    const stored = keyString.parse(readPrivate(path) ?? '');
+    if (stored !== undefined && stored.authority.number < authority.number)
+      writePrivate(path, `${keyString.format({ ...stored, authority })}\n`);
   } catch {
     return;
   }

@@ -20,7 +20,7 @@ import { variableWarnings } from '../variable-warnings.ts';
 import { diskAttributes, lateHashPool, lateLogins, lateMounts, runLocal } from './late-parts.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { Send } from '../../protocol/send.ts';
-import { type FoundKey, findKey, givenKey, keyWarnings } from './find-key.ts';
+import { type FoundKey, findKey, keyFromEnvironment, keyWarnings } from './find-key.ts';
 
 /** Time for the system to stop the process before the terminal is taken back. */
 const suspendedMsMin = 50;
@@ -62,11 +62,11 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
     }),
     logins: lateLogins(async () => (await import('./machine-logins.ts')).machineLogins(io.env, keyDeps)),
     variableWarnings: async () => [...await variableWarnings(io.env, 'misspelt'), ...keyWarnings(io.env)],
-    keyTrackers: () => givenKey(io.env)?.trackers,
+    keyTrackers: () => keyFromEnvironment(io.env)?.trackers,
     connect: async (trackers, { exchanges, contact, ...options }) => {
       const key = await findKey(trackers, io.env, { send: plain, clock: nodeClock });
       const own = key === undefined ? plain : (await keyedSends(key, trackers))(undefined);
-      const send = contact?.through(trackers, own) ?? own;
+      const send = contact?.wrap(trackers, own) ?? own;
       return clientOn(exchanges === undefined ? send : tracedSend(send, nodeClock, exchanges), { trackers, hasKey: key !== undefined, ...options });
     },
     connectAs: async (trackers, options) => {

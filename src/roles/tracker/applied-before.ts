@@ -6,21 +6,21 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import type { TrackerRaft } from './tracker-raft.ts';
 
-export interface AppliedBeforeDeps {
+export interface WaitForEntryDeps {
   readonly raft: Pick<TrackerRaft, 'appliedBeyond'>;
   readonly clock: Clock;
 }
 
 /** Waits for an entry after `index`, which the client may have learned from another tracker. */
-export async function isAppliedBefore(
-  endMs: number,
+export async function waitForEntry(
+  deadlineMs: number,
   index: LogIndex,
-  { raft, clock }: AppliedBeforeDeps,
+  { raft, clock }: WaitForEntryDeps,
   signal: AbortSignal,
 ): Promise<boolean> {
   try {
-    await within(signal, endMs - clock.monotonicMs(), clock, (inner) => raft.appliedBeyond(index, inner));
-    return clock.monotonicMs() < endMs;
+    await within(signal, deadlineMs - clock.monotonicMs(), clock, (inner) => raft.appliedBeyond(index, inner));
+    return clock.monotonicMs() < deadlineMs;
   } catch (error) {
     if (signal.aborted || !isOffshoreError(error, 'timeout')) throw error;
     return false;

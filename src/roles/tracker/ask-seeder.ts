@@ -10,23 +10,23 @@ import type { SeederInfo } from '../../model/layout.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';
 import type { TrackerRaft } from './tracker-raft.ts';
 
-export interface AskSeederDeps {
+export interface SeederRequestDeps {
   readonly raft: Pick<TrackerRaft, 'status'>;
   readonly send: Send;
   readonly clock: Clock;
 }
 
-export interface SeederQuestion {
+export interface SeederJsonRequest {
   readonly route: 'bundle' | 'convertChunk' | 'readParts' | 'wake';
   readonly body: object;
   readonly timeoutMs: number;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export function askSeeder(
+export function postToSeeder(
   seeder: SeederInfo,
-  { route, body, timeoutMs, headers }: SeederQuestion,
-  deps: AskSeederDeps,
+  { route, body, timeoutMs, headers }: SeederJsonRequest,
+  deps: SeederRequestDeps,
   signal: AbortSignal,
 ): Promise<Answer> {
   const request = {
@@ -42,7 +42,7 @@ export function askSeeder(
 export async function sendToSeeder(
   seeder: SeederInfo,
   { timeoutMs, ...request }: Omit<Parameters<Send>[0], 'to'> & { readonly timeoutMs: number },
-  deps: AskSeederDeps,
+  deps: SeederRequestDeps,
   signal: AbortSignal,
 ): Promise<Answer> {
   const { cluster } = deps.raft.status();
@@ -55,7 +55,7 @@ export async function sendToSeeder(
  * Headers for storing chunks as an upload does, with a layout read at `stamp`. `everywhere`: every seeder of the
  * partition must store them.
  */
-export function storingHeaders({
+export function chunkWriteHeaders({
   layout,
   stamp,
   reach,

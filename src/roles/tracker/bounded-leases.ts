@@ -9,68 +9,70 @@ import type { BatchCommand } from '../../storage/meta/core/command.ts';
 import type { Proposer } from './proposer.ts';
 import { metaMachine, readLocal, type TrackerRaft } from './tracker-raft.ts';
 
-export interface BoundedLeasesDeps {
+export interface LeaseQuotasDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'useMachine'>;
   readonly proposer: Pick<Proposer, 'one'>;
 }
 
 /** Operations that can introduce a quota into a tree. */
-const bringing: ReadonlySet<Operation['kind']> = new Set(['rename', 'attach', 'take-back', 'set-quota']);
+const quotaIntroducingKinds: ReadonlySet<Operation['kind']> = new Set(['rename', 'attach', 'take-back', 'set-quota']);
 
 /** Returns the outcomes to report to the client. The cached outcome of a retried batch is checked like a new one. */
-export async function refuseBounded(
+export async function rejectLeasesWithQuotas(
   batch: BatchCommand,
   outcomes: readonly Outcome[],
-  deps: BoundedLeasesDeps,
+  deps: LeaseQuotasDeps,
   signal: AbortSignal,
 ): Promise<readonly Outcome[]> {
-  const told: Outcome[] = [];
+  const reported: Outcome[] = [];
   for (const [at, outcome] of outcomes.entries()) {
     const operation = batch.operations[at];
     const isGranted = operation?.kind === 'take-lease' && outcome.ok;
-    if (!isGranted || (await isFree(batch, outcome.index, deps, signal))) told.push(outcome);
+    if (!isGranted || (await confirmOrDropLease(batch, outcome.index, deps, signal))) reported.push(outcome);
     else
-      told.push({
+      reported.push({
         ok: false,
         code: 'locked',
         details: { path: operation.path, reason: 'a directory that contains a quota cannot be leased' },
       });
   }
-  return told;
+  return reported;
 }
 
 /**
  * Runs before the batch is acknowledged. Changes flushed under a lease are skipped: they move nothing into the tree.
  */
-export async function recallBounded(
+export async function recallLeasesWithQuotas(
   { holder, operations }: BatchCommand,
-  { raft, proposer }: BoundedLeasesDeps,
+  { raft, proposer }: LeaseQuotasDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  if (!operations.some(mayBringQuota)) return;
+  if (!operations.some(mayIntroduceQuota)) return;
   const leases = metaMachine(raft).treeLeases();
-  const held = leases.flatMap((lease) => (lease.holder === holder && lease.recalled === undefined ? [lease.top] : []));
-  if (held.length === 0) return;
-  const tops = await boundedOf(held, raft);
-  if (tops.length > 0) await proposer.one({ kind: 'recall-leases', tops }, signal, 'frees');
+  const leasedRoots = leases.flatMap((lease) =>
+    lease.holder === holder && lease.recalled === undefined ? [lease.top] : [],
+  );
+  if (leasedRoots.length === 0) return;
+  const roots = await treesWithQuotas(leasedRoots, raft);
+  if (roots.length > 0) await proposer.one({ kind: 'recall-leases', tops: roots }, signal, 'frees');
 }
 
-function mayBringQuota(operation: Operation): boolean {
-  if (operation.kind !== 'together') return bringing.has(operation.kind);
-  return operation.done === undefined && operation.operations.some(mayBringQuota);
+function mayIntroduceQuota(operation: Operation): boolean {
+  if (operation.kind !== 'together') return quotaIntroducingKinds.has(operation.kind);
+  return operation.done === undefined && operation.operations.some(mayIntroduceQuota);
 }
 
-async function isFree(
+async function confirmOrDropLease(
   { holder = '', operation, user, by }: BatchCommand,
   granted: number,
-  { raft, proposer }: BoundedLeasesDeps,
+  { raft, proposer }: LeaseQuotasDeps,
   signal: AbortSignal,
 ): Promise<boolean> {
   const leases = metaMachine(raft).treeLeases();
-  const tops = leases.filter((lease) => lease.holder === holder && lease.granted === granted).map(({ top }) => top);
-  if (tops.length > 0 && (await boundedOf(tops, raft)).length === 0) return true;
-  const operations = tops.map((top) => ({ kind: 'drop-lease', top }) as const);
-  if (tops.length > 0)
+  const roots = leases.filter((lease) => lease.holder === holder && lease.granted === granted).map(({ top }) => top);
+  if (roots.length > 0 && (await treesWithQuotas(roots, raft)).length === 0) return true;
+  const operations = roots.map((top) => ({ kind: 'drop-lease', top }) as const);
+  if (roots.length > 0)
     await proposer.one(
       { kind: 'batch', operation, user, holder, operations, ...(by === undefined ? {} : { by }) },
       signal,
@@ -80,7 +82,7 @@ async function isFree(
 }
 
 /** The trees that contain a quota. */
-async function boundedOf(tops: readonly Ino[], raft: BoundedLeasesDeps['raft']): Promise<readonly Ino[]> {
-  const bounded = await readLocal(raft, (queries) => Promise.all(tops.map((top) => queries.isBoundedBelow(top))));
-  return tops.filter((_, at) => bounded[at]);
+async function treesWithQuotas(roots: readonly Ino[], raft: LeaseQuotasDeps['raft']): Promise<readonly Ino[]> {
+  const hasQuota = await readLocal(raft, (queries) => Promise.all(roots.map((top) => queries.isBoundedBelow(top))));
+  return roots.filter((_, at) => hasQuota[at]);
 }

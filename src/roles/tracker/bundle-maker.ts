@@ -14,13 +14,13 @@ import { type BundleAnswer, bundleAnswer, type BundleRequest } from '../../proto
 import type { Send } from '../../protocol/send.ts';
 import type { Command } from '../../storage/meta/core/command.ts';
 import type { SmallFile } from '../../storage/meta/query-bundles.ts';
-import { askSeeder, storingHeaders } from './ask-seeder.ts';
+import { postToSeeder, chunkWriteHeaders } from './ask-seeder.ts';
 import { planBundle } from './core/bundle-plan.ts';
 import type { LayoutMemo } from './layout-memo.ts';
 import type { Proposer } from './proposer.ts';
 import { readState, type TrackerRaft } from './tracker-raft.ts';
 
-export interface BundleMakerDeps {
+export interface BundleBuilderDeps {
   readonly raft: TrackerRaft;
   readonly proposer: Pick<Proposer, 'propose'>;
   readonly layouts: LayoutMemo;
@@ -28,24 +28,24 @@ export interface BundleMakerDeps {
   readonly clock: Clock;
 }
 
-const placeFailures: readonly ErrorCodeName[] = ['too-few-copies', 'disk-full', 'timeout', 'unreachable'];
+const placementErrors: readonly ErrorCodeName[] = ['too-few-copies', 'disk-full', 'timeout', 'unreachable'];
 
 type Relocate = Extract<Command, { kind: 'relocate' }>;
 
-export interface Moved {
+export interface RelocationResult {
   readonly files: number;
   readonly bytes: number;
 }
 
-interface Standing {
+interface StampedLayout {
   readonly stamp: LogIndex;
   readonly layout: Layout;
 }
 
-export class BundleMaker {
-  readonly #deps: BundleMakerDeps;
+export class BundleBuilder {
+  readonly #deps: BundleBuilderDeps;
 
-  constructor(deps: BundleMakerDeps) {
+  constructor(deps: BundleBuilderDeps) {
     this.#deps = deps;
   }
 
@@ -53,69 +53,78 @@ export class BundleMaker {
    * Moves as many of the files, all of one class, as fit in one chunk. Throws the seeder's error if it cannot build the
    * bundle.
    */
-  async move(files: readonly SmallFile[], signal: AbortSignal): Promise<Moved> {
+  async move(files: readonly SmallFile[], signal: AbortSignal): Promise<RelocationResult> {
     const [first] = files;
     if (first === undefined) return { files: 0, bytes: 0 };
     const { classCode } = first;
     const { raft, layouts, proposer } = this.#deps;
     const plan = planBundle(files);
-    const { value: standing } = await readState(
+    const { value: placement } = await readState(
       raft,
       signal,
-      async (queries): Promise<Standing> => ({ stamp: await queries.index(), layout: await layouts.read(queries) }),
+      async (queries): Promise<StampedLayout> => ({
+        stamp: await queries.index(),
+        layout: await layouts.read(queries),
+      }),
     );
     const storageClass = formatStorageClass(fromClassCode(classCode));
-    const made = await this.#make(
+    const bundle = await this.#build(
       { from: storageClass, to: storageClass, chunks: plan.chunks },
       first,
-      standing,
+      placement,
       signal,
     );
-    if (made.bytes !== plan.bytes) throw new OffshoreError('bad-answer', { chunk: made.chunk, bytes: made.bytes });
+    if (bundle.bytes !== plan.bytes)
+      throw new OffshoreError('bad-answer', { chunk: bundle.chunk, bytes: bundle.bytes });
     const relocated = plan.files.map(({ file, offset }) => ({ content: file.content, from: file.page, offset }));
     const command: Relocate = {
       kind: 'relocate',
       classCode,
-      bundle: { chunk: made.chunk, bytes: made.bytes },
-      stamp: standing.stamp,
+      bundle: { chunk: bundle.chunk, bytes: bundle.bytes },
+      stamp: placement.stamp,
       files: relocated,
     };
     const { results } = await proposer.propose([command], signal, 'frees');
     return {
       files: results.reduce((sum, result) => sum + (result.kind === 'counted' ? result.accepted : 0), 0),
-      bytes: made.bytes,
+      bytes: bundle.bytes,
     };
   }
 
   /** If a seeder of the partition is down, full or hung, falls back to the number of copies that an upload needs. */
-  async #make(request: BundleRequest, file: SmallFile, standing: Standing, signal: AbortSignal): Promise<BundleAnswer> {
+  async #build(
+    request: BundleRequest,
+    file: SmallFile,
+    placement: StampedLayout,
+    signal: AbortSignal,
+  ): Promise<BundleAnswer> {
     try {
-      return await this.#ask(request, file, standing, 'everywhere', signal);
+      return await this.#requestBundle(request, file, placement, 'everywhere', signal);
     } catch (error) {
-      if (!isOffshoreError(error) || !placeFailures.includes(error.code) || signal.aborted) throw error;
-      return this.#ask(request, file, standing, undefined, signal);
+      if (!isOffshoreError(error) || !placementErrors.includes(error.code) || signal.aborted) throw error;
+      return this.#requestBundle(request, file, placement, undefined, signal);
     }
   }
 
   /** Tries the seeders that hold the first file, one after another. */
-  async #ask(
+  async #requestBundle(
     request: BundleRequest,
     file: SmallFile,
-    { stamp, layout }: Standing,
+    { stamp, layout }: StampedLayout,
     reach: 'everywhere' | undefined,
     signal: AbortSignal,
   ): Promise<BundleAnswer> {
-    const question = {
+    const seederRequest = {
       route: 'bundle',
       body: request,
       timeoutMs: limits.requestTimeoutMs,
-      headers: storingHeaders({ layout: layout.version, stamp, reach }),
+      headers: chunkWriteHeaders({ layout: layout.version, stamp, reach }),
     } as const;
     let failure = new OffshoreError('too-few-copies', { chunk: file.chunk.chunk });
     const seeders = readersOf(layout, listsOf(layout, file.classCode, file.chunk.chunk));
     for (const seeder of seeders.filter(({ state }) => state === 'up')) {
       try {
-        return mustParse(await askSeeder(seeder, question, this.#deps, signal), bundleAnswer, seeder.name);
+        return mustParse(await postToSeeder(seeder, seederRequest, this.#deps, signal), bundleAnswer, seeder.name);
       } catch (error) {
         if (!isOffshoreError(error) || signal.aborted) throw error;
         // The next coordinator would wait for the same hung seeder.

@@ -8,7 +8,7 @@ import { nodeSha256 } from '../../../test/support/fake-tracker.ts';
 import { TrackerWorld } from '../../../test/support/tracker-world.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { toProblemAnswer } from '../../protocol/problem.ts';
-import { BundledBytes } from './bundled-bytes.ts';
+import { BundledFileReader } from './bundled-bytes.ts';
 
 test('a missing bundle is reported as unreachable, and wrong bytes as corrupt', async () => {
   const world = await TrackerWorld.ready(1);
@@ -16,13 +16,13 @@ test('a missing bundle is reported as unreachable, and wrong bytes as corrupt', 
   const manifest = await world.state.machine.queries.manifest({ kind: 'path', path: '/f' }, { fromPage: 0, pages: 1 });
   const { body } = manifest;
   if (body.kind !== 'bundled') throw new Error('it lies in a bundle');
-  const gone = new BundledBytes({
+  const gone = new BundledFileReader({
     ...world,
     sha256: nodeSha256,
     send: async () => toProblemAnswer(new OffshoreError('chunk-missing')),
   });
   assert.is(await codeOf(gone.read(manifest, body, never)), 'chunk-unreachable');
-  const wrong = new BundledBytes({
+  const wrong = new BundledFileReader({
     ...world,
     sha256: nodeSha256,
     send: async () => ({ status: 200, headers: {}, body: [new Uint8Array(100)] }),

@@ -13,11 +13,11 @@ import { classCode, parseStorageClass } from '../../model/storage-class.ts';
 import type { ReadPartsRequest } from '../../protocol/seeder-api.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { FileBody, FileManifest } from '../../storage/meta/query-types.ts';
-import { askSeeder } from './ask-seeder.ts';
+import { postToSeeder } from './ask-seeder.ts';
 import type { LayoutMemo } from './layout-memo.ts';
 import { readLocal, type TrackerRaft } from './tracker-raft.ts';
 
-export interface BundledBytesDeps {
+export interface BundledFileReaderDeps {
   readonly raft: TrackerRaft;
   readonly layouts: LayoutMemo;
   readonly send: Send;
@@ -27,10 +27,10 @@ export interface BundledBytesDeps {
 
 export type BundledBody = Extract<FileBody, { kind: 'bundled' }>;
 
-export class BundledBytes {
-  readonly #deps: BundledBytesDeps;
+export class BundledFileReader {
+  readonly #deps: BundledFileReaderDeps;
 
-  constructor(deps: BundledBytesDeps) {
+  constructor(deps: BundledFileReaderDeps) {
     this.#deps = deps;
   }
 
@@ -48,14 +48,14 @@ export class BundledBytes {
     let failure = new OffshoreError('chunk-unreachable', { chunk: bundle.chunk });
     for (const seeder of await this.#seedersOf(storageClass, bundle.chunk)) {
       try {
-        const question = { route: 'readParts', body: request, timeoutMs: limits.trackerReadMs / 2 } as const;
-        const found = concatBytes((await askSeeder(seeder, question, this.#deps, signal)).body);
-        const entry = { kind: 'chunk', chunk: toHex(this.#deps.sha256([found])) as ChunkId, bytes } as const;
+        const seederRequest = { route: 'readParts', body: request, timeoutMs: limits.trackerReadMs / 2 } as const;
+        const data = concatBytes((await postToSeeder(seeder, seederRequest, this.#deps, signal)).body);
+        const entry = { kind: 'chunk', chunk: toHex(this.#deps.sha256([data])) as ChunkId, bytes } as const;
         if (
-          found.length === bytes &&
+          data.length === bytes &&
           contentIdOf({ bytes, chunkBytes, entries: [entry] }, this.#deps.sha256) === contentId
         )
-          return found;
+          return data;
         failure = new OffshoreError('chunk-corrupt', { chunk: bundle.chunk, node: seeder.name });
       } catch (error) {
         if (!isOffshoreError(error) || signal.aborted) throw error;

@@ -8,14 +8,14 @@ import { OffshoreError } from '../../base/errors.ts';
 import type { ChunkId, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
-import type { PartedChunk } from '../../model/chunk-parts.ts';
+import type { ChunkWithParts } from '../../model/chunk-parts.ts';
 import { type Layout, listsOf, seederById, type SeederInfo } from '../../model/layout.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import { type ClassCode, classCode, parseStorageClass } from '../../model/storage-class.ts';
 import { mustParse } from '../../protocol/schema/fits.ts';
 import { bundleAnswer, type BundleRequest, type ConvertRequest } from '../../protocol/seeder-api.ts';
 import type { Answer, Send } from '../../protocol/send.ts';
-import { askSeeder, storingHeaders } from './ask-seeder.ts';
+import { postToSeeder, chunkWriteHeaders } from './ask-seeder.ts';
 import type { Rebalancer } from './duties/rebalance.ts';
 import type { LayoutMemo } from './layout-memo.ts';
 import { readState, type TrackerRaft } from './tracker-raft.ts';
@@ -72,7 +72,7 @@ export class ChunkConversions {
   }
 
   /** A small file leaves the chunk that it shares for one of its own in the other class. Answers its name. */
-  async extract(file: PartedChunk, signal: AbortSignal): Promise<ChunkId> {
+  async extract(file: ChunkWithParts, signal: AbortSignal): Promise<ChunkId> {
     const { stamp, layout } = await this.#stand(signal);
     const options = { attemptsMax: limits.conversionTries, deadlineMs: limits.conversionMsMax, backoff: { baseMs: 500, capMs: 8000 } };
     const request: BundleRequest = { from: this.from, to: this.to, chunks: [file] };
@@ -86,8 +86,8 @@ export class ChunkConversions {
   }
 
   async #post(route: 'bundle' | 'convertChunk', request: BundleRequest | ConvertRequest, to: { readonly seeder: SeederInfo; readonly known: Layout; readonly stamp: LogIndex }, signal: AbortSignal): Promise<Answer> {
-    const headers = storingHeaders({ layout: to.known.version, stamp: to.stamp, reach: 'everywhere' });
-    return askSeeder(to.seeder, { route, body: request, timeoutMs: limits.requestTimeoutMs, headers }, this.#deps, signal);
+    const headers = chunkWriteHeaders({ layout: to.known.version, stamp: to.stamp, reach: 'everywhere' });
+    return postToSeeder(to.seeder, { route, body: request, timeoutMs: limits.requestTimeoutMs, headers }, this.#deps, signal);
   }
 
   /** A seeder of the new list, so that it can store its part and relay the others; another one at each attempt. */

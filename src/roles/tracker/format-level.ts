@@ -31,44 +31,44 @@ export async function changeLevel(
   deps: LevelDeps,
   signal: AbortSignal,
 ): Promise<SettingChangeAnswer> {
-  const wanted = /^\d{1,9}$/.test(value) ? Number(value) : 0;
-  if (wanted < firstLevel || wanted > supportedLevel) {
+  const target = /^\d{1,9}$/.test(value) ? Number(value) : 0;
+  if (target < firstLevel || target > supportedLevel) {
     throw new OffshoreError(
       'bad-option',
       { setting: levelName, value },
-      { message: `${levelName} must be ${describeLevel(wanted).takes}` },
+      { message: `${levelName} must be ${describeLevel(target).takes}` },
     );
   }
   mustLead(deps.raft);
   const { level } = await readSettings(deps.raft, signal);
-  if (wanted < level)
+  if (target < level)
     throw new OffshoreError(
       'bad-option',
       { setting: levelName, value },
       { message: `${levelName} is ${level} and cannot be lowered` },
     );
-  if (wanted > level) {
-    const behind = (await seeTrackers(deps, signal)).filter((seen) => (levelOf(seen) ?? 0) < wanted);
-    if (behind.length > 0) throw refuseLevel(wanted, behind);
-    if (mode === 'run') await deps.proposer.one({ kind: 'raise-level', level: wanted }, signal, 'frees');
+  if (target > level) {
+    const outdated = (await seeTrackers(deps, signal)).filter((tracker) => (levelOf(tracker) ?? 0) < target);
+    if (outdated.length > 0) throw unsupportedLevelError(target, outdated);
+    if (mode === 'run') await deps.proposer.one({ kind: 'raise-level', level: target }, signal, 'frees');
   }
-  return { before: describeLevel(level), after: describeLevel(wanted) };
+  return { before: describeLevel(level), after: describeLevel(target) };
 }
 
-function refuseLevel(wanted: number, behind: readonly SeenTracker[]): OffshoreError {
-  const trackers = behind.map((seen) => {
-    const level = levelOf(seen);
-    return `${seen.member.name} ${level === undefined ? 'is not responding' : `supports level ${level}`}`;
+function unsupportedLevelError(target: number, outdated: readonly SeenTracker[]): OffshoreError {
+  const trackers = outdated.map((tracker) => {
+    const level = levelOf(tracker);
+    return `${tracker.member.name} ${level === undefined ? 'is not responding' : `supports level ${level}`}`;
   });
   return new OffshoreError(
     'unsafe-change',
     {
-      level: wanted,
+      level: target,
       trackers: trackers.join(', '),
       hint: 'Upgrade and start these trackers, or remove any that are permanently lost (`offshore tracker remove NAME`).',
     },
     {
-      message: `Not every tracker supports format level ${wanted}: ${trackers.join(', ')}`,
+      message: `Not every tracker supports format level ${target}: ${trackers.join(', ')}`,
     },
   );
 }

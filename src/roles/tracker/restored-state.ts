@@ -16,7 +16,7 @@ import type { MetaFolders } from '../../storage/meta/folders.ts';
 import type { StateProgress } from '../../storage/state-machine.ts';
 import { accessFact } from '../../storage/meta/core/access/records.ts';
 import type { Command } from '../../storage/meta/core/command.ts';
-import { type TrackerIdentity, withoutSecret } from './access/tracker-identity.ts';
+import { type TrackerIdentity, missingSecretError } from './access/tracker-identity.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 
 export interface BackupFileDeps {
@@ -77,7 +77,7 @@ async function load({ path, data, keys, digest, header, folder, progress }: Load
     const fact = machine.rows.get(accessFact, 'only');
     const own = deps.identity?.secrets.newest?.authority;
     const hasSecret = fact !== undefined && own !== undefined && (own.key === fact.authority.key || own.number > fact.authority.number);
-    if (fact !== undefined && !hasSecret && (fact.access === 'closed' || own !== undefined)) throw withoutSecret(data, fact.authority.number);
+    if (fact !== undefined && !hasSecret && (fact.access === 'closed' || own !== undefined)) throw missingSecretError(data, fact.authority.number);
     const commands: readonly Command[] = [{ kind: 'restored', from: index }, ...(hasSecret ? [{ kind: 'access', change: { kind: 'close-restored', keys } } as const] : [])];
     await machine.apply([{ ...progress, data: encodeEntry({ wallMs, clusterAge }, commands.map(encodeCommand)) }]);
   } finally {

@@ -11,8 +11,8 @@ import type { ClassCode } from '../../model/storage-class.ts';
 import type { HeartbeatRequest, PartitionRef } from '../../protocol/heartbeat-api.ts';
 import type { RepairQueue } from '../../protocol/status-api.ts';
 import type { Leadership } from '../../raft/driver/raft-status.ts';
-import { roomNeeded } from './core/room.ts';
-import type { SeederNews } from './duties/wake-ups.ts';
+import { bytesToReclaim } from './core/room.ts';
+import type { SeederEvent } from './duties/wake-ups.ts';
 import { HeartbeatHolds } from './heartbeat-holds.ts';
 import { measureSpeed, toRepairQueue, unknownSpeed, type RepairSpeed } from './core/repair-speed.ts';
 
@@ -41,7 +41,7 @@ interface Reported {
 export class Roster {
   readonly holds: HeartbeatHolds;
   readonly #clock: Clock;
-  readonly #tell: (news: SeederNews) => void;
+  readonly #tell: (news: SeederEvent) => void;
   #term: Term | undefined;
   #sinceMs = 0;
   #heard = new Map<SeederId, Heard>();
@@ -49,7 +49,7 @@ export class Roster {
   readonly #asking = new Map<NodeName, number>();
 
   /** `tell` hears what may give the leader's duties something to do. */
-  constructor(deps: { readonly clock: Clock; readonly tell?: (news: SeederNews) => void }) {
+  constructor(deps: { readonly clock: Clock; readonly tell?: (news: SeederEvent) => void }) {
     this.#clock = deps.clock;
     this.holds = new HeartbeatHolds(deps);
     this.#tell = deps.tell ?? (() => undefined);
@@ -158,7 +158,7 @@ export class Roster {
   /** Whether enough seeders are alive to store a chunk, and they are not short of space. */
   canStore(): boolean {
     const spaces = [...this.#heard].filter(([id]) => this.isAlive(id)).map(([, { space }]) => space);
-    return spaces.length >= (this.#heard.size > 1 ? 2 : 1) && roomNeeded(spaces) === 0;
+    return spaces.length >= (this.#heard.size > 1 ? 2 : 1) && bytesToReclaim(spaces) === 0;
   }
 
   space(seeder: SeederId): SeederSpace | undefined {

@@ -7,14 +7,14 @@ import { Lifecycle } from '../../platform/lifecycle.ts';
 import { nodeFileIo } from '../../platform/node-file-io.ts';
 import { drawIncarnation, drawSecret, sha256Of } from '../../platform/node-crypto.ts';
 import { nodeRaftDial, RaftStreamServer } from '../../platform/raft-stream.ts';
-import { streamPulse } from '../../platform/stream-pulse.ts';
+import { streamTicker } from '../../platform/stream-pulse.ts';
 import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { openTracker } from './tracker.ts';
 import { Dialer } from '../access/dialer.ts';
 import { GuardedUpgrades } from '../http/guarded-upgrades.ts';
-import type { Caller } from '../http/gate.ts';
+import type { RouteCaller } from '../http/gate.ts';
 import type { Hello } from '../../raft/driver/transport/stream.ts';
 import { openTrackerIdentity } from './access/tracker-identity.ts';
 
@@ -33,7 +33,7 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
   // 1. The seat: identity is drawn and durable before anybody can ask for it.
   const tracker = await openTracker({ ...options, whenWiped: options.start === 'join' ? 'wait' : 'refuse' }, {
     ...deps, files, openKv: checkedOpen(openLevelKv, files), drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock, secured: dialer?.stream }),
-    onQuiet: (isQuiet) => (isQuiet ? streamPulse(clock).pause() : streamPulse(clock).resume()),
+    onQuiet: (isQuiet) => (isQuiet ? streamTicker(clock).pause() : streamTicker(clock).resume()),
     identity, send: dialer?.send ?? deps.send,
   });
 
@@ -45,7 +45,7 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
       if (!streams.handleUpgrade(request, socket, head, (hello) => isOwn(hello, caller))) socket.destroy();
     },
   });
-  identity?.node.list.onChange(() => upgrades.judgeAgain());
+  identity?.node.list.onChange(() => upgrades.reauthorize());
   const server = await startHttpServer({ ...options.listen, app: tracker.app, onUpgrade: upgrades.onUpgrade, tls: identity?.node.serverTls }, { clock });
   lifecycle.own('http', server, (each) => each.close());
   log.info('role.listening', { role: 'tracker', url: server.url });
@@ -74,6 +74,6 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
 }
 
 /** A tracker speaks for itself alone. */
-function isOwn({ fromName, incarnation }: Hello, { peer }: Caller): boolean {
+function isOwn({ fromName, incarnation }: Hello, { peer }: RouteCaller): boolean {
   return peer === undefined || (peer.name === fromName && (peer.standing !== 'listed' || peer.incarnation === incarnation));
 }

@@ -45,7 +45,7 @@ import { runDuty, type Duty } from './duties/duty.ts';
 import { Expiry } from './duties/expire.ts';
 import { Founder } from './duties/found.ts';
 import { Liveness } from './duties/liveness.ts';
-import { RoomMaker } from './duties/make-room.ts';
+import { SpaceReclaimer } from './duties/make-room.ts';
 import { Rebalancer, type RebalancerTuning } from './duties/rebalance.ts';
 import { ScrubJobs } from './duties/scrub-jobs.ts';
 import { SeederWaker } from './duties/wake-seeders.ts';
@@ -53,7 +53,7 @@ import { Settler } from './duties/settle.ts';
 import { Thinner } from './duties/thin.ts';
 import { WakeUps, type WakeUpsDeps } from './duties/wake-ups.ts';
 import { Backups } from './backups.ts';
-import { BundledBytes } from './bundled-bytes.ts';
+import { BundledFileReader } from './bundled-bytes.ts';
 import { withCure } from './cure.ts';
 import { HealthMemo } from './health-memo.ts';
 import { mountJournalApi } from './journal/journal-api.ts';
@@ -69,11 +69,11 @@ import { keepComparing } from './state-comparison.ts';
 import { StrayWatch } from './stray-watch.ts';
 import { metaMachine, type TrackerRaft } from './tracker-raft.ts';
 import { TreeRecalls } from './tree-recalls.ts';
-import { trackerAccess } from './access/tracker-access.ts';
+import { createTrackerAccess } from './access/tracker-access.ts';
 import type { TrackerIdentity } from './access/tracker-identity.ts';
 import type { Gate } from '../http/gate.ts';
 import { BucketSweeper } from './s3/bucket-sweeper.ts';
-import { ConsoleFolders } from './duties/console-folders.ts';
+import { ConsoleDirectories } from './duties/console-folders.ts';
 import { answerJson, mount, readJson } from '../http/exchange.ts';
 import { empty } from '../../protocol/schema/values.ts';
 import { mustLead } from './must-lead.ts';
@@ -137,42 +137,42 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
         deps.onQuiet?.(event.isQuiet);
       }
       if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') {
-        access.keeper.look();
+        access.credentialManager.refresh();
         witness.dropEnded();
       }
-      if (event.kind === 'group-applied' || event.kind === 'role-changed') wakeUps.look();
+      if (event.kind === 'group-applied' || event.kind === 'role-changed') wakeUps.recheck();
     },
   });
   raft.failed.then(failAs, () => undefined);
 
-  const roster = new Roster({ clock, tell: (news) => wakeUps.tell(news) });
+  const roster = new Roster({ clock, tell: (news) => wakeUps.notify(news) });
   const proposer = new Proposer({ raft, clock });
   const witness = new Witness(options, { ...deps, raft, fail: failAs });
   const recovery: StreamRecovery = new StreamRecovery({ ...deps, raft, proposer, witness });
   const recalls = new TreeRecalls({ raft, proposer, wakeUps, clock });
-  const access = trackerAccess(options, { ...deps, raft, proposer, recalls, identity: deps.identity, fail });
-  const { gate, keeper, custodian } = access;
+  const access = createTrackerAccess(options, { ...deps, raft, proposer, recalls, identity: deps.identity, fail });
+  const { gate, credentialManager, secretManager } = access;
   const layouts = new LayoutMemo();
   const strays = new StrayWatch({ proposer });
   const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout);
-  const roomMaker = new RoomMaker({ raft, proposer, roster, clock, log });
-  const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, room: roomMaker });
-  const consoleFolders = new ConsoleFolders({ ...deps, raft, proposer, recalls });
+  const roomMaker = new SpaceReclaimer({ raft, proposer, roster, clock, log });
+  const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, reclaimer: roomMaker });
+  const consoleFolders = new ConsoleDirectories({ ...deps, raft, proposer, recalls });
   const replayer = new Replayer({ ...deps, raft, proposer, layouts, rebalancer, roster, recovery, onBug: fail });
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
-    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer,
+    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer,
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
   mountNodeRoutes(app, {
     name: options.id, role: 'tracker', program: deps.program, metrics, logs: deps.logs, clock, measure: () => measure(raft, deps),
-    live: [{ name: 'raft', check: () => raftHealth(raft) }], ready: [{ name: 'leader', check: () => leaderHealth(raft) }, ...(deps.identity === undefined ? [] : [{ name: 'keys', check: () => keeper.health() }])],
+    live: [{ name: 'raft', check: () => raftHealth(raft) }], ready: [{ name: 'leader', check: () => leaderHealth(raft) }, ...(deps.identity === undefined ? [] : [{ name: 'keys', check: () => credentialManager.health() }])],
   });
   access.mount(app);
   mountRaftApi(app, { raft });
-  mountNamespaceApi(app, { raft, recalls, bundled: new BundledBytes({ ...deps, raft, layouts }) });
+  mountNamespaceApi(app, { raft, recalls, bundled: new BundledFileReader({ ...deps, raft, layouts }) });
   mountReadsApi(app, { recalls });
   mountFindApi(app, { raft, recalls, clock });
   mountWatchApi(app, { raft, clock });
@@ -181,7 +181,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mount(app, 'consoleFolders', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     mustLead(raft);
-    await consoleFolders.make(signal);
+    await consoleFolders.create(signal);
     return answerJson(c, {});
   });
   mountUploadCheckApi(app, { raft, recalls, roster });
@@ -198,22 +198,22 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountSeederAdminApi(app, { raft, proposer, roster, layouts, clock });
   mountInventoryApi(app, { raft, roster, layouts });
   mountStatusApi(app, { raft, roster, layouts, health: new HealthMemo({ clock }), send: deps.send, clock });
-  mountTrackerApi(app, { raft, proposer, custodian, secrets: deps.identity?.secrets, send: deps.send, clock });
+  mountTrackerApi(app, { raft, proposer, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
   const backups = new Backups({ raft, recovery, clock });
-  mountBackupApi(app, backups, (by, signal) => keeper.noteBackup(by, signal));
+  mountBackupApi(app, backups, (by, signal) => credentialManager.auditBackup(by, signal));
 
   return {
     raft, app, gate, failed,
     run: (signal) => {
       // A newcomer needs its row before the cluster lets it in.
-      const kept = keeper.run(signal).catch(failAs);
+      const kept = credentialManager.run(signal).catch(failAs);
       const started = raft.start(signal);
       started.catch((error: unknown) => {
         if (!signal.aborted) failAs(error);
       });
       const dutyDeps = { leadership: () => raft.leadership(), wakeUps, clock, log };
       const ended = started.then(async () => {
-        keeper.look();
+        credentialManager.refresh();
         await Promise.all([kept, witness.open(), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
         await witness.close();
       }, () => undefined);

@@ -13,10 +13,13 @@ import { inlineFile } from '../../../test/meta/state-world.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
 import { never } from '../../../test/support/seeder-world.ts';
 import { TrackerWorld } from '../../../test/support/tracker-world.ts';
-import { recallBounded, refuseBounded } from './bounded-leases.ts';
-import type { Looking } from './tree-recalls.ts';
+import { recallLeasesWithQuotas, rejectLeasesWithQuotas } from './bounded-leases.ts';
+import type { LeaseReadScope } from './tree-recalls.ts';
 
-const inTree: Looking = { holder: undefined, reach: { looks: [{ path: '/t/f', follow: 'never', extent: 'itself' }] } };
+const inTree: LeaseReadScope = {
+  holder: undefined,
+  reach: { looks: [{ path: '/t/f', follow: 'never', extent: 'itself' }] },
+};
 
 /** Ann has a lease on `/t`, with a file in it. */
 async function leased() {
@@ -25,11 +28,11 @@ async function leased() {
   await world.state.put('/t/f', 'old');
   const ann = await LeaseHolder.of(world.state, 'a');
   await ann.take('/t');
-  const read = (looking = inTree): Promise<NodeInfo> =>
-    world.recalls.read(looking, never, (queries) => queries.stat('/t/f', 'never')).then(({ value }) => value);
+  const read = (scope = inTree): Promise<NodeInfo> =>
+    world.recalls.read(scope, never, (queries) => queries.stat('/t/f', 'never')).then(({ value }) => value);
   const release = async (): Promise<void> => {
     for (const { top } of world.state.machine.treeLeases()) await ann.must({ kind: 'drop-lease', top });
-    world.wakeUps.look();
+    world.wakeUps.recheck();
   };
   const proposed = (): readonly string[] => world.entries.flatMap(({ commands }) => commands.map(({ kind }) => kind));
   return { world, ann, read, release, proposed };
@@ -50,17 +53,17 @@ async function errorOf(request: Promise<unknown>): Promise<OffshoreError> {
 
 test('a read waits until the lease is released, and sees every change flushed before the release', async () => {
   const { world, ann, read, release, proposed } = await leased();
-  let isAnswered = false;
+  let hasResponded = false;
   const reading = read().finally(() => {
-    isAnswered = true;
+    hasResponded = true;
   });
   await settleAll();
-  assert.equal([proposed(), isAnswered], [['recall-leases'], false]);
+  assert.equal([proposed(), hasResponded], [['recall-leases'], false]);
   assert.type(world.state.machine.treeLeases()[0]?.recalled, 'number');
   await ann.must(told(world.state, [[inlineFile('/t/f', 'newest')]]));
-  world.wakeUps.look();
+  world.wakeUps.recheck();
   await settleAll();
-  assert.is(isAnswered, false);
+  assert.is(hasResponded, false);
   await release();
   assert.is((await reading).bytes, 6);
   assert.is(world.clock.pending, 0);
@@ -126,7 +129,7 @@ test('a recall and its start time survive a change of leader', async () => {
   await settleAll();
   const [before] = world.state.machine.treeLeases();
   world.leadership = undefined;
-  world.wakeUps.look();
+  world.wakeUps.recheck();
   assert.ok(['not-leader', 'no-leader'].includes((await reading).code));
   await world.clock.advance(500);
   world.lead(2);
@@ -156,7 +159,7 @@ test('a lost wake-up only delays a read', async () => {
   const reading = read();
   await settleAll();
   await ann.must({ kind: 'drop-lease', top: (await world.state.machine.queries.stat('/t', 'never')).ino });
-  await world.clock.advance(limits.leaseLookMs);
+  await world.clock.advance(limits.leaseRecheckMs);
   assert.is((await reading).bytes, 3);
 });
 
@@ -172,7 +175,7 @@ test('a lease on a tree that contains a quota is released before the client gets
     const result = await world.state.command(batch);
     if (result.kind !== 'batch') throw new Error(result.kind);
     assert.ok(result.outcomes[0]?.ok);
-    const [outcome] = await refuseBounded(batch, result.outcomes, world, never);
+    const [outcome] = await rejectLeasesWithQuotas(batch, result.outcomes, world, never);
     assert.is(outcome?.ok === false && outcome.code, 'locked');
     assert.equal(world.state.machine.treeLeases(), []);
   }
@@ -181,7 +184,7 @@ test('a lease on a tree that contains a quota is released before the client gets
   const free = ann.batch(operations);
   const result = await world.state.command(free);
   if (result.kind !== 'batch') throw new Error(result.kind);
-  assert.equal(await refuseBounded(free, result.outcomes, world, never), result.outcomes);
+  assert.equal(await rejectLeasesWithQuotas(free, result.outcomes, world, never), result.outcomes);
 });
 
 test('moving a directory with a quota into a leased tree recalls the lease', async () => {
@@ -193,7 +196,7 @@ test('moving a directory with a quota into a leased tree recalls the lease', asy
     const batch = ann.batch([{ kind: 'rename', from: `/${name}`, to: `/t/${name}`, replace: 'never' }]);
     ann.sequence += 1;
     await world.state.command(batch);
-    await recallBounded(batch, world, never);
+    await recallLeasesWithQuotas(batch, world, never);
     recalls.push(world.state.machine.treeLeases()[0]?.recalled !== undefined);
   }
   assert.equal(recalls, [false, true]);
@@ -206,7 +209,7 @@ test('a shared read that ran during its barrier is repeated if the barrier found
     world.recalls.beginReads(
       undefined,
       never,
-    )(async (_view, _isFree, queries) => (await queries.stat('/f', 'never')).bytes);
+    )(async (_view, _isUnleased, queries) => (await queries.stat('/f', 'never')).bytes);
   assert.is(await size(), 3);
   let confirm: (index: LogIndex) => void = () => undefined;
   world.raft.readBarrier = () => new Promise((resolve) => (confirm = resolve));

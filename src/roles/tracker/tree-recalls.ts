@@ -8,8 +8,13 @@ import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ProposalUrgency } from '../../raft/driver/raft-status.ts';
 import type { BatchCommand, CommandResult } from '../../storage/meta/core/command.ts';
-import { endOf, isSealed, type TreeLease, treeLeasesFact } from '../../storage/meta/core/records/records-leases.ts';
-import { type Look, type Reach, treesReached } from '../../storage/meta/core/leases/tree-reach.ts';
+import {
+  leaseExpiryOf,
+  isSealed,
+  type TreeLease,
+  treeLeasesFact,
+} from '../../storage/meta/core/records/records-leases.ts';
+import { type PathLookup, type Footprint, treesReached } from '../../storage/meta/core/leases/tree-reach.ts';
 import type { PinnedView } from '../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../storage/meta/queries.ts';
 import type { WakeUps } from './duties/wake-ups.ts';
@@ -20,23 +25,27 @@ import { metaMachine, readLocal, type TrackerRaft } from './tracker-raft.ts';
 export interface TreeRecallsDeps {
   readonly raft: TrackerRaft;
   readonly proposer: Pick<Proposer, 'one' | 'clusterAge'>;
-  readonly wakeUps: Pick<WakeUps, 'countOf' | 'rest'>;
+  readonly wakeUps: Pick<WakeUps, 'countOf' | 'sleep'>;
   readonly clock: Clock;
 }
 
 /** The reading client and the paths that it reads. Its own leases do not block it. */
-export interface Looking {
+export interface LeaseReadScope {
   readonly holder: string | undefined;
-  readonly reach: Reach;
+  readonly reach: Footprint;
 }
 
-type SharedQuery<T> = (view: PinnedView, isFree: (look: () => Look) => boolean, queries: MetaQueries) => Promise<T>;
+type BatchedQuery<T> = (
+  view: PinnedView,
+  isUnleased: (lookup: () => PathLookup) => boolean,
+  queries: MetaQueries,
+) => Promise<T>;
 
 /** The query's result, or the leased trees that block it. */
-type Answer<T> = { readonly value: T } | { readonly trees: readonly Ino[] };
+type ReadAttempt<T> = { readonly value: T } | { readonly trees: readonly Ino[] };
 
-const recalled = 'Another client holds a lease on this directory and has not released it yet';
-const replaying =
+const recalledMessage = 'Another client holds a lease on this directory and has not released it yet';
+const replayingMessage =
   'Pending changes from a mount in this directory cannot be committed yet (see `offshore repair --help`)';
 
 export class TreeRecalls {
@@ -53,21 +62,21 @@ export class TreeRecalls {
 
   /** A linearizable read that sees all changes that other clients made in their leased trees. */
   async read<T>(
-    { holder, reach }: Looking,
+    { holder, reach }: LeaseReadScope,
     signal: AbortSignal,
     query: (queries: MetaQueries) => Promise<T>,
   ): Promise<{ readonly index: LogIndex; readonly value: T }> {
     const { raft, clock } = this.#deps;
-    const endMs = clock.monotonicMs() + limits.leaseReadWaitMs;
+    const deadlineMs = clock.monotonicMs() + limits.leaseReadWaitMs;
     for (;;) {
       const index = await raft.readBarrier(signal);
-      const answer = await readLocal(raft, async (queries): Promise<Answer<T>> => {
-        const tops = this.#leases().flatMap((lease) => (lease.holder === holder ? [] : [lease.top]));
-        const trees = tops.length === 0 ? [] : await queries.treesReached(reach, new Set(tops));
+      const attempt = await readLocal(raft, async (queries): Promise<ReadAttempt<T>> => {
+        const roots = this.#leases().flatMap((lease) => (lease.holder === holder ? [] : [lease.top]));
+        const trees = roots.length === 0 ? [] : await queries.treesReached(reach, new Set(roots));
         return trees.length === 0 ? { value: await query(queries) } : { trees };
       });
-      if ('value' in answer) return { index, value: answer.value };
-      await this.#untilFree(answer.trees, endMs, signal);
+      if ('value' in attempt) return { index, value: attempt.value };
+      await this.#waitForRelease(attempt.trees, deadlineMs, signal);
     }
   }
 
@@ -75,7 +84,7 @@ export class TreeRecalls {
    * Begins one barrier for many linearizable reads, so that it overlaps the parsing of their request. A read that reaches
    * another client's tree gets no result, so that the others need not wait.
    */
-  beginReads(holder: string | undefined, signal: AbortSignal): <T>(query: SharedQuery<T>) => Promise<T> {
+  beginReads(holder: string | undefined, signal: AbortSignal): <T>(query: BatchedQuery<T>) => Promise<T> {
     const { raft } = this.#deps;
     const barrier = raft.readBarrier(signal, 'now');
     barrier.catch(() => undefined);
@@ -83,78 +92,87 @@ export class TreeRecalls {
       const applied = metaMachine(raft).progress().index;
       // The query runs while the barrier's messages are in flight. Its result is used only if the barrier confirms its
       // state.
-      const early = this.#wasCurrent ? this.#readFree(holder, query) : undefined;
-      early?.catch(() => undefined);
+      const speculative = this.#wasCurrent ? this.#readUnleased(holder, query) : undefined;
+      speculative?.catch(() => undefined);
       const isCurrent = applied >= (await barrier);
       this.#wasCurrent = isCurrent;
-      return (isCurrent ? early : undefined) ?? this.#readFree(holder, query);
+      return (isCurrent ? speculative : undefined) ?? this.#readUnleased(holder, query);
     };
   }
 
   /** Proposes the batch again, with the same sequence numbers, until no lease blocks it. */
   async change(batch: BatchCommand, signal: AbortSignal, urgency: ProposalUrgency): Promise<Committed<CommandResult>> {
-    const endMs = this.#deps.clock.monotonicMs() + limits.leaseChangeWaitMs;
+    const deadlineMs = this.#deps.clock.monotonicMs() + limits.leaseChangeWaitMs;
     for (;;) {
       try {
         return await this.#deps.proposer.one(batch, signal, urgency);
       } catch (error) {
         if (!isOffshoreError(error, 'leased')) throw error;
         const { trees } = error.details;
-        await this.#untilFree(Array.isArray(trees) ? trees.map((ino) => Number(ino) as Ino) : [], endMs, signal);
+        await this.#waitForRelease(
+          Array.isArray(trees) ? trees.map((ino) => Number(ino) as Ino) : [],
+          deadlineMs,
+          signal,
+        );
       }
     }
   }
 
-  #readFree<T>(holder: string | undefined, query: SharedQuery<T>): Promise<T> {
+  #readUnleased<T>(holder: string | undefined, query: BatchedQuery<T>): Promise<T> {
     const read = (queries: MetaQueries): Promise<T> =>
       queries.pinned((view) => {
         const leases = view.get(treeLeasesFact, 'only') ?? [];
-        const tops = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
-        const isFree = (look: () => Look): boolean =>
-          tops.size === 0 || treesReached(view, { looks: [look()] }, tops).size === 0;
-        return query(view, isFree, queries);
+        const roots = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
+        const isUnleased = (lookup: () => PathLookup): boolean =>
+          roots.size === 0 || treesReached(view, { looks: [lookup()] }, roots).size === 0;
+        return query(view, isUnleased, queries);
       });
     return readLocal(this.#deps.raft, (queries) => queries.pointReads(read));
   }
 
   /** Waits until the current leases on these trees are gone. New leases may have been granted by then. */
-  async #untilFree(trees: readonly Ino[], endMs: number, signal: AbortSignal): Promise<void> {
+  async #waitForRelease(trees: readonly Ino[], deadlineMs: number, signal: AbortSignal): Promise<void> {
     if (this.#waiting >= limits.leaseWaitersMax) throw new OffshoreError('overloaded', { waiting: this.#waiting });
     this.#waiting += 1;
     try {
       mustLead(this.#deps.raft);
-      const meant = this.#leases().filter(({ top }) => trees.includes(top));
-      const isMeant = (lease: TreeLease): boolean =>
-        meant.some(({ top, granted }) => top === lease.top && granted === lease.granted);
-      let left: 'some' | 'none' = 'some';
-      while (left === 'some') left = await this.#wait(isMeant, endMs, signal);
+      const blocking = this.#leases().filter(({ top }) => trees.includes(top));
+      const isBlocking = (lease: TreeLease): boolean =>
+        blocking.some(({ top, granted }) => top === lease.top && granted === lease.granted);
+      let remaining: 'some' | 'none' = 'some';
+      while (remaining === 'some') remaining = await this.#wait(isBlocking, deadlineMs, signal);
     } finally {
       this.#waiting -= 1;
     }
   }
 
   /** Takes one step: expires the leases, recalls them, or waits for a change. */
-  async #wait(isMeant: (lease: TreeLease) => boolean, endMs: number, signal: AbortSignal): Promise<'some' | 'none'> {
+  async #wait(
+    isBlocking: (lease: TreeLease) => boolean,
+    deadlineMs: number,
+    signal: AbortSignal,
+  ): Promise<'some' | 'none'> {
     const { raft, proposer, wakeUps, clock } = this.#deps;
     const changes = wakeUps.countOf([treeLeasesFact]);
-    const left = this.#leases().filter(isMeant);
-    if (left.length === 0) return 'none';
-    const leftMs = endMs - clock.monotonicMs();
-    if (leftMs <= 0) throw askAgain(raft, left.some(isSealed) ? replaying : recalled);
+    const remaining = this.#leases().filter(isBlocking);
+    if (remaining.length === 0) return 'none';
+    const remainingMs = deadlineMs - clock.monotonicMs();
+    if (remainingMs <= 0) throw retryHereError(raft, remaining.some(isSealed) ? replayingMessage : recalledMessage);
     const age = proposer.clusterAge();
     // Sealed leases are released by their replay.
-    const held = left.filter((lease) => !isSealed(lease));
-    const over = held.filter((lease) => endOf(lease) <= age);
-    const unheard = held.filter((lease) => lease.recalled === undefined);
+    const active = remaining.filter((lease) => !isSealed(lease));
+    const expired = active.filter((lease) => leaseExpiryOf(lease) <= age);
+    const notRecalled = active.filter((lease) => lease.recalled === undefined);
     // The expiry is logged, so that a holder that returns learns that other clients had access.
-    if (over.length > 0) await this.#propose('expire-leases', over, signal);
-    else if (unheard.length > 0) await this.#propose('recall-leases', unheard, signal);
+    if (expired.length > 0) await this.#propose('expire-leases', expired, signal);
+    else if (notRecalled.length > 0) await this.#propose('recall-leases', notRecalled, signal);
     else {
       const term = raft.leadership()?.term;
-      const isOver = (): boolean => wakeUps.countOf([treeLeasesFact]) !== changes || raft.leadership()?.term !== term;
-      await wakeUps.rest(
-        Math.min(leftMs, limits.leaseLookMs, ...held.map((lease) => endOf(lease) - age)),
-        isOver,
+      const shouldWake = (): boolean =>
+        wakeUps.countOf([treeLeasesFact]) !== changes || raft.leadership()?.term !== term;
+      await wakeUps.sleep(
+        Math.min(remainingMs, limits.leaseRecheckMs, ...active.map((lease) => leaseExpiryOf(lease) - age)),
+        shouldWake,
         signal,
       );
     }
@@ -166,10 +184,10 @@ export class TreeRecalls {
     leases: readonly TreeLease[],
     signal: AbortSignal,
   ): Promise<void> {
-    const tops = leases.map(({ top }) => top);
+    const roots = leases.map(({ top }) => top);
     try {
-      await this.#proposing.run(`${kind} ${tops.join()}`, signal, async (inner) => {
-        await this.#deps.proposer.one({ kind, tops }, inner, 'frees');
+      await this.#proposing.run(`${kind} ${roots.join()}`, signal, async (inner) => {
+        await this.#deps.proposer.one({ kind, tops: roots }, inner, 'frees');
       });
     } catch (error) {
       // The next check shows whether the entry was committed.
@@ -186,7 +204,7 @@ export class TreeRecalls {
  * Responds before the client considers this tracker dead. On `not-leader`, clients of every release retry at the
  * tracker named in the error without penalizing either tracker, and show the message when they time out.
  */
-function askAgain(raft: TrackerRaft, message: string): OffshoreError {
+function retryHereError(raft: TrackerRaft, message: string): OffshoreError {
   const { id, members } = raft.status();
   const url = members.find((member) => member.id === id)?.url;
   return new OffshoreError(

@@ -5,7 +5,7 @@ import { runs } from '../../../test/support/properties.ts';
 import { type ChecksumAlgorithm, checksumAlgorithms } from '../../model/s3.ts';
 import { readRequest } from '../core/request.ts';
 import { withQueryHeaders } from '../core/signed-text.ts';
-import { checksumHeader, digestOf, joinChecksums } from './checksums.ts';
+import { checksumHeader, digestOf, combineChecksums } from './checksums.ts';
 
 const hexOf = async (algorithm: ChecksumAlgorithm, ...parts: readonly Uint8Array[]): Promise<string> =>
   Buffer.from(await digestOf(algorithm, parts), 'base64').toString('hex');
@@ -49,7 +49,7 @@ test('the CRC of an object can be combined from the CRCs of its parts', async ()
           parts.map(async (each) => ({ value: await digestOf(algorithm, [each]), bytes: each.length })),
         );
         const whole = await digestOf(algorithm, [Buffer.concat(parts)]);
-        assert.is((await joinChecksums({ algorithm, type: 'FULL_OBJECT' }, values)).value, whole);
+        assert.is((await combineChecksums({ algorithm, type: 'FULL_OBJECT' }, values)).value, whole);
         assert.is(await digestOf(algorithm, parts), whole);
       },
     ),

@@ -72,7 +72,7 @@ export function claimedChecksum(
 }
 
 /** Undefined if no name is given. Throws `InvalidRequest` for an unknown name. */
-export function algorithmNamed(name: string | undefined): ChecksumAlgorithm | undefined {
+export function parseAlgorithm(name: string | undefined): ChecksumAlgorithm | undefined {
   const algorithm = checksumAlgorithms.find((each) => each === name?.toUpperCase());
   if (name !== undefined && algorithm === undefined)
     throw new S3Error(
@@ -93,7 +93,7 @@ export function checksumHeaders(checksum: Checksum | undefined): Readonly<Record
 }
 
 /** A full-object CRC is derived from the parts' CRCs; a composite checksum is a checksum of the parts' checksums. */
-export async function joinChecksums(
+export async function combineChecksums(
   { algorithm, type }: Pick<Checksum, 'algorithm' | 'type'>,
   parts: readonly { readonly value: string; readonly bytes: number }[],
 ): Promise<Checksum> {

@@ -19,7 +19,7 @@ let kernel: Kernel | undefined;
 
 /** `seed` is the CRC of the preceding bytes. */
 export function crc64(bytes: Uint8Array, seed = 0n): bigint {
-  kernel ??= start();
+  kernel ??= createKernel();
   const input = new Uint8Array(kernel.memory.buffer, inputAt, inputBytes);
   let crc = ~seed;
   for (let at = 0; at < bytes.length; at += inputBytes) {
@@ -30,9 +30,9 @@ export function crc64(bytes: Uint8Array, seed = 0n): bigint {
   return BigInt.asUintN(64, ~crc);
 }
 
-function start(): Kernel {
-  const made = mustExist(instantiate<Kernel>(wasm), 'CRC-64 needs WebAssembly');
-  const tables = new DataView(made.memory.buffer);
+function createKernel(): Kernel {
+  const instance = mustExist(instantiate<Kernel>(wasm), 'CRC-64 needs WebAssembly');
+  const tables = new DataView(instance.memory.buffer);
   for (let byte = 0; byte < 256; byte += 1) {
     let crc = BigInt(byte);
     for (let table = 0; table < 8; table += 1) {
@@ -40,5 +40,5 @@ function start(): Kernel {
       tables.setBigUint64(8 * (256 * table + byte), crc, true);
     }
   }
-  return made;
+  return instance;
 }

@@ -19,40 +19,40 @@ const lineBytesMax = 4 * KiB;
 const emptyHash = hash('sha256', '');
 
 /** `trailer` is filled in at the end of the body. */
-export async function* unframed(
+export async function* decodeFrames(
   body: AsyncIterable<Uint8Array>,
   signing: FrameSigning | undefined,
   trailer: Map<string, string>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const reader = new Reader(body);
-  let before = signing?.signature ?? '';
-  const check = (kind: string, hashes: string, given = ''): void => {
+  const reader = new BodyReader(body);
+  let previousSignature = signing?.signature ?? '';
+  const check = (kind: string, hashes: string, providedSignature = ''): void => {
     if (
       signing !== undefined &&
       !isSameSecret(
-        given,
-        signV4(signing.signingKey, `AWS4-HMAC-SHA256-${kind}\n${signing.stamp}\n${before}\n${hashes}`),
+        providedSignature,
+        signV4(signing.signingKey, `AWS4-HMAC-SHA256-${kind}\n${signing.stamp}\n${previousSignature}\n${hashes}`),
       )
     )
       throw new S3Error('SignatureDoesNotMatch');
-    before = given;
+    previousSignature = providedSignature;
   };
   for (let bytes = -1; bytes !== 0; ) {
     const [, digits, signature] =
-      /^([0-9a-f]{1,9})(?:;chunk-signature=([0-9a-f]{64}))?$/i.exec(await reader.line()) ?? [];
-    if (digits === undefined) throw broken();
+      /^([0-9a-f]{1,9})(?:;chunk-signature=([0-9a-f]{64}))?$/i.exec(await reader.readLine()) ?? [];
+    if (digits === undefined) throw malformedBody();
     bytes = Number.parseInt(digits, 16);
     const digest = signing && createHash('sha256');
     for (let left = bytes; left > 0; ) {
-      const part = await reader.some(left);
+      const part = await reader.readUpTo(left);
       digest?.update(part);
       left -= part.length;
       yield part;
     }
     check('PAYLOAD', `${emptyHash}\n${digest?.digest('hex')}`, signature);
-    if (bytes > 0 && (await reader.line()) !== '') throw broken();
+    if (bytes > 0 && (await reader.readLine()) !== '') throw malformedBody();
   }
-  const lines = (await reader.rest())
+  const lines = (await reader.readToEnd())
     .split('\n')
     .map((line) => splitAt(line.trim(), ':'))
     .filter(([name]) => name !== '');
@@ -66,50 +66,50 @@ export async function* unframed(
   for (const [name, value] of fields) trailer.set(name.toLowerCase(), value.trim());
 }
 
-function broken(): S3Error {
+function malformedBody(): S3Error {
   return new S3Error('IncompleteBody', 'The aws-chunked body is malformed or truncated');
 }
 
-class Reader {
+class BodyReader {
   readonly #parts: AsyncIterator<Uint8Array>;
-  #held: Uint8Array = new Uint8Array(0);
+  #buffer: Uint8Array = new Uint8Array(0);
 
   constructor(body: AsyncIterable<Uint8Array>) {
     this.#parts = body[Symbol.asyncIterator]();
   }
 
-  async some(bytesMax: number): Promise<Uint8Array> {
-    if (!(await this.#hasMore())) throw broken();
-    const part = this.#held.subarray(0, bytesMax);
-    this.#held = this.#held.subarray(part.length);
+  async readUpTo(bytesMax: number): Promise<Uint8Array> {
+    if (!(await this.#hasMore())) throw malformedBody();
+    const part = this.#buffer.subarray(0, bytesMax);
+    this.#buffer = this.#buffer.subarray(part.length);
     return part;
   }
 
-  async line(): Promise<string> {
+  async readLine(): Promise<string> {
     let text = '';
     while (!text.endsWith('\n')) {
-      if (text.length > lineBytesMax || !(await this.#hasMore())) throw broken();
+      if (text.length > lineBytesMax || !(await this.#hasMore())) throw malformedBody();
       text += Buffer.from(
-        await this.some(this.#held.subarray(0, lineBytesMax).indexOf(10) + 1 || lineBytesMax),
+        await this.readUpTo(this.#buffer.subarray(0, lineBytesMax).indexOf(10) + 1 || lineBytesMax),
       ).toString('latin1');
     }
     return text.trimEnd();
   }
 
-  async rest(): Promise<string> {
+  async readToEnd(): Promise<string> {
     let text = '';
     while (await this.#hasMore()) {
-      text += Buffer.from(await this.some(lineBytesMax)).toString('latin1');
-      if (text.length > lineBytesMax) throw broken();
+      text += Buffer.from(await this.readUpTo(lineBytesMax)).toString('latin1');
+      if (text.length > lineBytesMax) throw malformedBody();
     }
     return text;
   }
 
   async #hasMore(): Promise<boolean> {
-    while (this.#held.length === 0) {
+    while (this.#buffer.length === 0) {
       const next = await this.#parts.next();
       if (next.done === true) return false;
-      this.#held = next.value;
+      this.#buffer = next.value;
     }
     return true;
   }

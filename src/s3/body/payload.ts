@@ -4,11 +4,11 @@
 import { createHash } from 'node:crypto';
 import { type Checksum, type ChecksumAlgorithm, checksumAlgorithms } from '../../model/s3.ts';
 import { S3Error } from '../core/errors.ts';
-import { countIn } from '../core/request.ts';
-import { algorithmNamed, checksumHeader, claimedChecksum, startDigest } from './checksums.ts';
-import { type FrameSigning, unframed } from './frames.ts';
+import { parseNonNegativeInteger } from '../core/request.ts';
+import { parseAlgorithm, checksumHeader, claimedChecksum, startDigest } from './checksums.ts';
+import { type FrameSigning, decodeFrames } from './frames.ts';
 
-export interface SentBody {
+export interface RawBody {
   readonly headers: ReadonlyMap<string, string>;
   readonly body: AsyncIterable<Uint8Array>;
   readonly signing: FrameSigning | undefined;
@@ -27,15 +27,15 @@ export class Payload {
   /** These two are set once the body has been read. */
   md5: string | undefined;
   checksum: Checksum | undefined;
-  readonly #sent: SentBody;
+  readonly #raw: RawBody;
   readonly #options: PayloadOptions;
   readonly #isFramed: boolean;
   readonly #algorithm: ChecksumAlgorithm | undefined;
 
   /** Throws for headers that no body can satisfy. */
-  constructor(sent: SentBody, options: PayloadOptions) {
-    const { headers } = sent;
-    this.#sent = sent;
+  constructor(raw: RawBody, options: PayloadOptions) {
+    const { headers } = raw;
+    this.#raw = raw;
     this.#options = options;
     const sha256 = headers.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD';
     if (
@@ -44,43 +44,46 @@ export class Payload {
       )
     )
       throw new S3Error('InvalidArgument', 'The value of x-amz-content-sha256 is invalid or not supported');
-    const decoded = countIn(headers.get('x-amz-decoded-content-length'), 'x-amz-decoded-content-length');
+    const decoded = parseNonNegativeInteger(
+      headers.get('x-amz-decoded-content-length'),
+      'x-amz-decoded-content-length',
+    );
     this.#isFramed =
       sha256.startsWith('STREAMING-') ||
       (decoded !== undefined && /aws-chunked/.test(headers.get('content-encoding') ?? ''));
-    this.bytes = this.#isFramed ? decoded : countIn(headers.get('content-length'), 'Content-Length');
+    this.bytes = this.#isFramed ? decoded : parseNonNegativeInteger(headers.get('content-length'), 'Content-Length');
     if ((this.bytes ?? 0) > options.bytesMax) throw new S3Error('EntityTooLarge');
     if (!/^[A-Za-z0-9+/]{22}==$/.test(headers.get('content-md5') ?? `${'A'.repeat(22)}==`))
       throw new S3Error('InvalidDigest');
-    const announced = headers.get('x-amz-trailer')?.trim().toLowerCase();
-    const inTrailer = checksumAlgorithms.find((each) => checksumHeader(each) === announced);
-    if (announced !== undefined && inTrailer === undefined)
-      throw new S3Error('InvalidRequest', `The trailer ${announced} is not supported`);
+    const trailerName = headers.get('x-amz-trailer')?.trim().toLowerCase();
+    const inTrailer = checksumAlgorithms.find((each) => checksumHeader(each) === trailerName);
+    if (trailerName !== undefined && inTrailer === undefined)
+      throw new S3Error('InvalidRequest', `The trailer ${trailerName} is not supported`);
     const { checksum } = options;
-    const named = checksum === 'other' ? [inTrailer] : [claimedChecksum(headers)?.algorithm, inTrailer, checksum];
-    const [algorithm, other] = new Set(named.filter((each) => each !== undefined));
+    const algorithms = checksum === 'other' ? [inTrailer] : [claimedChecksum(headers)?.algorithm, inTrailer, checksum];
+    const [algorithm, other] = new Set(algorithms.filter((each) => each !== undefined));
     if (other !== undefined)
       throw new S3Error(
         'InvalidRequest',
         `The checksums ${algorithm} and ${other} conflict. A request can have only one, and a part must use the algorithm of its upload`,
       );
-    const wanted = algorithmNamed(
+    const requested = parseAlgorithm(
       headers.get('x-amz-sdk-checksum-algorithm') ?? headers.get('x-amz-checksum-algorithm'),
     );
-    this.#algorithm = algorithm ?? wanted;
+    this.#algorithm = algorithm ?? requested;
   }
 
   async *parts(): AsyncGenerator<Uint8Array, void, undefined> {
-    const { headers, body, signing } = this.#sent;
+    const { headers, body, signing } = this.#raw;
     const algorithm = this.#algorithm;
-    const promised = headers.get('x-amz-content-sha256') ?? '';
-    const sha256 = promised.length === 64 ? createHash('sha256') : undefined;
+    const declaredSha256 = headers.get('x-amz-content-sha256') ?? '';
+    const sha256 = declaredSha256.length === 64 ? createHash('sha256') : undefined;
     const md5 = this.#options.md5 === 'always' || headers.has('content-md5') ? createHash('md5') : undefined;
     const checksum = algorithm && (await startDigest(algorithm));
     const trailer = new Map<string, string>();
     let bytes = 0;
     for await (const part of this.#isFramed
-      ? unframed(body, promised.startsWith('STREAMING-AWS4') ? signing : undefined, trailer)
+      ? decodeFrames(body, declaredSha256.startsWith('STREAMING-AWS4') ? signing : undefined, trailer)
       : body) {
       bytes += part.length;
       if (bytes > this.#options.bytesMax) throw new S3Error('EntityTooLarge');
@@ -89,11 +92,11 @@ export class Payload {
       yield part;
     }
     if (bytes !== (this.bytes ?? bytes)) throw new S3Error('IncompleteBody');
-    if (sha256 !== undefined && sha256.digest('hex') !== promised.toLowerCase())
+    if (sha256 !== undefined && sha256.digest('hex') !== declaredSha256.toLowerCase())
       throw new S3Error('XAmzContentSHA256Mismatch');
     this.md5 = md5?.digest('hex');
-    const given = headers.get('content-md5');
-    if (given !== undefined && Buffer.from(given, 'base64').toString('hex') !== this.md5)
+    const declaredMd5 = headers.get('content-md5');
+    if (declaredMd5 !== undefined && Buffer.from(declaredMd5, 'base64').toString('hex') !== this.md5)
       throw new S3Error('BadDigest', 'Content-MD5 does not match the body');
     const name = algorithm && checksumHeader(algorithm);
     const unexpected = [...trailer.keys()].find((each) => each !== name);
@@ -110,7 +113,7 @@ export class Payload {
     this.checksum = { algorithm, type: 'FULL_OBJECT', value };
   }
 
-  async whole(): Promise<Buffer> {
+  async readAll(): Promise<Buffer> {
     const parts: Uint8Array[] = [];
     for await (const part of this.parts()) parts.push(part);
     return Buffer.concat(parts);

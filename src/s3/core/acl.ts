@@ -6,10 +6,10 @@ import { type BucketRecord, type CannedAcl, cannedAcls, type Xml } from '../../m
 import { S3Error } from './errors.ts';
 import { childOf, childrenOf, type Element, textOf } from './xml.ts';
 
-const everybody = 'http://acs.amazonaws.com/groups/global/AllUsers';
-const signedIn = 'http://acs.amazonaws.com/groups/global/AuthenticatedUsers';
+const allUsers = 'http://acs.amazonaws.com/groups/global/AllUsers';
+const authenticatedUsers = 'http://acs.amazonaws.com/groups/global/AuthenticatedUsers';
 
-const others: Readonly<Record<CannedAcl, number>> = {
+const otherBits: Readonly<Record<CannedAcl, number>> = {
   private: 0,
   'authenticated-read': 4,
   'public-read': 4,
@@ -17,7 +17,7 @@ const others: Readonly<Record<CannedAcl, number>> = {
 };
 
 export function objectMode(acl: CannedAcl = 'private'): number {
-  return 0o660 | others[acl];
+  return 0o660 | otherBits[acl];
 }
 
 /**
@@ -25,40 +25,43 @@ export function objectMode(acl: CannedAcl = 'private'): number {
  * bucket's group.
  */
 export function directoryMode(acl: CannedAcl = 'private'): number {
-  return 0o2771 | others[acl];
+  return 0o2771 | otherBits[acl];
 }
 
-/** `said`: the ACL that S3 recorded when it set the mode. */
-export function aclOf({ mode }: Pick<NodeInfo, 'mode'>, said: CannedAcl | undefined): CannedAcl {
+/** `recorded`: the ACL that S3 recorded when it set the mode. */
+export function aclOf({ mode }: Pick<NodeInfo, 'mode'>, recorded: CannedAcl | undefined): CannedAcl {
   if ((mode & 4) === 0) return 'private';
   if ((mode & 2) !== 0) return 'public-read-write';
-  return said === 'authenticated-read' ? said : 'public-read';
+  return recorded === 'authenticated-read' ? recorded : 'public-read';
 }
 
 /** Undefined when the headers name none. */
-export function aclInHeaders(headers: ReadonlyMap<string, string>): CannedAcl | undefined {
+export function aclFromHeaders(headers: ReadonlyMap<string, string>): CannedAcl | undefined {
   if ([...headers.keys()].some((name) => name.startsWith('x-amz-grant-')))
     throw new S3Error('AccessControlListNotSupported');
-  const word = headers.get('x-amz-acl');
-  if (word === undefined || word === '') return undefined;
+  const value = headers.get('x-amz-acl');
+  if (value === undefined || value === '') return undefined;
   // The bucket's owner is in the group of its objects.
   const acl =
-    word === 'bucket-owner-read' || word === 'bucket-owner-full-control'
+    value === 'bucket-owner-read' || value === 'bucket-owner-full-control'
       ? 'private'
-      : cannedAcls.find((each) => each === word);
-  if (acl === undefined) throw new S3Error('InvalidArgument', `The canned ACL ${word} is not supported`);
+      : cannedAcls.find((each) => each === value);
+  if (acl === undefined) throw new S3Error('InvalidArgument', `The canned ACL ${value} is not supported`);
   return acl;
 }
 
 /** The canned ACL that a list of grants means. */
-export function aclInXml(policy: Xml, owner: string): CannedAcl {
+export function aclFromXml(policy: Xml, owner: string): CannedAcl {
   const all = childrenOf(childOf(policy, 'AccessControlList'), 'Grant');
-  const isOwners = (grant: Xml): boolean => textOf(childOf(grant, 'Grantee'), 'ID') === owner;
+  const isOwnerGrant = (grant: Xml): boolean => textOf(childOf(grant, 'Grantee'), 'ID') === owner;
   // The owner keeps all rights, so a list that grants it fewer could not be enforced.
-  if (all.some(isOwners) && !all.some((grant) => isOwners(grant) && textOf(grant, 'Permission') === 'FULL_CONTROL'))
+  if (
+    all.some(isOwnerGrant) &&
+    !all.some((grant) => isOwnerGrant(grant) && textOf(grant, 'Permission') === 'FULL_CONTROL')
+  )
     throw new S3Error('AccessControlListNotSupported');
   const grants = all
-    .filter((grant) => !isOwners(grant))
+    .filter((grant) => !isOwnerGrant(grant))
     .map((grant) => `${textOf(childOf(grant, 'Grantee'), 'URI')} ${textOf(grant, 'Permission')}`);
   const text = [...new Set(grants)].sort().join();
   const acl = cannedAcls.find(
@@ -83,11 +86,11 @@ export function toAclXml(acl: CannedAcl, owner: string): Element {
       ],
     ],
   );
-  const own: Element = ['Grant', [person(grantee('CanonicalUser'), owner), ['Permission', 'FULL_CONTROL']]];
-  return ['AccessControlPolicy', [person('Owner', owner), ['AccessControlList', [...grants, own]]]];
+  const ownerGrant: Element = ['Grant', [userElement(grantee('CanonicalUser'), owner), ['Permission', 'FULL_CONTROL']]];
+  return ['AccessControlPolicy', [userElement('Owner', owner), ['AccessControlList', [...grants, ownerGrant]]]];
 }
 
-export function person(element: string, name: string): Element {
+export function userElement(element: string, name: string): Element {
   return [
     element,
     [
@@ -104,12 +107,12 @@ export const publicBlocks = [
   'RestrictPublicBuckets',
 ] as const;
 
-export function blocks({ publicBlock }: BucketRecord, what: (typeof publicBlocks)[number]): boolean {
-  return textOf(publicBlock, what)?.toLowerCase() === 'true';
+export function hasPublicBlock({ publicBlock }: BucketRecord, setting: (typeof publicBlocks)[number]): boolean {
+  return textOf(publicBlock, setting)?.toLowerCase() === 'true';
 }
 
 export function mustAllowAcl(bucket: BucketRecord, acl: CannedAcl | undefined): void {
-  if (acl !== undefined && acl !== 'private' && blocks(bucket, 'BlockPublicAcls'))
+  if (acl !== undefined && acl !== 'private' && hasPublicBlock(bucket, 'BlockPublicAcls'))
     throw new S3Error('AccessDenied', 'The bucket blocks public ACLs');
 }
 
@@ -117,8 +120,8 @@ function groupGrants(acl: CannedAcl): readonly (readonly [string, string])[] {
   if (acl === 'private') return [];
   return acl === 'public-read-write'
     ? [
-        [everybody, 'READ'],
-        [everybody, 'WRITE'],
+        [allUsers, 'READ'],
+        [allUsers, 'WRITE'],
       ]
-    : [[acl === 'public-read' ? everybody : signedIn, 'READ']];
+    : [[acl === 'public-read' ? allUsers : authenticatedUsers, 'READ']];
 }

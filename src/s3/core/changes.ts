@@ -14,11 +14,11 @@ import {
   toStoredRecord,
 } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
-import { type KeyState, levelOf, type SeenPlace, type Version, versionWith } from './key-state.ts';
-import { isMarker, namesOf, olderNames, pathIn, spotOf } from './keys.ts';
+import { type KeyState, levelOf, type KeyView, type ObjectVersion, findVersion } from './key-state.ts';
+import { isFolderMarker, namesOf, versionsDirectoryNames, pathIn, locateObject } from './keys.ts';
 import { asDeleteMarker, isDeleteMarker, newVersionName } from './versions.ts';
 
-export interface Change {
+export interface KeyChange {
   readonly operations: readonly GroupedOperation[];
   /** The name of the version that it writes or deletes; absent in an unversioned bucket. */
   readonly version?: string | undefined;
@@ -39,23 +39,27 @@ const follow = 'none';
 const absent: Expect = { kind: 'absent' };
 
 /** `random`: at least 8 hex digits. */
-export function writeObject(state: KeyState, object: NewObject, random: string): Change {
+export function writeObject(state: KeyState, object: NewObject, random: string): KeyChange {
   const { bucket, key, place, settings, current } = state;
-  const { names } = spotOf(key, place.way);
-  const inTheWay = place.way[names.length - 1];
-  if (inTheWay !== undefined && current === undefined) throw obstacle(pathIn(bucket, names));
-  const way = makeWay(state, names.slice(0, -1), place.way);
+  const { names } = locateObject(key, place.way);
+  const existing = place.way[names.length - 1];
+  if (existing !== undefined && current === undefined) throw pathConflict(pathIn(bucket, names));
+  const parentCreation = createDirectories(state, names.slice(0, -1), place.way);
   const version = settings.versioning && newVersionName(place.index, random, settings.versioning.status);
-  const room = version === undefined ? replaceAlone(current, object) : makeRoom(state);
-  const long = [way, room].find(({ isPartial }) => isPartial);
-  if (long !== undefined) return long;
-  const isInPlace = current !== undefined && room.operations.length === 0;
-  const expect = isInPlace ? same(current.node) : absent;
-  const publish = publication(pathIn(bucket, names), { ...object, record: { ...object.record, version } }, expect);
-  return { operations: [...way.operations, ...room.operations, publish], version };
+  const preparation = version === undefined ? prepareOverwrite(current, object) : archiveCurrent(state);
+  const partial = [parentCreation, preparation].find(({ isPartial }) => isPartial);
+  if (partial !== undefined) return partial;
+  const isInPlace = current !== undefined && preparation.operations.length === 0;
+  const expect = isInPlace ? expectUnchanged(current.node) : absent;
+  const publish = publishObjectOperation(
+    pathIn(bucket, names),
+    { ...object, record: { ...object.record, version } },
+    expect,
+  );
+  return { operations: [...parentCreation.operations, ...preparation.operations, publish], version };
 }
 
-export function publication(
+export function publishObjectOperation(
   path: string,
   { content, mode, record, lock }: Omit<NewObject, 'uid'>,
   expect = absent,
@@ -68,29 +72,34 @@ export function publication(
 }
 
 /** A key that ends with a slash has no versions. */
-export function writeMarker(state: KeyState, record: ObjectRecord): Change {
+export function writeMarker(state: KeyState, record: ObjectRecord): KeyChange {
   const { bucket, key, place } = state;
   const names = namesOf(key);
-  const way = makeWay(state, names, place.way);
-  const there = way.operations.length === 0 ? place.way[names.length - 1] : undefined;
-  return way.isPartial
-    ? way
-    : { operations: [...way.operations, label(pathIn(bucket, names), recordAttribute(record), there)] };
+  const parentCreation = createDirectories(state, names, place.way);
+  const existing = parentCreation.operations.length === 0 ? place.way[names.length - 1] : undefined;
+  return parentCreation.isPartial
+    ? parentCreation
+    : {
+        operations: [
+          ...parentCreation.operations,
+          setExtendedOperation(pathIn(bucket, names), recordAttribute(record), existing),
+        ],
+      };
 }
 
 /** A delete without a version id. */
-export function deleteKey(state: KeyState, random: string): Change {
+export function deleteKey(state: KeyState, random: string): KeyChange {
   const { bucket, key, place, settings, current } = state;
-  if (settings.versioning === undefined || isMarker(key))
+  if (settings.versioning === undefined || isFolderMarker(key))
     return { operations: current === undefined ? [] : [removal(current)] };
-  const room = makeRoom(state, 'always');
-  if (room.isPartial) return room;
+  const preparation = archiveCurrent(state, 'always');
+  if (preparation.isPartial) return preparation;
   const version = asDeleteMarker(newVersionName(place.index, random, settings.versioning.status));
   const content = { kind: 'inline', bytes: new Uint8Array(0) } as const;
-  const path = pathIn(bucket, [...olderNames(key), version]);
+  const path = pathIn(bucket, [...versionsDirectoryNames(key), version]);
   return {
     operations: [
-      ...room.operations,
+      ...preparation.operations,
       { kind: 'publish', path, content, attributes: { mode: 0o660 }, parents: 'must-exist', follow, expect: absent },
     ],
     version,
@@ -101,95 +110,132 @@ export function deleteKey(state: KeyState, random: string): Change {
  * When the newest version is deleted, the next one moves to the key's own path, unless it is a delete marker. `lifted`:
  * the version's lock is removed first.
  */
-export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifted' = 'kept'): Change {
+export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifted' = 'kept'): KeyChange {
   const { bucket, key, place, current, older } = state;
-  const version = versionWith(state, id);
+  const version = findVersion(state, id);
   if (version === undefined) return { operations: [] };
   const removed: readonly GroupedOperation[] =
     lock === 'kept'
       ? [removal(version)]
       : [
-          label(version.path, { name: s3Attributes.lock }, version.node),
+          setExtendedOperation(version.path, { name: s3Attributes.lock }, version.node),
           { kind: 'remove', path: version.path, what: 'file', follow },
         ];
-  const shelf = place.olderWay[olderNames(key).length - 1];
-  if (isMarker(key) || shelf === undefined) return { operations: removed, version: version.name };
+  const versionsDirectory = place.olderWay[versionsDirectoryNames(key).length - 1];
+  if (isFolderMarker(key) || versionsDirectory === undefined) return { operations: removed, version: version.name };
   const [next, ...rest] = older.filter((each) => each !== version);
   const isNewest = version === (current ?? older[0]);
-  const moves = isNewest && next !== undefined && !isDeleteMarker(next.name) ? next : undefined;
-  const { names } = spotOf(key, place.way);
-  const way = moves === undefined ? { operations: [] } : makeWay(state, names.slice(0, -1), place.way);
-  if (way.isPartial) return way;
+  const promoted = isNewest && next !== undefined && !isDeleteMarker(next.name) ? next : undefined;
+  const { names } = locateObject(key, place.way);
+  const parentCreation =
+    promoted === undefined ? { operations: [] } : createDirectories(state, names.slice(0, -1), place.way);
+  if (parentCreation.isPartial) return parentCreation;
   const to = pathIn(bucket, names);
-  const moved: readonly GroupedOperation[] =
-    moves === undefined
+  const promotion: readonly GroupedOperation[] =
+    promoted === undefined
       ? []
       : [
-          { kind: 'rename', from: moves.path, to, replace: 'never', follow },
-          label(to, recordAttribute({ ...moves.record, content: moves.node.contentId, version: moves.name })),
+          { kind: 'rename', from: promoted.path, to, replace: 'never', follow },
+          setExtendedOperation(
+            to,
+            recordAttribute({ ...promoted.record, content: promoted.node.contentId, version: promoted.name }),
+          ),
         ];
-  const left = (shelf.children ?? 0) - (version === current ? 0 : 1) - (moves === undefined ? 0 : 1);
-  const shelfPath = pathIn(bucket, olderNames(key));
-  const tidy: readonly GroupedOperation[] =
-    left === 0 && rest.length === 0 ? [{ kind: 'remove', path: shelfPath, what: 'empty-directory', follow }] : [];
+  const remaining =
+    (versionsDirectory.children ?? 0) - (version === current ? 0 : 1) - (promoted === undefined ? 0 : 1);
+  const versionsPath = pathIn(bucket, versionsDirectoryNames(key));
+  const cleanup: readonly GroupedOperation[] =
+    remaining === 0 && rest.length === 0
+      ? [{ kind: 'remove', path: versionsPath, what: 'empty-directory', follow }]
+      : [];
   return {
-    operations: [touch(shelfPath, shelf), ...removed, ...way.operations, ...moved, ...tidy],
+    operations: [
+      touch(versionsPath, versionsDirectory),
+      ...removed,
+      ...parentCreation.operations,
+      ...promotion,
+      ...cleanup,
+    ],
     version: version.name,
   };
 }
 
 /** Changes only the record of a version. The version keeps its id, although its file gets a new log entry. */
-export function relabel(
+export function updateRecord(
   { settings }: KeyState,
-  version: Version,
+  version: ObjectVersion,
   changed: ObjectRecord,
-  more: readonly ExtendedChange[] = [],
-): Change {
+  extraAttributes: readonly ExtendedChange[] = [],
+): KeyChange {
   const { path, node, record, name } = version;
-  const named = settings.versioning === undefined || node.kind !== 'file' ? {} : { version: name };
-  const first = label(path, recordAttribute({ ...record, content: node.contentId, ...named, ...changed }), node);
-  return { operations: [first, ...more.map((each) => label(path, each))], version: named.version };
+  const versionField = settings.versioning === undefined || node.kind !== 'file' ? {} : { version: name };
+  const first = setExtendedOperation(
+    path,
+    recordAttribute({ ...record, content: node.contentId, ...versionField, ...changed }),
+    node,
+  );
+  return {
+    operations: [first, ...extraAttributes.map((each) => setExtendedOperation(path, each))],
+    version: versionField.version,
+  };
 }
 
 export function recordAttribute(record: ObjectRecord): ExtendedChange {
   return toAttribute(s3Attributes.object, JSON.stringify(toStoredRecord(record)));
 }
 
-export function label(path: string, change: ExtendedChange, seen?: NodeInfo): GroupedOperation {
-  return { kind: 'set-extended', path, ...change, follow, ...(seen === undefined ? {} : { expect: same(seen) }) };
+export function setExtendedOperation(path: string, change: ExtendedChange, expected?: NodeInfo): GroupedOperation {
+  return {
+    kind: 'set-extended',
+    path,
+    ...change,
+    follow,
+    ...(expected === undefined ? {} : { expect: expectUnchanged(expected) }),
+  };
 }
 
-export function same({ version, ino }: NodeInfo): Expect {
+export function expectUnchanged({ version, ino }: NodeInfo): Expect {
   return { kind: 'version', version, ino };
 }
 
 /**
- * Creates the directories of this path that `seen` lacks. An object at one of these names moves into the directory that
+ * Creates the directories of this path that `existing` lacks. An object at one of these names moves into the directory that
  * replaces it.
  */
-export function makeWay(
-  { bucket, place }: { readonly bucket: string; readonly place: Pick<SeenPlace, 'level'> },
+export function createDirectories(
+  { bucket, place }: { readonly bucket: string; readonly place: Pick<KeyView, 'level'> },
   names: readonly string[],
-  seen: readonly NodeInfo[],
-): Change {
+  existing: readonly NodeInfo[],
+): KeyChange {
   const operations: GroupedOperation[] = [];
   for (let depth = 0; depth < names.length; depth += 1) {
-    const node = seen[depth];
+    const node = existing[depth];
     if (node?.kind === 'directory') continue;
-    if (operations.length >= limits.s3WayOperationsMax) return { operations, isPartial: true };
+    if (operations.length >= limits.s3MkdirOperationsMax) return { operations, isPartial: true };
     const path = pathIn(bucket, names.slice(0, depth + 1));
     // Trackers give it the owner and mode of its parent.
     const directory = { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist', follow } as const;
-    const made = levelOf(place) >= 5 ? [{ ...directory, implied: true } as const] : [directory, label(path, implied)];
-    if (node !== undefined && (node.kind !== 'file' || !hasAttribute(node, s3Attributes.object))) throw obstacle(path);
-    const aside = pathIn(bucket, [...names.slice(0, depth), `${reserved.self}-moves`]);
+    const creation =
+      levelOf(place) >= 5
+        ? [{ ...directory, implied: true } as const]
+        : [directory, setExtendedOperation(path, implied)];
+    if (node !== undefined && (node.kind !== 'file' || !hasAttribute(node, s3Attributes.object)))
+      throw pathConflict(path);
+    const temporaryPath = pathIn(bucket, [...names.slice(0, depth), `${reserved.self}-moves`]);
     operations.push(
       ...(node === undefined
-        ? made
+        ? creation
         : [
-            { kind: 'rename', from: path, to: aside, replace: 'never', follow, expect: same(node) } as const,
-            ...made,
-            { kind: 'rename', from: aside, to: `${path}/${reserved.self}`, replace: 'never', follow } as const,
+            {
+              kind: 'rename',
+              from: path,
+              to: temporaryPath,
+              replace: 'never',
+              follow,
+              expect: expectUnchanged(node),
+            } as const,
+            ...creation,
+            { kind: 'rename', from: temporaryPath, to: `${path}/${reserved.self}`, replace: 'never', follow } as const,
           ]),
     );
   }
@@ -202,7 +248,7 @@ const implied = toAttribute(s3Attributes.implied, '');
  * Overwrites in place only the writer's own file with one link: an object belongs to its writer, and a file's other
  * hard links must keep their content.
  */
-function replaceAlone(current: Version | undefined, { uid }: NewObject): Change {
+function prepareOverwrite(current: ObjectVersion | undefined, { uid }: NewObject): KeyChange {
   return {
     operations:
       current === undefined || (current.node.uid === uid && current.node.links === 1) ? [] : [removal(current)],
@@ -213,32 +259,32 @@ function replaceAlone(current: Version | undefined, { uid }: NewObject): Change 
  * Prepares for a new version by moving the current one to the older versions. While versioning is suspended, the
  * version with the id `null` is removed.
  */
-function makeRoom(state: KeyState, shelf: 'if-needed' | 'always' = 'if-needed'): Change {
+function archiveCurrent(state: KeyState, createDirectory: 'if-needed' | 'always' = 'if-needed'): KeyChange {
   const { bucket, key, place, settings, current } = state;
-  const names = olderNames(key);
+  const names = versionsDirectoryNames(key);
   const path = pathIn(bucket, names);
-  const dropped = settings.versioning?.status === 'Suspended' ? versionWith(state, 'null') : undefined;
-  const kept = current === dropped ? undefined : current;
-  const there = place.olderWay[names.length - 1];
-  const way =
-    there === undefined && (kept !== undefined || shelf === 'always')
-      ? makeWay(state, names, place.olderWay)
+  const dropped = settings.versioning?.status === 'Suspended' ? findVersion(state, 'null') : undefined;
+  const archived = current === dropped ? undefined : current;
+  const existing = place.olderWay[names.length - 1];
+  const parentCreation =
+    existing === undefined && (archived !== undefined || createDirectory === 'always')
+      ? createDirectories(state, names, place.olderWay)
       : { operations: [] };
-  if (way.isPartial) return way;
+  if (parentCreation.isPartial) return parentCreation;
   return {
     operations: [
-      ...(there === undefined ? way.operations : [touch(path, there)]),
+      ...(existing === undefined ? parentCreation.operations : [touch(path, existing)]),
       ...(dropped === undefined ? [] : [removal(dropped)]),
-      ...(kept === undefined
+      ...(archived === undefined
         ? []
         : [
             {
               kind: 'rename',
-              from: kept.path,
-              to: `${path}/${kept.name}`,
+              from: archived.path,
+              to: `${path}/${archived.name}`,
               replace: 'never',
               follow,
-              expect: same(kept.node),
+              expect: expectUnchanged(archived.node),
             } as const,
           ]),
     ],
@@ -246,15 +292,22 @@ function makeRoom(state: KeyState, shelf: 'if-needed' | 'always' = 'if-needed'):
 }
 
 function touch(path: string, directory: NodeInfo): GroupedOperation {
-  return label(path, implied, directory);
+  return setExtendedOperation(path, implied, directory);
 }
 
 /** A non-empty directory stays, but is no longer a key. */
-function removal({ path, node }: Version): GroupedOperation {
-  if (node.kind === 'directory' && node.children !== 0) return label(path, { name: s3Attributes.object }, node);
-  return { kind: 'remove', path, what: node.kind === 'file' ? 'file' : 'empty-directory', follow, expect: same(node) };
+function removal({ path, node }: ObjectVersion): GroupedOperation {
+  if (node.kind === 'directory' && node.children !== 0)
+    return setExtendedOperation(path, { name: s3Attributes.object }, node);
+  return {
+    kind: 'remove',
+    path,
+    what: node.kind === 'file' ? 'file' : 'empty-directory',
+    follow,
+    expect: expectUnchanged(node),
+  };
 }
 
-function obstacle(path: string): S3Error {
+function pathConflict(path: string): S3Error {
   return new S3Error('InvalidArgument', `The key conflicts with ${path}, which was not created through S3`);
 }

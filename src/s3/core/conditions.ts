@@ -1,23 +1,23 @@
 // Evaluates the preconditions of requests that read, write and delete an object.
 
 import { S3Error } from './errors.ts';
-import { bytesOf, etagOf, modifiedMsOf, type Version } from './key-state.ts';
+import { bytesOf, etagOf, modifiedMsOf, type ObjectVersion } from './key-state.ts';
 
 type Headers = ReadonlyMap<string, string>;
 
 /**
  * `prefix`: `x-amz-copy-source-` for the source of a copy. An ETag condition takes precedence over a time condition.
  */
-export function judgeRead(headers: Headers, version: Version, prefix = ''): 'proceed' | 'unchanged' {
+export function checkReadConditions(headers: Headers, version: ObjectVersion, prefix = ''): 'proceed' | 'unchanged' {
   const match = headers.get(`${prefix}if-match`);
   const noneMatch = headers.get(`${prefix}if-none-match`);
   const since = headers.get(`${prefix}if-modified-since`);
   const unmodified = headers.get(`${prefix}if-unmodified-since`);
   if ((match ?? noneMatch ?? since ?? unmodified) === undefined) return 'proceed';
   const modifiedMs = wholeSeconds(modifiedMsOf(version));
-  if (match === undefined ? modifiedMs > Date.parse(unmodified ?? '') : !names(match, version))
+  if (match === undefined ? modifiedMs > Date.parse(unmodified ?? '') : !matchesEtag(match, version))
     throw new S3Error('PreconditionFailed');
-  return (noneMatch === undefined ? modifiedMs <= Date.parse(since ?? '') : names(noneMatch, version))
+  return (noneMatch === undefined ? modifiedMs <= Date.parse(since ?? '') : matchesEtag(noneMatch, version))
     ? 'unchanged'
     : 'proceed';
 }
@@ -26,12 +26,13 @@ export function isConditional(headers: Headers): boolean {
   return headers.has('if-match') || headers.has('if-none-match');
 }
 
-export function judgeWrite(headers: Headers, current: Version | undefined): void {
+export function checkWriteConditions(headers: Headers, current: ObjectVersion | undefined): void {
   const [match, noneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
   if (match !== undefined && current === undefined) throw new S3Error('NoSuchKey');
   if (
     current !== undefined &&
-    ((match !== undefined && !names(match, current)) || (noneMatch !== undefined && names(noneMatch, current)))
+    ((match !== undefined && !matchesEtag(match, current)) ||
+      (noneMatch !== undefined && matchesEtag(noneMatch, current)))
   )
     throw new S3Error('PreconditionFailed');
 }
@@ -42,9 +43,9 @@ export interface DeleteConditions {
   readonly modified?: string | undefined;
 }
 
-export function judgeDelete({ etag, bytes, modified }: DeleteConditions, version: Version): void {
+export function checkDeleteConditions({ etag, bytes, modified }: DeleteConditions, version: ObjectVersion): void {
   const isSame =
-    (etag === undefined || names(etag, version)) &&
+    (etag === undefined || matchesEtag(etag, version)) &&
     (bytes === undefined || Number(bytes) === bytesOf(version)) &&
     (modified === undefined || wholeSeconds(Date.parse(modified)) === wholeSeconds(modifiedMsOf(version)));
   if (!isSame) throw new S3Error('PreconditionFailed');
@@ -54,7 +55,7 @@ export function unquoted(etag: string): string {
   return etag.trim().replace(/^"(.*)"$/, '$1');
 }
 
-function names(list: string, version: Version): boolean {
+function matchesEtag(list: string, version: ObjectVersion): boolean {
   return list.split(',').some((each) => ['*', etagOf(version)].includes(unquoted(each)));
 }
 

@@ -34,7 +34,7 @@ export function corsHeaders(
   headers: ReadonlyMap<string, string>,
 ): Readonly<Record<string, string | undefined>> | undefined {
   const origin = headers.get('origin') ?? '';
-  const wanted = headers.get('access-control-request-method') ?? method;
+  const requestedMethod = headers.get('access-control-request-method') ?? method;
   const names = (headers.get('access-control-request-headers') ?? '')
     .toLowerCase()
     .split(',')
@@ -42,10 +42,10 @@ export function corsHeaders(
     .filter((each) => each !== '');
   for (const rule of childrenOf(xml, 'CORSRule')) {
     const pattern = textsOf(rule, 'AllowedOrigin').find((each) => matches(each, origin));
-    const takesHeaders = names.every((name) =>
+    const allowsHeaders = names.every((name) =>
       textsOf(rule, 'AllowedHeader').some((each) => matches(each.toLowerCase(), name)),
     );
-    if (pattern === undefined || !takesHeaders || !textsOf(rule, 'AllowedMethod').includes(wanted)) continue;
+    if (pattern === undefined || !allowsHeaders || !textsOf(rule, 'AllowedMethod').includes(requestedMethod)) continue;
     const safe = (text: string | undefined): string | undefined =>
       text === undefined || text === '' || !printable.test(text) ? undefined : text;
     return {

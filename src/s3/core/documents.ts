@@ -60,7 +60,7 @@ export function checkDocument(document: Xml): Xml {
 }
 
 /** From the body of CreateBucket, which is optional. */
-export function bucketConfigurationIn(document: Xml | undefined): Pick<BucketRecord, 'region' | 'tags'> {
+export function parseBucketConfiguration(document: Xml | undefined): Pick<BucketRecord, 'region' | 'tags'> {
   if (document !== undefined) checkDocument(document);
   const region = textOf(document, 'LocationConstraint') || undefined;
   if (!/^[\w.-]{0,64}$/.test(region ?? ''))
@@ -81,12 +81,13 @@ function checkElement([name, content]: Xml, schema: Schema): void {
   const children = new Map<string, Schema>(Object.entries(schema));
   const seen = new Set<string>();
   for (const child of content) {
-    const [own] = child;
-    const inner = children.get(own) ?? children.get(`${own}*`);
-    if (inner === undefined) throw malformed(`${own} is not supported in ${name}`);
-    if (children.has(own) && seen.has(own)) throw malformed(`${name} cannot have more than one ${own}`);
-    seen.add(own);
-    checkElement(child, inner);
+    const [childName] = child;
+    const childSchema = children.get(childName) ?? children.get(`${childName}*`);
+    if (childSchema === undefined) throw malformed(`${childName} is not supported in ${name}`);
+    if (children.has(childName) && seen.has(childName))
+      throw malformed(`${name} cannot have more than one ${childName}`);
+    seen.add(childName);
+    checkElement(child, childSchema);
   }
 }
 

@@ -111,7 +111,7 @@ export function errorElement(error: S3Error, requestId: string): Xml {
   return error instanceof OtherServiceError ? ['ErrorResponse', [element]] : element;
 }
 
-const ours: Partial<Record<ErrorCodeName, S3Code>> = {
+const s3CodeByError: Partial<Record<ErrorCodeName, S3Code>> = {
   'not-found': 'NoSuchKey',
   'not-empty': 'BucketNotEmpty',
   'precondition-failed': 'OperationAborted',
@@ -137,7 +137,7 @@ const ours: Partial<Record<ErrorCodeName, S3Code>> = {
 export function toS3Error(error: unknown): S3Error {
   if (error instanceof S3Error) return error;
   if (!isOffshoreError(error)) return new S3Error('InternalError');
-  const code = ours[error.code] ?? (error.row.status > 502 ? 'ServiceUnavailable' : 'InternalError');
+  const code = s3CodeByError[error.code] ?? (error.row.status > 502 ? 'ServiceUnavailable' : 'InternalError');
   if (code === 'InternalError') return new S3Error(code);
   const message = error.details['reason'] === 'object lock' ? 'The object is locked' : table[code][1];
   // The usual hints of these two are about the shell's login and about paths; S3 has its own.

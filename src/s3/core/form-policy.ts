@@ -11,32 +11,32 @@ export interface SizeRange {
   readonly max: number;
 }
 
-const unnamed = /^(?:policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*)$/;
+const exemptFields = /^(?:policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*)$/;
 
 /** `fields`: keyed by lower-case name, including `bucket`. Returns the allowed range of file sizes. */
 export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: number): SizeRange {
   const { expiration, conditions } = Object(parse(fields.get('policy') ?? '')) as Record<string, unknown>;
-  const endsMs = typeof expiration === 'string' ? parseTime(expiration) : undefined;
-  if (endsMs === undefined || !Array.isArray(conditions) || conditions.length === 0)
+  const expiresMs = typeof expiration === 'string' ? parseTime(expiration) : undefined;
+  if (expiresMs === undefined || !Array.isArray(conditions) || conditions.length === 0)
     throw invalid('An ISO 8601 expiration and at least one condition are required');
   const all = conditions.flatMap(toTriples);
   const ranges = all
     .filter(([kind]) => kind === 'content-length-range')
-    .map(([, min, max]) => ({ min: lengthIn(min), max: lengthIn(max) }));
-  if (endsMs <= nowMs) throw denied('Policy expired');
-  const named = new Set<string>();
-  for (const [kind, field, wanted] of all.filter((each) => each[0] !== 'content-length-range')) {
+    .map(([, min, max]) => ({ min: parseLength(min), max: parseLength(max) }));
+  if (expiresMs <= nowMs) throw denied('Policy expired');
+  const covered = new Set<string>();
+  for (const [kind, field, expected] of all.filter((each) => each[0] !== 'content-length-range')) {
     if ((kind !== 'eq' && kind !== 'starts-with') || typeof field !== 'string' || !field.startsWith('$'))
       throw invalid('A condition is malformed or not supported');
     const name = field.slice(1).toLowerCase();
     const value = fields.get(name) ?? '';
     // A content type with commas is a list, and browsers use its last value.
     const values = name === 'content-type' ? value.split(/,\s*/) : [value];
-    if (kind === 'eq' ? value !== String(wanted) : !values.every((each) => each.startsWith(String(wanted))))
-      throw denied(`Policy Condition failed: [${kind}, ${field}, ${wanted}]`);
-    named.add(name);
+    if (kind === 'eq' ? value !== String(expected) : !values.every((each) => each.startsWith(String(expected))))
+      throw denied(`Policy Condition failed: [${kind}, ${field}, ${expected}]`);
+    covered.add(name);
   }
-  const extra = [...fields.keys()].find((name) => !named.has(name) && !unnamed.test(name));
+  const extra = [...fields.keys()].find((name) => !covered.has(name) && !exemptFields.test(name));
   if (extra !== undefined) throw denied(`Extra input fields: ${extra}`);
   return { min: Math.max(0, ...ranges.map(({ min }) => min)), max: Math.min(...ranges.map(({ max }) => max)) };
 }
@@ -55,7 +55,7 @@ function toTriples(condition: unknown): readonly (readonly unknown[])[] {
   return triples.map(([kind, ...rest]) => [String(kind).toLowerCase(), ...rest]);
 }
 
-function lengthIn(value: unknown): number {
+function parseLength(value: unknown): number {
   if (!/^\d{1,15}$/.test(String(value))) throw invalid('content-length-range requires two non-negative integers');
   return Number(value);
 }

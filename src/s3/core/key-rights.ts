@@ -10,14 +10,14 @@ export interface PathScope {
 }
 
 /** `all`: every right on the whole bucket. `any`: some right somewhere in it. */
-export type Needed = Right | 'all' | 'any';
+export type RequiredRight = Right | 'all' | 'any';
 
 /** `path`: the bucket's path, followed by a slash and the key or prefix. */
-export function keyAllows(scopes: readonly PathScope[], needed: Needed, path: string): boolean {
+export function keyAllows(scopes: readonly PathScope[], needed: RequiredRight, path: string): boolean {
   if (scopes.length === 0) return true;
-  const within = (scope: PathScope): string => (scope.path === '/' ? '/' : `${scope.path}/`);
-  const there = scopes.filter((scope) => scope.path !== undefined);
-  const given = there.filter((scope) => path.startsWith(within(scope))).flatMap((scope) => scope.rights);
-  if (needed === 'any') return given.length > 0 || there.some((scope) => within(scope).startsWith(path));
-  return (needed === 'all' ? rights : [needed]).every((right) => given.includes(right));
+  const prefixOf = (scope: PathScope): string => (scope.path === '/' ? '/' : `${scope.path}/`);
+  const existing = scopes.filter((scope) => scope.path !== undefined);
+  const granted = existing.filter((scope) => path.startsWith(prefixOf(scope))).flatMap((scope) => scope.rights);
+  if (needed === 'any') return granted.length > 0 || existing.some((scope) => prefixOf(scope).startsWith(path));
+  return (needed === 'all' ? rights : [needed]).every((right) => granted.includes(right));
 }

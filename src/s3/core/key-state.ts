@@ -2,17 +2,17 @@
 
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { BucketRecord, ObjectRecord } from '../../model/s3.ts';
-import { olderNames, pathIn, spotOf } from './keys.ts';
+import { versionsDirectoryNames, pathIn, locateObject } from './keys.ts';
 import { currentVersionName, indexAfter, versionIdOf } from './versions.ts';
 
-export interface Version {
+export interface ObjectVersion {
   readonly name: string;
   readonly path: string;
   readonly node: NodeInfo;
   readonly record: ObjectRecord;
 }
 
-export interface SeenPlace {
+export interface KeyView {
   readonly index: number;
   /** The cluster's format level: see `levelOf`. */
   readonly level?: number;
@@ -27,22 +27,22 @@ export interface SeenPlace {
 export interface KeyState {
   readonly bucket: string;
   readonly key: string;
-  readonly place: SeenPlace;
+  readonly place: KeyView;
   readonly settings: BucketRecord;
   /** Absent if the key has no object, or its newest version is a delete marker. */
-  readonly current: Version | undefined;
+  readonly current: ObjectVersion | undefined;
   /** Newest first; may be incomplete. */
-  readonly older: readonly Version[];
+  readonly older: readonly ObjectVersion[];
 }
 
 export type RecordReader = (node: NodeInfo) => ObjectRecord | undefined;
 
 export function keyStateOf(
-  seen: Pick<KeyState, 'bucket' | 'key' | 'place' | 'settings'>,
+  input: Pick<KeyState, 'bucket' | 'key' | 'place' | 'settings'>,
   recordOf: RecordReader,
 ): KeyState {
-  const { bucket, key, place, settings } = seen;
-  const { names, node } = spotOf(key, place.way);
+  const { bucket, key, place, settings } = input;
+  const { names, node } = locateObject(key, place.way);
   const record = node && recordOf(node);
   const current = node && {
     name: currentVersionName(node, record, settings, place.older[0]?.name),
@@ -52,7 +52,7 @@ export function keyStateOf(
   };
   const older = place.older.map((each) => ({
     ...each,
-    path: pathIn(bucket, [...olderNames(key), each.name]),
+    path: pathIn(bucket, [...versionsDirectoryNames(key), each.name]),
     record: recordOf(each.node) ?? {},
   }));
   // Versions restored from another cluster can have names from a longer log, and a new version must still sort first.
@@ -62,16 +62,16 @@ export function keyStateOf(
 }
 
 /** Trackers of level 4 do not report it. */
-export function levelOf({ level = 4 }: Pick<SeenPlace, 'level'>): number {
+export function levelOf({ level = 4 }: Pick<KeyView, 'level'>): number {
   return level;
 }
 
-export function versionWith({ current, older }: KeyState, id: string): Version | undefined {
+export function findVersion({ current, older }: KeyState, id: string): ObjectVersion | undefined {
   return [...(current === undefined ? [] : [current]), ...older].find(({ name }) => versionIdOf(name) === id);
 }
 
 /** Without a record, the ETag is 32 digits of the content id and `-1`, which clients do not mistake for an MD5. */
-export function etagOf({ node, record }: Pick<Version, 'node' | 'record'>): string {
+export function etagOf({ node, record }: Pick<ObjectVersion, 'node' | 'record'>): string {
   return record.etag ?? (node.contentId === undefined ? emptyEtag : fastEtag(node.contentId));
 }
 
@@ -79,12 +79,12 @@ export function fastEtag(contentId: string): string {
   return `${contentId.slice(0, 32)}-1`;
 }
 
-export function bytesOf({ node, record }: Pick<Version, 'node' | 'record'>): number {
+export function bytesOf({ node, record }: Pick<ObjectVersion, 'node' | 'record'>): number {
   return node.kind === 'file' ? node.bytes : Math.floor(((record.body ?? '').replace(/=+$/, '').length * 3) / 4);
 }
 
 /** Clamped, because other interfaces can store any time and S3 clients parse only four-digit years. */
-export function modifiedMsOf({ node, record }: Pick<Version, 'node' | 'record'>): number {
+export function modifiedMsOf({ node, record }: Pick<ObjectVersion, 'node' | 'record'>): number {
   const ms = node.kind === 'file' ? node.mtimeMs : (record.writtenMs ?? node.mtimeMs);
   return Math.min(Math.max(ms, firstMs), lastMs);
 }

@@ -1,8 +1,8 @@
 // The object metadata in a request: the headers to store, tags, and the ACL.
 
 import { limits } from '../../base/limits.ts';
-import type { ObjectLabels, Pairs, Xml } from '../../model/s3.ts';
-import { aclInHeaders } from './acl.ts';
+import type { ObjectMetadata, Pairs, Xml } from '../../model/s3.ts';
+import { aclFromHeaders } from './acl.ts';
 import { S3Error } from './errors.ts';
 import { decode, splitAt } from './request.ts';
 import { childOf, childrenOf, type Element, textOf } from './xml.ts';
@@ -20,16 +20,16 @@ export const bucketTagsMax = 50;
 
 /** Stored and returned like metadata, but a copy never takes them from its source. */
 export const requestOnlyHeaders: readonly string[] = ['x-amz-storage-class', 'x-amz-website-redirect-location'];
-const keptHeaders = new Set([...contentHeaders, ...requestOnlyHeaders]);
+const storedHeaders = new Set([...contentHeaders, ...requestOnlyHeaders]);
 
-export function labelsIn(headers: ReadonlyMap<string, string>): ObjectLabels {
-  const kept = [...headers].flatMap(([name, value]): Pairs => {
+export function parseObjectMetadata(headers: ReadonlyMap<string, string>): ObjectMetadata {
+  const stored = [...headers].flatMap(([name, value]): Pairs => {
     if (name === 'x-amz-storage-class' && value !== 'REDUCED_REDUNDANCY') {
       if (value !== 'STANDARD' && value !== '') throw new S3Error('InvalidStorageClass');
       return [];
     }
     if (name !== 'content-encoding')
-      return name.startsWith('x-amz-meta-') || keptHeaders.has(name) ? [[name, value]] : [];
+      return name.startsWith('x-amz-meta-') || storedHeaders.has(name) ? [[name, value]] : [];
     const codings = value
       .split(',')
       .filter((each) => each.trim() !== 'aws-chunked')
@@ -37,9 +37,9 @@ export function labelsIn(headers: ReadonlyMap<string, string>): ObjectLabels {
       .trim();
     return codings === '' ? [] : [[name, codings]];
   });
-  if (kept.some(([name, value]) => !/^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) || !isHeaderValue(value)))
+  if (stored.some(([name, value]) => !/^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) || !isHeaderValue(value)))
     throw new S3Error('InvalidArgument', 'The metadata contains characters that are not allowed in HTTP headers');
-  if (kept.flat().join('').length > limits.s3HeadersBytesMax) throw new S3Error('MetadataTooLarge');
+  if (stored.flat().join('').length > limits.s3HeadersBytesMax) throw new S3Error('MetadataTooLarge');
   const tags = (headers.get('x-amz-tagging') ?? '')
     .split('&')
     .filter((each) => each !== '')
@@ -48,9 +48,9 @@ export function labelsIn(headers: ReadonlyMap<string, string>): ObjectLabels {
       return [decode(name), decode(value)] as const;
     });
   return {
-    headers: kept.length === 0 ? undefined : kept,
-    tags: checked(tags, objectTagsMax),
-    acl: aclInHeaders(headers),
+    headers: stored.length === 0 ? undefined : stored,
+    tags: validateTags(tags, objectTagsMax),
+    acl: aclFromHeaders(headers),
   };
 }
 
@@ -59,7 +59,7 @@ export function isHeaderValue(text: string): boolean {
 }
 
 /** Undefined when there are none. */
-export function tagsIn(tagging: Xml, countMax: number): Pairs | undefined {
+export function parseTagging(tagging: Xml, countMax: number): Pairs | undefined {
   const set = childOf(tagging, 'TagSet');
   if (set === undefined) throw new S3Error('MalformedXML');
   return tagsOf(set, countMax);
@@ -67,7 +67,7 @@ export function tagsIn(tagging: Xml, countMax: number): Pairs | undefined {
 
 /** From the `Tag` children of an element. */
 export function tagsOf(set: Xml | undefined, countMax: number): Pairs | undefined {
-  return checked(
+  return validateTags(
     childrenOf(set, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? '']),
     countMax,
   );
@@ -93,7 +93,7 @@ export function toTagXml(tags: Pairs = []): Element {
   ];
 }
 
-function checked(tags: Pairs, countMax: number): Pairs | undefined {
+function validateTags(tags: Pairs, countMax: number): Pairs | undefined {
   if (tags.length > countMax) throw new S3Error('InvalidTag', `There cannot be more than ${countMax} tags`);
   if (tags.some(([name, value]) => name === '' || name.length > 128 || value.length > 256))
     throw new S3Error('InvalidTag', 'A tag key must have 1 to 128 characters, and its value at most 256');

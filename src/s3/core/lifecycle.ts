@@ -4,7 +4,7 @@
 import { day } from '../../base/limits.ts';
 import type { Pairs, Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
-import { childOf, childrenOf, mustKnow, numberOf, parseTime, textOf } from './xml.ts';
+import { childOf, childrenOf, rejectUnknownChildren, numberOf, parseTime, textOf } from './xml.ts';
 
 export interface LifecycleRule {
   readonly id: string;
@@ -15,12 +15,12 @@ export interface LifecycleRule {
   readonly days: number | undefined;
   readonly dateMs: number | undefined;
   readonly removesMarkers: boolean;
-  readonly olderDays: number | undefined;
-  readonly olderKept: number;
+  readonly noncurrentDays: number | undefined;
+  readonly noncurrentVersionsKept: number;
   readonly uploadDays: number | undefined;
 }
 
-export interface Aging {
+export interface LifecycleObject {
   readonly key: string;
   readonly bytes: number;
   readonly tags: Pairs;
@@ -43,15 +43,25 @@ export function readLifecycle(xml: Xml | undefined): readonly LifecycleRule[] {
 /** For a new configuration: also refuses the combinations in which an element would have no effect. */
 export function checkLifecycle(xml: Xml): void {
   for (const element of childrenOf(xml, 'Rule')) {
-    const { prefix, tags, largerThan, smallerThan, days, dateMs, removesMarkers, olderDays, olderKept, uploadDays } =
-      readRule(element);
+    const {
+      prefix,
+      tags,
+      largerThan,
+      smallerThan,
+      days,
+      dateMs,
+      removesMarkers,
+      noncurrentDays,
+      noncurrentVersionsKept,
+      uploadDays,
+    } = readRule(element);
     const problems: readonly (readonly [boolean, string])[] = [
       [
         prefix !== (textOf(element, 'Prefix') || prefix),
         'A rule cannot have both a Prefix and a Filter with a different Prefix',
       ],
       [days !== undefined && dateMs !== undefined, 'Expiration cannot have both Days and Date'],
-      [olderKept > 0 && olderDays === undefined, 'NewerNoncurrentVersions requires NoncurrentDays'],
+      [noncurrentVersionsKept > 0 && noncurrentDays === undefined, 'NewerNoncurrentVersions requires NoncurrentDays'],
       [removesMarkers && tags.length > 0, 'ExpiredObjectDeleteMarker cannot be used with a filter on tags'],
       [
         uploadDays !== undefined && (tags.length > 0 || largerThan > 0 || Number.isFinite(smallerThan)),
@@ -61,7 +71,7 @@ export function checkLifecycle(xml: Xml): void {
       [
         (days ??
           dateMs ??
-          olderDays ??
+          noncurrentDays ??
           uploadDays ??
           textOf(childOf(element, 'Expiration'), 'ExpiredObjectDeleteMarker')) === undefined,
         'A rule must have an Expiration, a NoncurrentVersionExpiration or an AbortIncompleteMultipartUpload',
@@ -76,7 +86,7 @@ export function checkLifecycle(xml: Xml): void {
 /** The earliest expiry that any rule sets for the current version. */
 export function expiryOf(
   rules: readonly LifecycleRule[],
-  object: Aging,
+  object: LifecycleObject,
 ): { readonly id: string; readonly atMs: number } | undefined {
   return rules
     .filter((rule) => (rule.days ?? rule.dateMs) !== undefined && applies(rule, object))
@@ -85,22 +95,22 @@ export function expiryOf(
 }
 
 /** `newer`: how many older versions of the key are newer than this one. */
-export function isOlderDue(
+export function isNoncurrentDue(
   rules: readonly LifecycleRule[],
-  version: Aging & { readonly newer: number },
+  version: LifecycleObject & { readonly newer: number },
   nowMs: number,
 ): boolean {
   return rules.some(
     (rule) =>
-      rule.olderDays !== undefined &&
-      version.newer >= rule.olderKept &&
+      rule.noncurrentDays !== undefined &&
+      version.newer >= rule.noncurrentVersionsKept &&
       applies(rule, version) &&
-      dueMs(version.sinceMs, rule.olderDays) <= nowMs,
+      dueMs(version.sinceMs, rule.noncurrentDays) <= nowMs,
   );
 }
 
 /** For a delete marker that is the only version of its key. */
-export function isMarkerDue(rules: readonly LifecycleRule[], marker: Aging, nowMs: number): boolean {
+export function isMarkerDue(rules: readonly LifecycleRule[], marker: LifecycleObject, nowMs: number): boolean {
   return rules.some(
     (rule) =>
       applies(rule, marker) &&
@@ -110,7 +120,7 @@ export function isMarkerDue(rules: readonly LifecycleRule[], marker: Aging, nowM
 
 export function isUploadDue(
   rules: readonly LifecycleRule[],
-  { key, sinceMs }: Pick<Aging, 'key' | 'sinceMs'>,
+  { key, sinceMs }: Pick<LifecycleObject, 'key' | 'sinceMs'>,
   nowMs: number,
 ): boolean {
   return rules.some(
@@ -123,7 +133,7 @@ function dueMs(sinceMs: number, days: number): number {
   return Math.ceil(sinceMs / day + days) * day;
 }
 
-function applies({ prefix, tags, largerThan, smallerThan }: LifecycleRule, object: Aging): boolean {
+function applies({ prefix, tags, largerThan, smallerThan }: LifecycleRule, object: LifecycleObject): boolean {
   const hasTags = tags.every(([name, value]) => object.tags.some((tag) => tag[0] === name && tag[1] === value));
   return object.key.startsWith(prefix) && hasTags && object.bytes > largerThan && object.bytes < smallerThan;
 }
@@ -134,7 +144,7 @@ function readRule(rule: Xml): LifecycleRule {
       'InvalidStorageClass',
       'Transitions are not supported. To erasure-code a directory, use: offshore policy',
     );
-  mustKnow(rule, [
+  rejectUnknownChildren(rule, [
     'ID',
     'Status',
     'Prefix',
@@ -148,12 +158,12 @@ function readRule(rule: Xml): LifecycleRule {
   const id = textOf(rule, 'ID') ?? '';
   if (id.length > 255) throw new S3Error('InvalidArgument', 'A rule ID cannot be longer than 255 characters');
   const outer = childOf(rule, 'Filter');
-  mustKnow(outer, childOf(outer, 'And') === undefined ? filters : ['And']);
+  rejectUnknownChildren(outer, childOf(outer, 'And') === undefined ? filters : ['And']);
   const filter = childOf(outer, 'And') ?? outer;
-  mustKnow(filter, filters);
-  const [expiration, older] = [childOf(rule, 'Expiration'), childOf(rule, 'NoncurrentVersionExpiration')];
-  mustKnow(expiration, ['Days', 'Date', 'ExpiredObjectDeleteMarker']);
-  mustKnow(older, ['NoncurrentDays', 'NewerNoncurrentVersions']);
+  rejectUnknownChildren(filter, filters);
+  const [expiration, noncurrent] = [childOf(rule, 'Expiration'), childOf(rule, 'NoncurrentVersionExpiration')];
+  rejectUnknownChildren(expiration, ['Days', 'Date', 'ExpiredObjectDeleteMarker']);
+  rejectUnknownChildren(noncurrent, ['NoncurrentDays', 'NewerNoncurrentVersions']);
   return {
     id,
     prefix: textOf(filter, 'Prefix') ?? textOf(rule, 'Prefix') ?? '',
@@ -163,8 +173,8 @@ function readRule(rule: Xml): LifecycleRule {
     days: positive(expiration, 'Days'),
     dateMs: dateOf(textOf(expiration, 'Date')),
     removesMarkers: textOf(expiration, 'ExpiredObjectDeleteMarker') === 'true',
-    olderDays: positive(older, 'NoncurrentDays'),
-    olderKept: positive(older, 'NewerNoncurrentVersions') ?? 0,
+    noncurrentDays: positive(noncurrent, 'NoncurrentDays'),
+    noncurrentVersionsKept: positive(noncurrent, 'NewerNoncurrentVersions') ?? 0,
     uploadDays: positive(childOf(rule, 'AbortIncompleteMultipartUpload'), 'DaysAfterInitiation'),
   };
 }

@@ -5,7 +5,7 @@ import { day } from '../../base/limits.ts';
 import { formatLock, hasAttribute, noLock, type ObjectLock, s3Attributes, type Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 import type { KeyState } from './key-state.ts';
-import { childOf, numberOf, parseTime, textOf, timeText } from './xml.ts';
+import { childOf, numberOf, parseTime, textOf, formatIsoTime } from './xml.ts';
 
 type Retention = Pick<ObjectLock, 'mode' | 'untilMs'>;
 
@@ -17,9 +17,9 @@ export function defaultRetention(configuration: Xml | undefined, nowMs: number):
   if (rule === undefined) return undefined;
   const [mode, days, years] = [textOf(rule, 'Mode'), numberOf(rule, 'Days'), numberOf(rule, 'Years')];
   if (!isMode(mode) || (days === undefined) === (years === undefined)) throw new S3Error('MalformedXML');
-  const lasts = days ?? Math.ceil(365.25 * (years ?? 0));
-  if (lasts < 1 || lasts > 36_525) throw new S3Error('InvalidRetentionPeriod');
-  return { mode, untilMs: Math.floor(nowMs + lasts * day) };
+  const durationDays = days ?? Math.ceil(365.25 * (years ?? 0));
+  if (durationDays < 1 || durationDays > 36_525) throw new S3Error('InvalidRetentionPeriod');
+  return { mode, untilMs: Math.floor(nowMs + durationDays * day) };
 }
 
 export function mustHaveLock({ place }: Pick<KeyState, 'place'>): void {
@@ -28,7 +28,11 @@ export function mustHaveLock({ place }: Pick<KeyState, 'place'>): void {
 }
 
 /** The value of a new object's lock attribute; undefined if it has no lock. */
-export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState, nowMs: number): string | undefined {
+export function lockForNewObject(
+  headers: ReadonlyMap<string, string>,
+  state: KeyState,
+  nowMs: number,
+): string | undefined {
   const [mode, until, hold] = ['mode', 'retain-until-date', 'legal-hold'].map((name) =>
     headers.get(`x-amz-object-lock-${name}`),
   );
@@ -38,7 +42,7 @@ export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState,
   if ((mode ?? until) !== undefined && !isMode(mode))
     throw new S3Error('InvalidArgument', 'The retention mode must be GOVERNANCE or COMPLIANCE');
   const retention = isMode(mode)
-    ? { mode, untilMs: mustBeLater(until, nowMs) }
+    ? { mode, untilMs: parseFutureTime(until, nowMs) }
     : defaultRetention(state.settings.lock, nowMs);
   return retention === undefined && hold === undefined
     ? undefined
@@ -46,11 +50,11 @@ export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState,
 }
 
 /** An empty document removes the retention. */
-export function retentionIn(xml: Xml, nowMs: number): Retention {
+export function parseRetention(xml: Xml, nowMs: number): Retention {
   const [mode, until] = [textOf(xml, 'Mode'), textOf(xml, 'RetainUntilDate')];
   if ((mode ?? until) === undefined) return { mode: 'NONE', untilMs: 0 };
   if (!isMode(mode)) throw new S3Error('MalformedXML');
-  return { mode, untilMs: mustBeLater(until, nowMs) };
+  return { mode, untilMs: parseFutureTime(until, nowMs) };
 }
 
 export function isHold(text: string | undefined): text is 'ON' | 'OFF' {
@@ -61,7 +65,7 @@ export function lockHeaders({ mode, untilMs, hold }: ObjectLock): Readonly<Recor
   return {
     ...(mode === 'NONE'
       ? {}
-      : { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': timeText(untilMs) }),
+      : { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': formatIsoTime(untilMs) }),
     ...(hold === 'NONE' ? {} : { 'x-amz-object-lock-legal-hold': hold }),
   };
 }
@@ -70,7 +74,7 @@ function isMode(text: string | undefined): text is 'GOVERNANCE' | 'COMPLIANCE' {
   return text === 'GOVERNANCE' || text === 'COMPLIANCE';
 }
 
-function mustBeLater(text: string | undefined, nowMs: number): number {
+function parseFutureTime(text: string | undefined, nowMs: number): number {
   const ms = parseTime(text ?? '');
   if (ms === undefined || ms <= nowMs)
     throw new S3Error('InvalidArgument', 'The retain-until date must be an ISO 8601 time in the future');

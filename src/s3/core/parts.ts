@@ -11,7 +11,7 @@ export function toRuns(lengths: readonly number[]): ObjectRecord['parts'] {
     if (last?.[0] === bytes) last[1] += 1;
     else runs.push([bytes, 1]);
   }
-  return runs.length > limits.s3PartsKeptMax ? undefined : runs;
+  return runs.length > limits.s3StoredPartsMax ? undefined : runs;
 }
 
 /** Empty for an object that was not uploaded in parts. */

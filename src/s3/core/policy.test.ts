@@ -9,7 +9,7 @@ import { evaluate, readPolicy, statementsOf, usersOf } from './policy.ts';
 
 const defaults = { Effect: 'Allow', Principal: '*', Action: 's3:*', Resource: 'arn:aws:s3:::b*' };
 const policyOf = (...changes: readonly object[]): string =>
-  JSON.stringify({ Statement: changes.map((changed) => ({ ...defaults, ...changed })) });
+  JSON.stringify({ Statement: changes.map((overrides) => ({ ...defaults, ...overrides })) });
 
 function effectOf(policy: string, action: Action, key = 'k', context: RequestContext = {}): string {
   return evaluate(readPolicy(policy, 'b', 5), { action, key, context }) ?? 'none';
@@ -50,7 +50,7 @@ test('a wildcard action never allows bucket administration or the governance byp
 });
 
 test('NotPrincipal, NotAction and NotResource match everything that they do not list', () => {
-  const deny = (changed: object): string => policyOf({ Effect: 'Deny', ...changed });
+  const deny = (overrides: object): string => policyOf({ Effect: 'Deny', ...overrides });
   const others = deny({ Principal: undefined, NotPrincipal: { AWS: 'ann' } });
   assert.equal(
     ['ann', 'bob', undefined].map((user) => effectOf(others, 'GetObject', 'k', { 'aws:username': user })),
@@ -99,11 +99,11 @@ test('conditions are evaluated as on AWS, including keys that are missing from t
     ],
     ['NotIpAddress', 'aws:SourceIp', '127.0.0.1', ['127.0.0.2', undefined], ['127.0.0.1']],
   ];
-  for (const [operator, key, values, holding, failing] of cases) {
+  for (const [operator, key, values, matching, failing] of cases) {
     const policy = policyOf({ Condition: { [operator]: { [key]: values } } });
     assert.equal(
-      [...holding, ...failing].map((value) => effectOf(policy, 'ListBucket', '', { [key]: value })),
-      [...holding.map(() => 'Allow'), ...failing.map(() => 'none')],
+      [...matching, ...failing].map((value) => effectOf(policy, 'ListBucket', '', { [key]: value })),
+      [...matching.map(() => 'Allow'), ...failing.map(() => 'none')],
       operator,
     );
   }
@@ -128,9 +128,9 @@ test('an invalid or unsupported element is rejected with an error that names it'
     [{ Condition: { IpAddress: { 'aws:SourceIp': '10.0.0.0/33' } } }, '10.0.0.0/33'],
     [{ Condition: { Bool: { 'aws:SecureTransport': 'no' } } }, 'true or false'],
   ];
-  for (const [changed, name] of refused)
+  for (const [overrides, name] of refused)
     assert.throws(
-      () => readPolicy(policyOf(changed), 'b', 5),
+      () => readPolicy(policyOf(overrides), 'b', 5),
       (error: { code: string; message: string }) => error.code === 'MalformedPolicy' && error.message.includes(name),
       name,
     );
@@ -156,10 +156,10 @@ test('wildcards match like regular expressions, and prefix checks agree with the
     textOf('a', '/', '😀'),
   ];
   fc.assert(
-    fc.property(pattern, text, text, (wanted, prefix, rest) => {
-      const isMatch = new RegExp(`^${wanted.replaceAll('?', '.').replaceAll('*', '.*')}$`, 'u').test(prefix + rest);
-      assert.is(matches(wanted, prefix + rest), isMatch);
-      assert.ok(isMatch ? matchesSomeBelow(wanted, prefix) : !matchesAllBelow(wanted, prefix));
+    fc.property(pattern, text, text, (glob, prefix, rest) => {
+      const isMatch = new RegExp(`^${glob.replaceAll('?', '.').replaceAll('*', '.*')}$`, 'u').test(prefix + rest);
+      assert.is(matches(glob, prefix + rest), isMatch);
+      assert.ok(isMatch ? matchesSomeBelow(glob, prefix) : !matchesAllBelow(glob, prefix));
     }),
     runs(5000),
   );

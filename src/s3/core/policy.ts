@@ -22,7 +22,7 @@ import { PolicyError } from '../../model/bucket-policy/syntax.ts';
 import { matches } from '../../model/bucket-policy/wildcards.ts';
 import { limits } from '../../base/limits.ts';
 import { S3Error } from './errors.ts';
-import { copySourceOf, countIn, type S3Request } from './request.ts';
+import { copySourceOf, parseNonNegativeInteger, type S3Request } from './request.ts';
 
 /** For a new policy. Throws `MalformedPolicy`. */
 export function readPolicy(text: string, bucket: string, level: number): readonly Statement[] {
@@ -46,11 +46,11 @@ export function evaluate(
   request: { readonly action: Action; readonly key: string; readonly context: RequestContext },
 ): Effect | undefined {
   const versionForm = request.context['s3:VersionId'] === undefined ? undefined : versionForms[request.action];
-  const applying = statements.filter(
+  const applicable = statements.filter(
     (each) =>
       applies(each, request) || (versionForm !== undefined && applies(each, { ...request, action: versionForm })),
   );
-  return applying.some(isDeny) ? 'Deny' : applying[0]?.effect;
+  return applicable.some(isDeny) ? 'Deny' : applicable[0]?.effect;
 }
 
 export function isPublic({ effect, users }: Statement): boolean {
@@ -64,8 +64,10 @@ export function usersOf(statements: readonly Statement[]): {
 } {
   const allowing = statements.filter((each) => !isDeny(each));
   const writing = allowing.filter(({ actions }) => writeActions.some((action) => actions.has(action)));
-  const named = (some: readonly Statement[]): readonly string[] => [...new Set(some.flatMap(({ users }) => users))];
-  return { readers: named(allowing), writers: named(writing) };
+  const distinctUsers = (subset: readonly Statement[]): readonly string[] => [
+    ...new Set(subset.flatMap(({ users }) => users)),
+  ];
+  return { readers: distinctUsers(allowing), writers: distinctUsers(writing) };
 }
 
 /** The action of a request that reads or changes a bucket's setting, or deletes the bucket. */
@@ -94,7 +96,7 @@ export function contextOf(
   const listing = {
     's3:prefix': query.get('prefix') ?? '',
     's3:delimiter': query.get('delimiter'),
-    's3:max-keys': String(countIn(query.get('max-keys'), 'max-keys') ?? limits.s3PageMax),
+    's3:max-keys': String(parseNonNegativeInteger(query.get('max-keys'), 'max-keys') ?? limits.s3PageMax),
   };
   return {
     'aws:username': user,

@@ -83,9 +83,9 @@ export function objectUrl(origin: string, { style, bucket, key }: Pick<S3Request
   return `${origin}${style === 'path' ? `/${bucket}` : ''}/${encodePath(key)}`;
 }
 
-export function splitAt(text: string, sign: string): readonly [string, string] {
-  const at = text.indexOf(sign);
-  return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + sign.length)];
+export function splitAt(text: string, separator: string): readonly [string, string] {
+  const at = text.indexOf(separator);
+  return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + separator.length)];
 }
 
 /** Throws `InvalidURI` for invalid UTF-8. */
@@ -100,7 +100,10 @@ export function decode(encoded: string): string {
 
 /** Percent-encodes all but the unreserved characters of RFC 3986. */
 export function encode(text: string): string {
-  return encodeURIComponent(text).replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+  return encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
 }
 
 export function encodePath(text: string): string {
@@ -108,7 +111,7 @@ export function encodePath(text: string): string {
 }
 
 /** Parses a non-negative integer. Throws `InvalidArgument`. */
-export function countIn(text: string | undefined, name: string): number | undefined {
+export function parseNonNegativeInteger(text: string | undefined, name: string): number | undefined {
   if (text !== undefined && !/^\d{1,15}$/.test(text))
     throw new S3Error('InvalidArgument', `${name} must be a non-negative integer`);
   return text === undefined ? undefined : Number(text);

@@ -29,8 +29,8 @@ test('the scope of a key covers the paths below its directory, but not siblings 
 });
 
 test('an S3 error includes its hint, but an internal error reveals no details', () => {
-  const messageOf = (...given: ConstructorParameters<typeof OffshoreError>): string =>
-    toS3Error(new OffshoreError(...given)).message;
+  const messageOf = (...args: ConstructorParameters<typeof OffshoreError>): string =>
+    toS3Error(new OffshoreError(...args)).message;
   assert.is(
     messageOf('permission-denied', { reason: 'object lock', hint: 'It is locked until 2100.' }),
     'The object is locked. It is locked until 2100.',

@@ -5,10 +5,10 @@ import { checksumAlgorithms } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 import type { S3Request } from './request.ts';
 
-const checksumWords = [...checksumAlgorithms.map((each) => each.toLowerCase()), 'algorithm', 'mode', 'type'];
+const checksumSuffixes = [...checksumAlgorithms.map((each) => each.toLowerCase()), 'algorithm', 'mode', 'type'];
 
 /** For each header, the only value that matches the cluster's behaviour. */
-const onlyValues = new Map([
+const supportedValues = new Map([
   ['x-amz-bucket-namespace', 'global'],
   ['x-amz-object-ownership', 'ObjectWriter'],
   ['x-amz-transition-default-minimum-object-size', 'all_storage_classes_128K'],
@@ -25,11 +25,18 @@ const unsupportedByMethod: Readonly<Partial<Record<string, readonly string[]>>> 
 };
 
 /** Nearly every request has these, and none of the checks concerns them. */
-const usual = new Set(['host', 'user-agent', 'authorization', 'content-length', 'x-amz-date', 'x-amz-content-sha256']);
+const commonHeaders = new Set([
+  'host',
+  'user-agent',
+  'authorization',
+  'content-length',
+  'x-amz-date',
+  'x-amz-content-sha256',
+]);
 
 export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'headers'>): void {
   for (const [name, value] of headers) {
-    if (usual.has(name)) continue;
+    if (commonHeaders.has(name)) continue;
     if (/^x-amz-(?:copy-source-)?server-side-encryption/.test(name))
       throw new S3Error(
         'NotImplemented',
@@ -37,14 +44,14 @@ export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'he
       );
     if (unsupported.test(name) || unsupportedByMethod[method]?.includes(name) === true)
       throw new S3Error('NotImplemented', `The header ${name} is not supported`);
-    if (value !== (onlyValues.get(name) ?? value))
+    if (value !== (supportedValues.get(name) ?? value))
       throw new S3Error(
         'NotImplemented',
-        `The header ${name} is only supported with the value ${onlyValues.get(name)}`,
+        `The header ${name} is only supported with the value ${supportedValues.get(name)}`,
       );
     if (name === 'x-amz-bucket-object-lock-enabled' && !/^(?:true|false)$/i.test(value))
       throw new S3Error('InvalidArgument', `The header ${name} must be true or false`);
-    if (name.startsWith('x-amz-checksum-') && !checksumWords.includes(name.slice('x-amz-checksum-'.length)))
+    if (name.startsWith('x-amz-checksum-') && !checksumSuffixes.includes(name.slice('x-amz-checksum-'.length)))
       throw new S3Error(
         'InvalidRequest',
         `The header ${name} is not supported. The supported checksums are ${checksumAlgorithms.join(', ')}`,

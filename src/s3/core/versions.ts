@@ -6,16 +6,16 @@ import { inodeDigits, versionAttribute, versionStamp } from '../../model/bucket-
 import type { NodeInfo } from '../../model/node-info.ts';
 import { attributeText, type BucketRecord, type ObjectRecord } from '../../model/s3.ts';
 
-const nullMark = '.null';
-const deletedMark = '.deleted';
-export const versionNameForm = /^[0-9a-f]{20}(?:\.null)?(?:\.deleted)?$/;
+const nullSuffix = '.null';
+const deletedSuffix = '.deleted';
+export const versionNamePattern = /^[0-9a-f]{20}(?:\.null)?(?:\.deleted)?$/;
 
 /**
  * `index`: the log index of the read that the write is based on. No version that the read saw is newer, so no clock is
  * needed.
  */
 export function newVersionName(index: number, random: string, status: 'Enabled' | 'Suspended'): string {
-  return versionStamp(2 * index + 1) + random.slice(0, 8) + (status === 'Suspended' ? nullMark : '');
+  return versionStamp(2 * index + 1) + random.slice(0, 8) + (status === 'Suspended' ? nullSuffix : '');
 }
 
 /** The smallest `index` whose new versions sort before this one. */
@@ -34,31 +34,35 @@ export function currentVersionName(
   bucket: BucketRecord,
   newestOlder: string | undefined,
 ): string {
-  const named = attributeText(node, versionAttribute);
-  if (named !== undefined && versionNameForm.test(named) && named.endsWith(inodeDigits(node.ino))) return named;
-  if (record?.version !== undefined && (newestOlder === undefined || orderOf(record.version) < orderOf(newestOlder)))
+  const assigned = attributeText(node, versionAttribute);
+  if (assigned !== undefined && versionNamePattern.test(assigned) && assigned.endsWith(inodeDigits(node.ino)))
+    return assigned;
+  if (
+    record?.version !== undefined &&
+    (newestOlder === undefined || sortKeyOf(record.version) < sortKeyOf(newestOlder))
+  )
     return record.version;
   const isNull =
     node.kind === 'directory' || bucket.versioning === undefined || node.version <= bucket.versioning.since;
   // A file that was moved to its key can be older than the versions before it.
   const stamp = versionStamp(Math.max(2 * node.version, newestOlder === undefined ? 0 : countOf(newestOlder) + 1));
-  return stamp + inodeDigits(node.ino) + (isNull ? nullMark : '');
+  return stamp + inodeDigits(node.ino) + (isNull ? nullSuffix : '');
 }
 
 export function versionIdOf(name: string): string {
-  return name.includes(nullMark) ? 'null' : orderOf(name);
+  return name.includes(nullSuffix) ? 'null' : sortKeyOf(name);
 }
 
-export function orderOf(name: string): string {
+export function sortKeyOf(name: string): string {
   return name.slice(0, 20);
 }
 
 export function isDeleteMarker(name: string): boolean {
-  return name.endsWith(deletedMark);
+  return name.endsWith(deletedSuffix);
 }
 
 export function asDeleteMarker(name: string): string {
-  return name + deletedMark;
+  return name + deletedSuffix;
 }
 
 function countOf(name: string): number {

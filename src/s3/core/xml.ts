@@ -1,7 +1,7 @@
 // The XML subset that S3 uses: each element contains either text or other elements. Serializes documents and queries
 // parsed ones.
 
-import { withLastResult } from '../../base/last-result.ts';
+import { memoizeLast } from '../../base/last-result.ts';
 import type { Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 
@@ -11,11 +11,11 @@ type Content = string | number | boolean | undefined | { readonly xml: string } 
 export type Element = readonly [name: string, content: Content];
 
 const namespace = 'http://s3.amazonaws.com/doc/2006-03-01/';
-export const xmlHead = '<?xml version="1.0" encoding="UTF-8"?>\n';
+export const xmlDeclaration = '<?xml version="1.0" encoding="UTF-8"?>\n';
 
 export function toDocument([name, content]: Element): string {
   return (
-    xmlHead +
+    xmlDeclaration +
     toXml([['Error', 'ErrorResponse', 'PostResponse'].includes(name) ? name : `${name} xmlns="${namespace}"`, content])
   );
 }
@@ -37,12 +37,12 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 /** Control characters become references, as on AWS; a client whose parser refuses those asks for `encoding-type=url`. */
 export function escapeText(text: string): string {
   if (text.search(escaped) < 0) return text;
-  return text.replace(escaped, (sign) => entities[sign] ?? `&#x${sign.charCodeAt(0).toString(16)};`);
+  return text.replace(escaped, (character) => entities[character] ?? `&#x${character.charCodeAt(0).toString(16)};`);
 }
 
 export function childrenOf(parent: Xml | undefined, name?: string): readonly Xml[] {
   const content = parent?.[1] ?? '';
-  return typeof content === 'string' ? [] : content.filter(([own]) => name === undefined || own === name);
+  return typeof content === 'string' ? [] : content.filter(([childName]) => name === undefined || childName === name);
 }
 
 export function childOf(parent: Xml | undefined, name: string): Xml | undefined {
@@ -65,19 +65,19 @@ export function numberOf(parent: Xml | undefined, name: string): number | undefi
 }
 
 /** Throws `MalformedXML` for a child with any other name, so that unknown elements are never ignored. */
-export function mustKnow(parent: Xml | undefined, names: readonly string[]): void {
+export function rejectUnknownChildren(parent: Xml | undefined, names: readonly string[]): void {
   const other = childrenOf(parent).find(([name]) => !names.includes(name));
   if (other !== undefined) throw new S3Error('MalformedXML', `${other[0]} is not supported in ${parent?.[0]}`);
 }
 
 /** ISO 8601, for any time that a file can have. */
-export function timeText(ms: number): string {
+export function formatIsoTime(ms: number): string {
   const time = Math.trunc(Math.min(Math.max(ms, -62_135_596_800_000), 253_402_300_799_000));
   const second = Math.floor(time / 1000);
   return `${secondText(second)}${String(time - 1000 * second).padStart(3, '0')}Z`;
 }
 
-const secondText = withLastResult((second: number) => new Date(1000 * second).toISOString().slice(0, -4));
+const secondText = memoizeLast((second: number) => new Date(1000 * second).toISOString().slice(0, -4));
 
 /** Undefined unless the text is an ISO 8601 time with a zone. */
 export function parseTime(text: string): number | undefined {

@@ -6,37 +6,37 @@ import { decodeTextFile, notTextReason } from '../../base/text-file.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { ExtendedChange } from '../../model/operation.ts';
 import { type BucketRecord, hasAttribute, s3Attributes, toAttribute, type Xml } from '../../model/s3.ts';
-import { type Call, noContent, type Operation, smallBody, xmlReply } from '../call.ts';
-import { aclOf, blocks, publicBlocks } from '../core/acl.ts';
-import { label } from '../core/changes.ts';
+import { type S3Call, noContent, type S3Handler, readSmallBody, xmlReply } from '../call.ts';
+import { aclOf, hasPublicBlock, publicBlocks } from '../core/acl.ts';
+import { setExtendedOperation } from '../core/changes.ts';
 import { checkCors } from '../core/cors.ts';
 import { checkDocument } from '../core/documents.ts';
 import { type S3Code, S3Error } from '../core/errors.ts';
 import type { KeyState } from '../core/key-state.ts';
 import { pathIn } from '../core/keys.ts';
-import { bucketTagsMax, tagsIn, toTagXml } from '../core/labels.ts';
+import { bucketTagsMax, parseTagging, toTagXml } from '../core/labels.ts';
 import { checkLifecycle } from '../core/lifecycle.ts';
 import { defaultRetention } from '../core/lock-rules.ts';
 import { isPublic, readPolicy, statementsOf, usersOf } from '../core/policy.ts';
-import { childOf, childrenOf, type Element, mustKnow, textOf } from '../core/xml.ts';
-import { type Entered, enter } from '../entered.ts';
+import { childOf, childrenOf, type Element, rejectUnknownChildren, textOf } from '../core/xml.ts';
+import { type AuthorizedRequest, authorize } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
 
-export type Methods = Readonly<Partial<Record<string, Operation>>>;
+export type S3Methods = Readonly<Partial<Record<string, S3Handler>>>;
 
-export const lockLabel = toAttribute(s3Attributes.lock, '');
+export const lockAttribute = toAttribute(s3Attributes.lock, '');
 
-export function bucketLabel(record: BucketRecord): ExtendedChange {
+export function bucketAttribute(record: BucketRecord): ExtendedChange {
   return toAttribute(s3Attributes.bucket, JSON.stringify(record));
 }
 
 const ok: HttpReply = { status: 200 };
 
-export const versioning: Methods = {
-  GET: reading(({ settings }) => ['VersioningConfiguration', [['Status', settings.versioning?.status]]]),
-  PUT: changing(
+export const versioning: S3Methods = {
+  GET: getHandler(({ settings }) => ['VersioningConfiguration', [['Status', settings.versioning?.status]]]),
+  PUT: putHandler(
     ok,
-    (call) => configurationIn(call, 'VersioningConfiguration'),
+    (call) => readConfiguration(call, 'VersioningConfiguration'),
     (xml, { settings, place }) => {
       const status = textOf(xml, 'Status');
       if (textOf(xml, 'MfaDelete') === 'Enabled') throw new S3Error('NotImplemented', 'MFA delete is not supported');
@@ -48,47 +48,47 @@ export const versioning: Methods = {
   ),
 };
 
-export const objectLock: Methods = {
-  GET: reading(({ settings, place }) =>
+export const objectLock: S3Methods = {
+  GET: getHandler(({ settings, place }) =>
     hasAttribute(place.bucket, s3Attributes.lock)
       ? (settings.lock ?? ['ObjectLockConfiguration', [['ObjectLockEnabled', 'Enabled']]])
       : 'ObjectLockConfigurationNotFoundError',
   ),
-  PUT: changing(
+  PUT: putHandler(
     ok,
-    (call) => configurationIn(call, 'ObjectLockConfiguration'),
+    (call) => readConfiguration(call, 'ObjectLockConfiguration'),
     (lock, { settings }) => {
       defaultRetention(lock, 0);
       if (settings.versioning?.status !== 'Enabled')
         throw new S3Error('InvalidBucketState', 'Object Lock requires versioning to be enabled');
       return { lock };
     },
-    [lockLabel],
+    [lockAttribute],
   ),
 };
 
-export const policy: Methods = {
+export const policy: S3Methods = {
   GET: async (call) => {
-    const { settings } = await enter(call, { right: 'any', need: 'member' });
+    const { settings } = await authorize(call, { right: 'any', need: 'member' });
     if (settings.policy === undefined) throw new S3Error('NoSuchBucketPolicy');
     return { status: 200, headers: { 'content-type': 'application/json' }, body: settings.policy };
   },
-  PUT: changing(
+  PUT: putHandler(
     noContent,
-    async (call) => decodeTextFile(await smallBody(call)),
+    async (call) => decodeTextFile(await readSmallBody(call)),
     (text, { bucket, settings }, { level }) => {
       if (text === undefined) throw new S3Error('MalformedPolicy', `The policy is ${notTextReason}`);
       const statements = readPolicy(text, bucket, level);
-      if (statements.some(isPublic) && blocks(settings, 'BlockPublicPolicy'))
+      if (statements.some(isPublic) && hasPublicBlock(settings, 'BlockPublicPolicy'))
         throw new S3Error('AccessDenied', 'The bucket blocks public policies');
       return { policy: text, ...usersOf(statements) };
     },
   ),
-  DELETE: removing({ policy: undefined, readers: undefined, writers: undefined }),
+  DELETE: deleteHandler({ policy: undefined, readers: undefined, writers: undefined }),
 };
 
-export const policyStatus: Methods = {
-  GET: reading(({ bucket, place, settings }) => [
+export const policyStatus: S3Methods = {
+  GET: getHandler(({ bucket, place, settings }) => [
     'PolicyStatus',
     [
       [
@@ -99,113 +99,117 @@ export const policyStatus: Methods = {
   ]),
 };
 
-export const tagging: Methods = {
-  GET: reading(({ settings }) => (settings.tags === undefined ? 'NoSuchTagSet' : toTagXml(settings.tags))),
-  PUT: changing(
+export const tagging: S3Methods = {
+  GET: getHandler(({ settings }) => (settings.tags === undefined ? 'NoSuchTagSet' : toTagXml(settings.tags))),
+  PUT: putHandler(
     noContent,
-    (call) => configurationIn(call, 'Tagging'),
-    (xml) => ({ tags: tagsIn(xml, bucketTagsMax) }),
+    (call) => readConfiguration(call, 'Tagging'),
+    (xml) => ({ tags: parseTagging(xml, bucketTagsMax) }),
   ),
-  DELETE: removing({ tags: undefined }),
+  DELETE: deleteHandler({ tags: undefined }),
 };
 
-export const cors: Methods = {
-  GET: reading(({ settings }) => settings.cors ?? 'NoSuchCORSConfiguration'),
-  PUT: changing(
+export const cors: S3Methods = {
+  GET: getHandler(({ settings }) => settings.cors ?? 'NoSuchCORSConfiguration'),
+  PUT: putHandler(
     ok,
-    (call) => configurationIn(call, 'CORSConfiguration'),
+    (call) => readConfiguration(call, 'CORSConfiguration'),
     (xml) => {
       checkCors(xml);
       return { cors: xml };
     },
   ),
-  DELETE: removing({ cors: undefined }),
+  DELETE: deleteHandler({ cors: undefined }),
 };
 
 /** Terraform polls until it reads back the value that it sent in this header, or the default value. */
-const smallestMoved = { 'x-amz-transition-default-minimum-object-size': 'all_storage_classes_128K' };
+const minimumSizeHeader = { 'x-amz-transition-default-minimum-object-size': 'all_storage_classes_128K' };
 
-export const lifecycle: Methods = {
-  GET: reading(({ settings }) => settings.lifecycle ?? 'NoSuchLifecycleConfiguration', smallestMoved),
-  PUT: changing(
-    { ...ok, headers: smallestMoved },
-    async (call) => withRuleIds(await xmlIn(call, 'LifecycleConfiguration'), call.id),
+export const lifecycle: S3Methods = {
+  GET: getHandler(({ settings }) => settings.lifecycle ?? 'NoSuchLifecycleConfiguration', minimumSizeHeader),
+  PUT: putHandler(
+    { ...ok, headers: minimumSizeHeader },
+    async (call) => withRuleIds(await readXmlText(call, 'LifecycleConfiguration'), call.id),
     (xml) => {
       checkLifecycle(xml);
       return { lifecycle: checkDocument(xml) };
     },
   ),
-  DELETE: removing({ lifecycle: undefined }),
+  DELETE: deleteHandler({ lifecycle: undefined }),
 };
 
-export const publicAccessBlock: Methods = {
-  GET: reading(({ settings }) =>
+export const publicAccessBlock: S3Methods = {
+  GET: getHandler(({ settings }) =>
     settings.publicBlock === undefined
       ? 'NoSuchPublicAccessBlockConfiguration'
-      : ['PublicAccessBlockConfiguration', publicBlocks.map((name): Element => [name, blocks(settings, name)])],
+      : ['PublicAccessBlockConfiguration', publicBlocks.map((name): Element => [name, hasPublicBlock(settings, name)])],
   ),
-  PUT: changing(
+  PUT: putHandler(
     ok,
-    (call) => configurationIn(call, 'PublicAccessBlockConfiguration'),
+    (call) => readConfiguration(call, 'PublicAccessBlockConfiguration'),
     (publicBlock) => ({ publicBlock }),
   ),
-  DELETE: removing({ publicBlock: undefined }),
+  DELETE: deleteHandler({ publicBlock: undefined }),
 };
 
 /** Returns a fixed response, for settings that no bucket has. Terraform and other clients read every setting. */
-export function always(answer: Element | S3Code): Methods {
-  return { GET: reading(() => answer) };
+export function fixedResponse(response: Element | S3Code): S3Methods {
+  return { GET: getHandler(() => response) };
 }
 
-export async function configurationIn(call: Call, ...names: readonly string[]): Promise<Xml> {
-  return checkDocument(await xmlIn(call, ...names));
+export async function readConfiguration(call: S3Call, ...names: readonly string[]): Promise<Xml> {
+  return checkDocument(await readXmlText(call, ...names));
 }
 
 /** Decodes the body as a text file, because some clients send a configuration file exactly as an editor saved it. */
-async function xmlIn(call: Call, ...names: readonly string[]): Promise<Xml> {
-  const text = decodeTextFile(await smallBody(call));
+async function readXmlText(call: S3Call, ...names: readonly string[]): Promise<Xml> {
+  const text = decodeTextFile(await readSmallBody(call));
   if (text === undefined) throw new S3Error('MalformedXML', `The configuration is ${notTextReason}`);
   return readXml(Buffer.from(text), ...names);
 }
 
-function reading(read: (state: KeyState) => Element | S3Code, headers: HttpReply['headers'] = {}): Operation {
+function getHandler(read: (state: KeyState) => Element | S3Code, headers: HttpReply['headers'] = {}): S3Handler {
   return async (call) => {
-    const answer = read((await enter(call, { right: 'any', need: 'member' })).state);
-    if (typeof answer === 'string') throw new S3Error(answer);
-    return xmlReply(answer, headers);
+    const response = read((await authorize(call, { right: 'any', need: 'member' })).state);
+    if (typeof response === 'string') throw new S3Error(response);
+    return xmlReply(response, headers);
   };
 }
 
-function changing<Body>(
+function putHandler<Body>(
   reply: HttpReply,
-  read: (call: Call) => Promise<Body>,
-  changed: (body: Body, state: KeyState, entered: Entered) => BucketRecord,
-  more: readonly ExtendedChange[] = [],
-): Operation {
+  read: (call: S3Call) => Promise<Body>,
+  update: (body: Body, state: KeyState, authorized: AuthorizedRequest) => BucketRecord,
+  extraAttributes: readonly ExtendedChange[] = [],
+): S3Handler {
   return async (call) => {
-    const entered = await enter(call, { right: 'all', need: 'owner' });
+    const authorized = await authorize(call, { right: 'all', need: 'owner' });
     const body = await read(call);
     const path = pathIn(call.request.bucket);
-    await entered.change((state) => ({
+    await authorized.commit((state) => ({
       operations: [
-        label(path, bucketLabel({ ...state.settings, ...changed(body, state, entered) }), state.place.bucket),
-        ...more.map((each) => label(path, each)),
+        setExtendedOperation(
+          path,
+          bucketAttribute({ ...state.settings, ...update(body, state, authorized) }),
+          state.place.bucket,
+        ),
+        ...extraAttributes.map((each) => setExtendedOperation(path, each)),
       ],
     }));
     return reply;
   };
 }
 
-function removing(emptied: BucketRecord): Operation {
-  return changing(
+function deleteHandler(cleared: BucketRecord): S3Handler {
+  return putHandler(
     noContent,
     async () => undefined,
-    () => emptied,
+    () => cleared,
   );
 }
 
 function withRuleIds(xml: Xml, random: string): Xml {
-  mustKnow(xml, ['Rule']);
+  rejectUnknownChildren(xml, ['Rule']);
   return [
     xml[0],
     childrenOf(xml).map(

@@ -10,46 +10,48 @@ import type { RemoteFile } from '../../client/remote-files.ts';
 import { type ChecksumAlgorithm, checksumAlgorithms, type ObjectRecord, type Xml } from '../../model/s3.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
 import { AnnouncedVersion } from '../announced-version.ts';
-import { claimedChecksum, digestOf, isCrc, joinChecksums } from '../body/checksums.ts';
-import { type Call, patiently, smallBody, xmlReply } from '../call.ts';
+import { claimedChecksum, digestOf, isCrc, combineChecksums } from '../body/checksums.ts';
+import { type S3Call, withKeepAlive, readSmallBody, xmlReply } from '../call.ts';
 import { unquoted } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
-import { lockOfNew } from '../core/lock-rules.ts';
+import { lockForNewObject } from '../core/lock-rules.ts';
 import { toRuns } from '../core/parts.ts';
 import { objectUrl } from '../core/request.ts';
 import { childrenOf, numberOf, textOf } from '../core/xml.ts';
-import { type Entered, enter } from '../entered.ts';
+import { type AuthorizedRequest, authorize } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
 import { checksumElements } from './copy-object.ts';
 import { joinedSource } from '../../client/write/joined-source.ts';
 import type { HttpReply } from '../../http/reply.ts';
-import { checkWrite, type Stored, store, versionHeader } from './store.ts';
-import { mustUpload, partName, removalOf, type Upload } from './uploads.ts';
+import { checkWrite, type StoredObject, store, versionHeader } from './store.ts';
+import { mustUpload, partName, removalOf, type MultipartUpload } from './uploads.ts';
 
 interface Part {
   readonly file: RemoteFile;
   readonly record: ObjectRecord;
 }
 
-export async function completeUpload(call: Call): Promise<HttpReply> {
+export async function completeUpload(call: S3Call): Promise<HttpReply> {
   const { bucket, key, query } = call.request;
-  const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
-  const named = childrenOf(readXml(await smallBody(call, 'other'), 'CompleteMultipartUpload'), 'Part');
-  if (named.length === 0 || named.length > limits.s3PartsMax)
+  const authorized = await authorize(call, { right: 'write', need: 'write', action: 'PutObject' });
+  const partElements = childrenOf(readXml(await readSmallBody(call, 'other'), 'CompleteMultipartUpload'), 'Part');
+  if (partElements.length === 0 || partElements.length > limits.s3PartsMax)
     throw new S3Error('MalformedXML', 'An upload must have 1 to 10,000 parts');
-  const announced = new AnnouncedVersion(entered, call.id);
-  const done = join(call, entered, { named, announced }).catch(async (error: unknown): Promise<Stored> => {
-    // The object records its upload id, so a retried request gets the same response.
-    const { current } =
-      error instanceof S3Error || isOffshoreError(error, 'not-found') ? await entered.look() : entered.state;
-    if (current === undefined || current.record.writer !== query.get('uploadId')) throw error;
-    return {
-      record: current.record,
-      headers: { etag: `"${current.record.etag}"`, ...versionHeader(entered.state, current) },
-    };
-  });
+  const announced = new AnnouncedVersion(authorized, call.id);
+  const done = joinParts(call, authorized, { partElements, announced }).catch(
+    async (error: unknown): Promise<StoredObject> => {
+      // The object records its upload id, so a retried request gets the same response.
+      const { current } =
+        error instanceof S3Error || isOffshoreError(error, 'not-found') ? await authorized.refresh() : authorized.state;
+      if (current === undefined || current.record.writer !== query.get('uploadId')) throw error;
+      return {
+        record: current.record,
+        headers: { etag: `"${current.record.etag}"`, ...versionHeader(authorized.state, current) },
+      };
+    },
+  );
   const location = objectUrl(call.http.origin, call.request);
-  return patiently(
+  return withKeepAlive(
     call,
     done.then(({ record, headers: { etag, ...headers } }) => {
       announced.confirm(headers['x-amz-version-id']);
@@ -71,25 +73,25 @@ export async function completeUpload(call: Call): Promise<HttpReply> {
   );
 }
 
-async function join(
-  given: Call,
-  entered: Entered,
-  { named, announced }: { readonly named: readonly Xml[]; readonly announced: AnnouncedVersion },
-): Promise<Stored> {
-  const upload = await mustUpload(given, entered);
+async function joinParts(
+  originalCall: S3Call,
+  authorized: AuthorizedRequest,
+  { partElements, announced }: { readonly partElements: readonly Xml[]; readonly announced: AnnouncedVersion },
+): Promise<StoredObject> {
+  const upload = await mustUpload(originalCall, authorized);
   const request = {
-    ...given.request,
-    headers: new Map([...(upload.record.conditions ?? []), ...given.request.headers]),
+    ...originalCall.request,
+    headers: new Map([...(upload.record.conditions ?? []), ...originalCall.request.headers]),
   };
-  const call = { ...given, request };
+  const call = { ...originalCall, request };
   const { signal } = call;
-  const numbers = named.map((part) => numberOf(part, 'PartNumber') ?? 0);
+  const numbers = partElements.map((part) => numberOf(part, 'PartNumber') ?? 0);
   if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0))) throw new S3Error('InvalidPartOrder');
-  checkWrite(call, entered, { ...upload.record, writer: upload.id });
+  checkWrite(call, authorized, { ...upload.record, writer: upload.id });
   const parts = await mapLimit(
-    named,
-    limits.s3LooksAtOnce,
-    (part, inner) => openPart(entered, upload, part, inner),
+    partElements,
+    limits.s3LookupConcurrency,
+    (part, inner) => openPart(authorized, upload, part, inner),
     signal,
   );
   const lengths = parts.map(({ file }) => file.node.bytes);
@@ -113,32 +115,37 @@ async function join(
     parts: toRuns(lengths),
     ...(await checksumsOf(call, upload, parts)),
   };
-  const lock = upload.record.lock ?? lockOfNew(new Map(), entered.state, request.nowMs);
-  return store(call, entered, {
+  const lock = upload.record.lock ?? lockForNewObject(new Map(), authorized.state, request.nowMs);
+  return store(call, authorized, {
     source,
     chunkBytes,
     record: () => record,
     lock,
     announced,
-    before: async () => [removalOf(await mustUpload(call, entered))],
+    before: async () => [removalOf(await mustUpload(call, authorized))],
   });
 }
 
-async function openPart({ client }: Entered, upload: Upload, named: Xml, signal: AbortSignal): Promise<Part> {
+async function openPart(
+  { client }: AuthorizedRequest,
+  upload: MultipartUpload,
+  element: Xml,
+  signal: AbortSignal,
+): Promise<Part> {
   const file = await client.files
-    .open(`${upload.path}/${partName(numberOf(named, 'PartNumber'))}`, signal, 'none')
+    .open(`${upload.path}/${partName(numberOf(element, 'PartNumber'))}`, signal, 'none')
     .catch((error: unknown) => {
       throw isOffshoreError(error, 'not-found') ? new S3Error('InvalidPart') : error;
     });
   const record = objectRecordOf(file.node);
-  if (record === undefined || record.etag !== unquoted(textOf(named, 'ETag') ?? '')) throw new S3Error('InvalidPart');
+  if (record === undefined || record.etag !== unquoted(textOf(element, 'ETag') ?? '')) throw new S3Error('InvalidPart');
   const part = { file, record };
   for (const algorithm of checksumAlgorithms) {
-    const claimed = textOf(named, `Checksum${algorithm}`) ?? '';
+    const claimed = textOf(element, `Checksum${algorithm}`) ?? '';
     if (claimed !== '' && claimed !== (await checksumOf(part, algorithm, signal)))
       throw new S3Error(
         'InvalidPart',
-        `The ${algorithm} checksum of part ${textOf(named, 'PartNumber')} does not match`,
+        `The ${algorithm} checksum of part ${textOf(element, 'PartNumber')} does not match`,
       );
   }
   return part;
@@ -156,8 +163,8 @@ async function checksumOf(
 
 /** Uses the upload's algorithm or, if it has none, the algorithm of the checksum in this request. */
 async function checksumsOf(
-  { request: { headers }, signal }: Call,
-  upload: Upload,
+  { request: { headers }, signal }: S3Call,
+  upload: MultipartUpload,
   parts: readonly Part[],
 ): Promise<ObjectRecord> {
   const claimed = claimedChecksum(headers);
@@ -172,11 +179,11 @@ async function checksumsOf(
   const values = [];
   for (const part of parts)
     values.push({ value: await checksumOf(part, algorithm, signal), bytes: part.file.node.bytes });
-  const checksum = await joinChecksums({ algorithm, type }, values);
+  const checksum = await combineChecksums({ algorithm, type }, values);
   if (claimed !== undefined && ![claimed.value, `${claimed.value}-${parts.length}`].includes(checksum.value))
     throw new S3Error('BadDigest', `The ${algorithm} checksum does not match the parts`);
   return {
     checksum,
-    partChecksums: parts.length > limits.s3PartsKeptMax ? undefined : values.map(({ value }) => value),
+    partChecksums: parts.length > limits.s3StoredPartsMax ? undefined : values.map(({ value }) => value),
   };
 }

@@ -4,23 +4,23 @@ import { mapLimit } from '../../async/for-each-limit.ts';
 import { limits } from '../../base/limits.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { isLocked, lockOf, type Xml } from '../../model/s3.ts';
-import { type Call, clientFor, patiently, xmlBody, xmlReply } from '../call.ts';
+import { type S3Call, clientFor, withKeepAlive, readXmlBody, xmlReply } from '../call.ts';
 import { deleteKey, deleteVersion } from '../core/changes.ts';
-import { type DeleteConditions, judgeDelete } from '../core/conditions.ts';
+import { type DeleteConditions, checkDeleteConditions } from '../core/conditions.ts';
 import { S3Error, toS3Error } from '../core/errors.ts';
-import { versionWith } from '../core/key-state.ts';
-import { isKey, isMarker, namesOf, pathIn } from '../core/keys.ts';
+import { findVersion } from '../core/key-state.ts';
+import { isValidKey, isFolderMarker, namesOf, pathIn } from '../core/keys.ts';
 import { mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, versionIdOf } from '../core/versions.ts';
 import { childrenOf, type Element, textOf } from '../core/xml.ts';
-import { enter } from '../entered.ts';
+import { authorize } from '../entered.ts';
 
 interface Deletion extends DeleteConditions {
   readonly key: string;
   readonly id: string | undefined;
 }
 
-export async function deleteObject(call: Call): Promise<HttpReply> {
+export async function deleteObject(call: S3Call): Promise<HttpReply> {
   const { key, query, headers } = call.request;
   const conditions = {
     etag: headers.get('if-match'),
@@ -29,7 +29,7 @@ export async function deleteObject(call: Call): Promise<HttpReply> {
   };
   const id = query.get('versionId');
   const isPlain = (id ?? conditions.etag ?? conditions.bytes ?? conditions.modified) === undefined;
-  if (isPlain && (await removeKnown(call))) return { status: 204 };
+  if (isPlain && (await removeWithoutLookup(call))) return { status: 204 };
   const name = await remove(call, { key, id, ...conditions });
   return {
     status: 204,
@@ -40,20 +40,20 @@ export async function deleteObject(call: Call): Promise<HttpReply> {
   };
 }
 
-export async function deleteObjects(call: Call): Promise<HttpReply> {
-  const list = await xmlBody(call, 'Delete');
+export async function deleteObjects(call: S3Call): Promise<HttpReply> {
+  const list = await readXmlBody(call, 'Delete');
   const deletions = childrenOf(list, 'Object').map(toDeletion);
   if (deletions.length === 0 || deletions.length > limits.s3PageMax)
     throw new S3Error('MalformedXML', 'A delete request must contain 1 to 1,000 keys');
   const isQuiet = textOf(list, 'Quiet')?.toLowerCase() === 'true';
-  const gone = await removePlain(call, deletions);
-  const tell = async (deletion: Deletion): Promise<Element | undefined> => {
-    const named: readonly Element[] = [
+  const deleted = await removePlain(call, deletions);
+  const deleteOne = async (deletion: Deletion): Promise<Element | undefined> => {
+    const identifiers: readonly Element[] = [
       ['Key', deletion.key],
       ['VersionId', deletion.id],
     ];
     try {
-      const name = gone.has(deletion) ? undefined : await remove(call, deletion);
+      const name = deleted.has(deletion) ? undefined : await remove(call, deletion);
       const marker: readonly Element[] =
         name !== undefined && isDeleteMarker(name)
           ? [
@@ -61,16 +61,18 @@ export async function deleteObjects(call: Call): Promise<HttpReply> {
               ['DeleteMarkerVersionId', versionIdOf(name)],
             ]
           : [];
-      return isQuiet ? undefined : ['Deleted', [...named, ...marker]];
+      return isQuiet ? undefined : ['Deleted', [...identifiers, ...marker]];
     } catch (error) {
       const { code, message } = toS3Error(error);
       if (call.signal.aborted || code === 'InternalError') throw error;
-      return ['Error', [...named, ['Code', code], ['Message', message]]];
+      return ['Error', [...identifiers, ['Code', code], ['Message', message]]];
     }
   };
-  return patiently(
+  return withKeepAlive(
     call,
-    mapLimit(deletions, limits.s3LooksAtOnce, tell, call.signal).then((told) => xmlReply(['DeleteResult', told])),
+    mapLimit(deletions, limits.s3LookupConcurrency, deleteOne, call.signal).then((results) =>
+      xmlReply(['DeleteResult', results]),
+    ),
   );
 }
 
@@ -78,34 +80,35 @@ export async function deleteObjects(call: Call): Promise<HttpReply> {
  * Fast path: deletes without looking up the key, in a directory where the caller has just written. Returns false if the
  * lookup is needed.
  */
-async function removeKnown(call: Call): Promise<boolean> {
-  const folder = call.folders.find(call, 'DELETE');
-  if (folder === undefined) return false;
+async function removeWithoutLookup(call: S3Call): Promise<boolean> {
+  const directory = call.directoryCache.find(call, 'DELETE');
+  if (directory === undefined) return false;
   const path = pathIn(call.request.bucket, namesOf(call.request.key));
   const client = clientFor(call, { as: 'caller' });
   return (
-    (await call.folders.run(call, { client, folder }, { kind: 'remove', path, what: 'file', follow: 'none' }))?.ok ===
-    true
+    (await call.directoryCache.run(call, { client, directory }, { kind: 'remove', path, what: 'file', follow: 'none' }))
+      ?.ok === true
   );
 }
 
 /** Returns the name of the deleted version or of the new delete marker, or undefined in an unversioned bucket. */
-async function remove(call: Call, deletion: Deletion): Promise<string | undefined> {
+async function remove(call: S3Call, deletion: Deletion): Promise<string | undefined> {
   const id = mustVersionId(deletion.id);
   if (deletion.key === '') throw new S3Error('InvalidArgument', 'The key must not be empty');
-  const entered = await enter(call, {
+  const authorized = await authorize(call, {
     key: deletion.key,
     version: id,
     right: 'remove',
     need: 'write',
     action: id === undefined ? 'DeleteObject' : 'DeleteObjectVersion',
   });
-  if (deletion.key === call.request.key && entered.state.current !== undefined) call.folders.learn(call, entered);
+  if (deletion.key === call.request.key && authorized.state.current !== undefined)
+    call.directoryCache.add(call, authorized);
   const bypasses =
-    entered.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
-  const { change } = await entered.change((state, random) => {
-    const version = id === undefined ? (state.current ?? state.older[0]) : versionWith(state, id);
-    if (version !== undefined) judgeDelete(deletion, version);
+    authorized.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
+  const { commit } = await authorized.commit((state, random) => {
+    const version = id === undefined ? (state.current ?? state.older[0]) : findVersion(state, id);
+    if (version !== undefined) checkDeleteConditions(deletion, version);
     if (id === undefined) return deleteKey(state, random);
     const lock = version && lockOf(version.node);
     // Trackers enforce the lock in all other cases.
@@ -115,30 +118,30 @@ async function remove(call: Call, deletion: Deletion): Promise<string | undefine
       lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypasses ? 'lifted' : 'kept',
     );
   });
-  return entered.settings.versioning === undefined ? undefined : change.version;
+  return authorized.settings.versioning === undefined ? undefined : commit.version;
 }
 
 /**
  * In an unversioned bucket most keys are plain files, which can all be removed in one log entry. Returns the deletions
  * that are complete.
  */
-async function removePlain(call: Call, deletions: readonly Deletion[]): Promise<ReadonlySet<Deletion>> {
+async function removePlain(call: S3Call, deletions: readonly Deletion[]): Promise<ReadonlySet<Deletion>> {
   const { request, ticket, signal, id: operationId } = call;
-  const entered = await enter(call, { right: 'any', need: 'object' }).catch((error: unknown) => {
+  const authorized = await authorize(call, { right: 'any', need: 'object' }).catch((error: unknown) => {
     // The policy may still allow individual keys.
     if (toS3Error(error).code !== 'AccessDenied') throw error;
   });
-  if (ticket === undefined || entered?.has('member') !== true || entered.settings.versioning !== undefined)
+  if (ticket === undefined || authorized?.hasAccess('member') !== true || authorized.settings.versioning !== undefined)
     return new Set();
   const plain = deletions.filter(
     ({ key, id = 'null', etag, bytes, modified }) =>
       id === 'null' &&
       (etag ?? bytes ?? modified) === undefined &&
-      isKey(key) &&
-      !isMarker(key) &&
-      entered.keyAllows('remove', key),
+      isValidKey(key) &&
+      !isFolderMarker(key) &&
+      authorized.keyAllows('remove', key),
   );
-  const outcomes = await entered.client.files.run(
+  const outcomes = await authorized.client.files.run(
     plain.map(({ key }) => ({
       kind: 'remove',
       path: pathIn(request.bucket, namesOf(key)),

@@ -11,21 +11,21 @@ import { formatHttpDate } from '../../http/http-date.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { lockOf, storageClassOf } from '../../model/s3.ts';
 import { checksumHeaders } from '../body/checksums.ts';
-import { type Call, xmlReply } from '../call.ts';
-import { judgeRead } from '../core/conditions.ts';
+import { type S3Call, xmlReply } from '../call.ts';
+import { checkReadConditions } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
-import { bytesOf, etagOf, modifiedMsOf, type Version } from '../core/key-state.ts';
+import { bytesOf, etagOf, modifiedMsOf, type ObjectVersion } from '../core/key-state.ts';
 import { contentHeaders, isHeaderValue } from '../core/labels.ts';
 import { lockHeaders } from '../core/lock-rules.ts';
 import { partLengths } from '../core/parts.ts';
-import { countIn, mustVersionId, type S3Request } from '../core/request.ts';
-import { asBytes } from '../core/signed-text.ts';
+import { parseNonNegativeInteger, mustVersionId, type S3Request } from '../core/request.ts';
+import { toByteString } from '../core/signed-text.ts';
 import type { Element } from '../core/xml.ts';
-import { type Entered, enter } from '../entered.ts';
+import { type AuthorizedRequest, authorize } from '../entered.ts';
 import { expiryHeader, versionHeader } from './store.ts';
 
-export interface Opened {
-  readonly version: Version;
+export interface OpenedVersion {
+  readonly version: ObjectVersion;
   /** Undefined for a key that ends with a slash, whose content is stored in its record. */
   readonly file: RemoteFile | undefined;
 }
@@ -40,65 +40,65 @@ const sandbox = {
 /** Types that cannot contain scripts. Browsers do not show a PDF in a sandbox. */
 const passiveType = /^(?:(?:image|audio|video)\/[\w.-]+|application\/pdf|(?:application|binary)\/octet-stream)$/;
 
-export async function getObject(call: Call): Promise<HttpReply> {
+export async function getObject(call: S3Call): Promise<HttpReply> {
   const { request } = call;
   const id = mustVersionId(request.query.get('versionId'));
-  const entered = await enter(call, {
+  const authorized = await authorize(call, {
     version: id,
     right: 'read',
     need: 'object',
     action: id === undefined ? 'GetObject' : 'GetObjectVersion',
-    opens: request.method === 'GET',
+    opensContent: request.method === 'GET',
   });
   const { version, file } =
     request.method === 'HEAD'
-      ? { version: entered.mustVersion('r'), file: undefined }
-      : await openVersion(entered, call.signal);
+      ? { version: authorized.mustVersion('r'), file: undefined }
+      : await openVersion(authorized, call.signal);
   const { node, record } = version;
   const tags = record.tags ?? [];
-  const about = {
+  const validators = {
     etag: `"${etagOf(version)}"`,
     'last-modified': formatHttpDate(modifiedMsOf(version)),
-    ...versionHeader(entered.state, version),
+    ...versionHeader(authorized.state, version),
   };
-  if (judgeRead(request.headers, version) === 'unchanged')
-    return { status: 304, headers: { ...about, 'cache-control': new Map(record.headers).get('cache-control') } };
-  const { range, headers: ofPart } = wantedPart(request, version);
+  if (checkReadConditions(request.headers, version) === 'unchanged')
+    return { status: 304, headers: { ...validators, 'cache-control': new Map(record.headers).get('cache-control') } };
+  const { range, headers: partHeaders } = requestedRange(request, version);
   const headers = {
     'content-type': record.etag === undefined ? mediaTypeOf(request.key).type : 'binary/octet-stream',
     ...(record.headers && Object.fromEntries(record.headers)),
-    ...overridden(call),
-    ...about,
-    ...ofPart,
+    ...headerOverrides(call),
+    ...validators,
+    ...partHeaders,
     ...lockHeaders(lockOf(node)),
-    ...(version === entered.state.current
-      ? expiryHeader(entered.state, { bytes: node.bytes, tags, sinceMs: node.mtimeMs })
+    ...(version === authorized.state.current
+      ? expiryHeader(authorized.state, { bytes: node.bytes, tags, sinceMs: node.mtimeMs })
       : {}),
     'accept-ranges': 'bytes',
     'content-length': String(range.end - range.start),
     'x-amz-tagging-count': tags.length === 0 ? undefined : String(tags.length),
   };
-  const status = ofPart['content-range'] === undefined ? 200 : 206;
-  const guarded =
+  const status = partHeaders['content-range'] === undefined ? 200 : 206;
+  const safeHeaders =
     request.style === 'host' || passiveType.test(headers['content-type']) ? headers : { ...headers, ...sandbox };
   return request.method === 'HEAD'
-    ? { status, headers: guarded }
-    : { status, headers: guarded, body: bytesIn(call, { version, file }, range) };
+    ? { status, headers: safeHeaders }
+    : { status, headers: safeHeaders, body: readObjectRange(call, { version, file }, range) };
 }
 
-export async function getObjectAttributes(call: Call): Promise<HttpReply> {
+export async function getObjectAttributes(call: S3Call): Promise<HttpReply> {
   const { headers, query } = call.request;
-  const entered = await enter(call, {
+  const authorized = await authorize(call, {
     version: mustVersionId(query.get('versionId')),
     right: 'read',
     need: 'object',
     action: 'GetObjectAttributes',
   });
-  const version = entered.mustVersion('r');
+  const version = authorized.mustVersion('r');
   const { checksum, partChecksums } = version.record;
   const lengths = partLengths(version.record);
   const [after = 0, count = limits.s3PageMax] = ['x-amz-part-number-marker', 'x-amz-max-parts'].map((name) =>
-    countIn(headers.get(name), name),
+    parseNonNegativeInteger(headers.get(name), name),
   );
   const parts = lengths
     .slice(after, after + count)
@@ -132,21 +132,21 @@ export async function getObjectAttributes(call: Call): Promise<HttpReply> {
     ['StorageClass', storageClassOf(version.record)],
     ['ObjectSize', bytesOf(version)],
   ];
-  const wanted = (headers.get('x-amz-object-attributes') ?? '').split(',').map((each) => each.trim());
-  return xmlReply(['GetObjectAttributesResponse', all.filter(([name]) => wanted.includes(name))], {
+  const requested = (headers.get('x-amz-object-attributes') ?? '').split(',').map((each) => each.trim());
+  return xmlReply(['GetObjectAttributesResponse', all.filter(([name]) => requested.includes(name))], {
     'last-modified': formatHttpDate(modifiedMsOf(version)),
-    ...versionHeader(entered.state, version),
+    ...versionHeader(authorized.state, version),
   });
 }
 
 /** Retries the lookup if the file was replaced or moved before it could be opened. */
-export async function openVersion(entered: Entered, signal: AbortSignal): Promise<Opened> {
-  for (let tries = 0; tries < limits.s3TriesMax; tries += 1) {
-    const version = entered.mustVersion('r', tries === 0 ? entered.state : await entered.look());
+export async function openVersion(authorized: AuthorizedRequest, signal: AbortSignal): Promise<OpenedVersion> {
+  for (let tries = 0; tries < limits.s3AttemptsMax; tries += 1) {
+    const version = authorized.mustVersion('r', tries === 0 ? authorized.state : await authorized.refresh());
     if (version.node.kind !== 'file') return { version, file: undefined };
-    const opened = entered.opened(version);
+    const opened = authorized.openedFile(version);
     if (opened !== undefined) return { version, file: opened };
-    const file = await entered.client.files.open(version.path, signal, 'none').catch((error: unknown) => {
+    const file = await authorized.client.files.open(version.path, signal, 'none').catch((error: unknown) => {
       if (!isOffshoreError(error) || ![404, 409].includes(error.row.status)) throw error;
     });
     if (file?.node.ino === version.node.ino && file.node.version === version.node.version) return { version, file };
@@ -154,9 +154,9 @@ export async function openVersion(entered: Entered, signal: AbortSignal): Promis
   throw new S3Error('SlowDown');
 }
 
-export function bytesIn(
-  { http, cache }: Call,
-  { version, file }: Opened,
+export function readObjectRange(
+  { http, cache }: S3Call,
+  { version, file }: OpenedVersion,
   range: ByteRange,
 ): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
   return file === undefined
@@ -164,15 +164,15 @@ export function bytesIn(
     : http.read(file, range, cache);
 }
 
-function wantedPart(
+function requestedRange(
   { headers, query }: S3Request,
-  version: Version,
+  version: ObjectVersion,
 ): { readonly range: ByteRange; readonly headers: Readonly<Record<string, string | undefined>> } {
   const { record } = version;
   const bytes = bytesOf(version);
   const checksum = headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED' ? record.checksum : undefined;
   const whole = { range: { start: 0, end: bytes }, headers: checksumHeaders(checksum) };
-  const number = countIn(query.get('partNumber'), 'partNumber');
+  const number = parseNonNegativeInteger(query.get('partNumber'), 'partNumber');
   if (number !== undefined) {
     if (headers.has('range'))
       throw new S3Error('InvalidRequest', 'Cannot specify both a Range header and a partNumber parameter');
@@ -183,11 +183,13 @@ function wantedPart(
     const start = lengths.slice(0, number - 1).reduce((sum, each) => sum + each, 0);
     const range = { start: Math.min(start, bytes), end: Math.min(start + length, bytes) };
     const value = record.partChecksums?.[number - 1];
-    const ofPart = checksumHeaders(checksum === undefined || value === undefined ? undefined : { ...checksum, value });
+    const partHeaders = checksumHeaders(
+      checksum === undefined || value === undefined ? undefined : { ...checksum, value },
+    );
     return {
       range,
       headers: {
-        ...ofPart,
+        ...partHeaders,
         'content-range': length === 0 ? undefined : formatContentRange(range, bytes),
         'x-amz-mp-parts-count': String(lengths.length),
       },
@@ -206,15 +208,15 @@ function wantedPart(
 }
 
 /** Only a signed request may override response headers. Otherwise a link could turn any public file into a web page. */
-function overridden({ request, ticket }: Call): Readonly<Record<string, string>> {
+function headerOverrides({ request, ticket }: S3Call): Readonly<Record<string, string>> {
   if (request.query.size === 0) return {};
-  const given = contentHeaders.flatMap((name) => {
+  const overrides = contentHeaders.flatMap((name) => {
     const value = request.query.get(`response-${name}`);
-    return value === undefined ? [] : [[name, asBytes(value)] as const];
+    return value === undefined ? [] : [[name, toByteString(value)] as const];
   });
-  if (given.length > 0 && ticket === undefined)
+  if (overrides.length > 0 && ticket === undefined)
     throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests');
-  if (!given.every(([, value]) => isHeaderValue(value)))
+  if (!overrides.every(([, value]) => isHeaderValue(value)))
     throw new S3Error('InvalidArgument', 'Response header overrides cannot contain control characters');
-  return Object.fromEntries(given);
+  return Object.fromEntries(overrides);
 }

@@ -6,47 +6,51 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { type FormPart, readForm } from '../../http/form-parts.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { checksumHeaders } from '../body/checksums.ts';
-import { type Call, xmlReply } from '../call.ts';
+import { type S3Call, xmlReply } from '../call.ts';
 import { isConditional } from '../core/conditions.ts';
 import { checkDocument } from '../core/documents.ts';
 import { S3Error } from '../core/errors.ts';
 import { checkFormPolicy, type SizeRange } from '../core/form-policy.ts';
-import { labelsIn, objectTagsMax, tagsIn } from '../core/labels.ts';
-import { lockOfNew } from '../core/lock-rules.ts';
+import { parseObjectMetadata, objectTagsMax, parseTagging } from '../core/labels.ts';
+import { lockForNewObject } from '../core/lock-rules.ts';
 import { encode, objectUrl } from '../core/request.ts';
-import { asBytes, type Claim, readCredential } from '../core/signed-text.ts';
+import { toByteString, type RequestSignature, readCredential } from '../core/signed-text.ts';
 import { checkHeaders } from '../core/unsupported-headers.ts';
 import { readXml } from '../read-xml.ts';
-import type { ObjectLabels } from '../../model/s3.ts';
-import { enterToCreate } from './new-object.ts';
-import { payloadOf, putPlain, type Received } from './plain-put.ts';
+import type { ObjectMetadata } from '../../model/s3.ts';
+import { authorizeCreate } from './new-object.ts';
+import { payloadOf, putPlain, type ReceivedBody } from './plain-put.ts';
 import { checkWrite, sourceOf, store } from './store.ts';
 
-export async function putObject(call: Call): Promise<HttpReply> {
+export async function putObject(call: S3Call): Promise<HttpReply> {
   const { headers } = call.request;
   if (!headers.has('content-length') && !headers.has('transfer-encoding')) throw new S3Error('MissingContentLength');
-  const labels = labelsIn(headers);
-  const plain = await putPlain(call, labels);
+  const metadata = parseObjectMetadata(headers);
+  const plain = await putPlain(call, metadata);
   try {
-    return { status: 200, headers: plain?.headers ?? (await put(call, labels, plain)) };
+    return { status: 200, headers: plain?.headers ?? (await put(call, metadata, plain)) };
   } catch (error) {
     await plain?.abandon?.();
     throw error;
   }
 }
 
-export async function postObject(call: Call): Promise<HttpReply> {
+export async function postObject(call: S3Call): Promise<HttpReply> {
   const { request } = call;
-  const { fields: given, file } = await readFields(call);
+  const { fields: rawFields, file } = await readFields(call);
   const fileName = file.fileName?.replace(/^.*[/\\]/, '') ?? '';
   if (fileName.length > limits.s3KeyBytesMax) throw new S3Error('KeyTooLongError');
-  const fields = new Map([...given].map(([name, value]) => [name, value.replace(/\$\{filename\}/g, () => fileName)]));
+  const fields = new Map(
+    [...rawFields].map(([name, value]) => [name, value.replace(/\$\{filename\}/g, () => fileName)]),
+  );
   const key = fields.get('key') ?? '';
   if (key === '') throw new S3Error('InvalidArgument', "Bucket POST must contain a field named 'key'");
-  const claim = claimIn(fields);
-  const ticket = claim && (await call.signatures.check(claim, call.signal));
+  const formSignature = parseFormSignature(fields);
+  const ticket = formSignature && (await call.signatures.verify(formSignature, call.signal));
   const range =
-    claim === undefined ? undefined : checkFormPolicy(new Map([...fields, ['bucket', request.bucket]]), request.nowMs);
+    formSignature === undefined
+      ? undefined
+      : checkFormPolicy(new Map([...fields, ['bucket', request.bucket]]), request.nowMs);
   // Policies test the Referer and User-Agent that the browser sent, which a field must not replace.
   const headers = new Map([
     ...[...request.headers].filter(([name]) => name === 'referer' || name === 'user-agent'),
@@ -57,25 +61,25 @@ export async function postObject(call: Call): Promise<HttpReply> {
             name,
           ),
       )
-      .map(([name, value]) => [name === 'acl' ? 'x-amz-acl' : name, asBytes(value)] as const),
+      .map(([name, value]) => [name === 'acl' ? 'x-amz-acl' : name, toByteString(value)] as const),
   ]);
   checkHeaders({ method: request.method, headers });
   const tagging = fields.get('tagging');
   const tags =
     tagging === undefined
       ? {}
-      : { tags: tagsIn(checkDocument(readXml(Buffer.from(tagging), 'Tagging')), objectTagsMax) };
-  const sent = { headers, body: within(file.content, range), signing: undefined };
+      : { tags: parseTagging(checkDocument(readXml(Buffer.from(tagging), 'Tagging')), objectTagsMax) };
+  const rawBody = { headers, body: enforceSizeRange(file.content, range), signing: undefined };
   const stored = await put(
-    { ...call, ticket, sent, request: { ...request, key, headers } },
-    { ...labelsIn(headers), ...tags },
+    { ...call, ticket, rawBody, request: { ...request, key, headers } },
+    { ...parseObjectMetadata(headers), ...tags },
   );
   const redirect = fields.get('success_action_redirect') ?? fields.get('redirect') ?? '';
-  const found = `bucket=${encode(request.bucket)}&key=${encode(key)}&etag=${encode(stored['etag'] ?? '')}`;
+  const redirectQuery = `bucket=${encode(request.bucket)}&key=${encode(key)}&etag=${encode(stored['etag'] ?? '')}`;
   if (/^https?:\/\/[!-~]+$/.test(redirect))
     return {
       status: 303,
-      headers: { ...stored, location: `${redirect}${redirect.includes('?') ? '&' : '?'}${found}` },
+      headers: { ...stored, location: `${redirect}${redirect.includes('?') ? '&' : '?'}${redirectQuery}` },
     };
   const location = objectUrl(call.http.origin, { ...request, key });
   const status = fields.get('success_action_status');
@@ -97,21 +101,25 @@ export async function postObject(call: Call): Promise<HttpReply> {
   };
 }
 
-async function put(call: Call, labels: ObjectLabels, received?: Received): Promise<NonNullable<HttpReply['headers']>> {
+async function put(
+  call: S3Call,
+  metadata: ObjectMetadata,
+  received?: ReceivedBody,
+): Promise<NonNullable<HttpReply['headers']>> {
   const { headers, nowMs } = call.request;
-  const entered = await enterToCreate(call, labels);
+  const authorized = await authorizeCreate(call, metadata);
   // An SDK that lost the answer asks again, and must not fail against its own object.
   const invocation = isConditional(headers) ? headers.get('amz-sdk-invocation-id')?.slice(0, 64) : undefined;
-  const writer = invocation && `${entered.user.uid} ${invocation}`;
-  checkWrite(call, entered, { ...labels, writer });
-  const lock = lockOfNew(headers, entered.state, nowMs);
-  const payload = received?.payload ?? payloadOf(call, entered.settings);
-  const record = () => ({ ...labels, writer, etag: payload.md5, checksum: payload.checksum });
-  const { current } = entered.state;
-  if (current === undefined || (current.node.uid === entered.user.uid && current.node.links === 1))
-    call.folders.learn(call, entered);
-  const content = received?.storageClass === entered.storageClass ? received.content : undefined;
-  const stored = await store(call, entered, {
+  const writer = invocation && `${authorized.user.uid} ${invocation}`;
+  checkWrite(call, authorized, { ...metadata, writer });
+  const lock = lockForNewObject(headers, authorized.state, nowMs);
+  const payload = received?.payload ?? payloadOf(call, authorized.settings);
+  const record = () => ({ ...metadata, writer, etag: payload.md5, checksum: payload.checksum });
+  const { current } = authorized.state;
+  if (current === undefined || (current.node.uid === authorized.user.uid && current.node.links === 1))
+    call.directoryCache.add(call, authorized);
+  const content = received?.storageClass === authorized.storageClass ? received.content : undefined;
+  const stored = await store(call, authorized, {
     source: received?.source ?? (await sourceOf(payload)),
     content,
     record,
@@ -122,16 +130,16 @@ async function put(call: Call, labels: ObjectLabels, received?: Received): Promi
 
 /** Returns the fields by lower-case name. Fields after the file are ignored. */
 async function readFields({
-  sent,
-}: Call): Promise<{ readonly fields: ReadonlyMap<string, string>; readonly file: FormPart }> {
+  rawBody,
+}: S3Call): Promise<{ readonly fields: ReadonlyMap<string, string>; readonly file: FormPart }> {
   const fields = new Map<string, string>();
   let bytes = 0;
-  const count = (more: number): void => {
-    bytes += more;
+  const count = (addedBytes: number): void => {
+    bytes += addedBytes;
     if (bytes > limits.s3FormFieldsBytesMax) throw new S3Error('MaxMessageLengthExceeded');
   };
   try {
-    const parts = readForm(sent.headers.get('content-type'), sent.body);
+    const parts = readForm(rawBody.headers.get('content-type'), rawBody.body);
     for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
       const name = next.value.name.toLowerCase();
       if (name === '') throw new S3Error('MalformedPOSTRequest', 'Every form field must have a name');
@@ -149,7 +157,7 @@ async function readFields({
   throw new S3Error('InvalidArgument', 'POST requires exactly one file upload per request');
 }
 
-function claimIn(fields: ReadonlyMap<string, string>): Claim | undefined {
+function parseFormSignature(fields: ReadonlyMap<string, string>): RequestSignature | undefined {
   const [policy, credential, id] = [fields.get('policy'), fields.get('x-amz-credential'), fields.get('awsaccesskeyid')];
   const signature = fields.get(credential === undefined ? 'signature' : 'x-amz-signature');
   if ((policy ?? credential ?? id ?? signature) === undefined) return undefined;
@@ -158,11 +166,11 @@ function claimIn(fields: ReadonlyMap<string, string>): Claim | undefined {
   return {
     ...(credential === undefined ? { id: id ?? '' } : readCredential(credential)),
     signature,
-    texts: [asBytes(policy)],
+    stringsToSign: [toByteString(policy)],
   };
 }
 
-async function* within(
+async function* enforceSizeRange(
   content: AsyncIterable<Uint8Array>,
   range: SizeRange | undefined,
 ): AsyncGenerator<Uint8Array, void, undefined> {

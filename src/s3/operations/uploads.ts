@@ -11,54 +11,66 @@ import type { FileContent, GroupedOperation, Outcome } from '../../model/operati
 import { chunkBytesOfPart } from '../../model/part-chunks.ts';
 import { type Checksum, type ObjectRecord, reserved } from '../../model/s3.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
-import { algorithmNamed, checksumHeader, isCrc } from '../body/checksums.ts';
+import { parseAlgorithm, checksumHeader, isCrc } from '../body/checksums.ts';
 import { Payload } from '../body/payload.ts';
-import { type Call, noContent, patiently, xmlReply } from '../call.ts';
+import { type S3Call, noContent, withKeepAlive, xmlReply } from '../call.ts';
 import { mustAllowAcl } from '../core/acl.ts';
-import { label, makeWay, recordAttribute } from '../core/changes.ts';
-import { judgeWrite } from '../core/conditions.ts';
+import { setExtendedOperation, createDirectories, recordAttribute } from '../core/changes.ts';
+import { checkWriteConditions } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { bytesOf } from '../core/key-state.ts';
-import { isMarker, pathIn } from '../core/keys.ts';
-import { labelsIn } from '../core/labels.ts';
-import { lockOfNew } from '../core/lock-rules.ts';
-import { timeText } from '../core/xml.ts';
-import { type Entered, enter } from '../entered.ts';
+import { isFolderMarker, pathIn } from '../core/keys.ts';
+import { parseObjectMetadata } from '../core/labels.ts';
+import { lockForNewObject } from '../core/lock-rules.ts';
+import { formatIsoTime } from '../core/xml.ts';
+import { type AuthorizedRequest, authorize } from '../entered.ts';
 import { checkUploadShare, initiatorOf } from './open-uploads.ts';
 import { checksumElements, checksumOf, openSource, rangeOf } from './copy-object.ts';
-import { enterToCreate } from './new-object.ts';
+import { authorizeCreate } from './new-object.ts';
 import { sourceOf } from './store.ts';
 
-export interface Upload {
+export interface MultipartUpload {
   readonly id: string;
   readonly path: string;
   readonly node: NodeInfo;
   readonly record: ObjectRecord;
 }
 
-export async function createUpload(call: Call): Promise<HttpReply> {
+export async function createUpload(call: S3Call): Promise<HttpReply> {
   const { bucket, key, headers, nowMs } = call.request;
-  const labels = labelsIn(headers);
-  const checksum = checksumWish(headers);
-  const entered = await enterToCreate(call, labels);
-  if (isMarker(key)) throw new S3Error('InvalidArgument', 'A multipart upload cannot use a key that ends with a slash');
-  mustAllowAcl(entered.settings, labels.acl);
+  const metadata = parseObjectMetadata(headers);
+  const checksum = requestedChecksum(headers);
+  const authorized = await authorizeCreate(call, metadata);
+  if (isFolderMarker(key))
+    throw new S3Error('InvalidArgument', 'A multipart upload cannot use a key that ends with a slash');
+  mustAllowAcl(authorized.settings, metadata.acl);
   // Some clients send their conditions only with this request, so they are stored and checked again on completion.
   const conditions = [...headers].filter(([name]) => name === 'if-match' || name === 'if-none-match');
-  judgeWrite(headers, entered.state.current);
+  checkWriteConditions(headers, authorized.state.current);
   // The bucket's default retention starts at completion.
   const lock = [...headers.keys()].some((name) => name.startsWith('x-amz-object-lock-'))
-    ? lockOfNew(headers, entered.state, nowMs)
+    ? lockForNewObject(headers, authorized.state, nowMs)
     : undefined;
   // Ids sort by creation time, which is the order of upload listings.
   const id = Math.floor(nowMs).toString(16).padStart(12, '0') + call.id.slice(0, 20);
   const path = pathIn(bucket, [reserved.uploads, id]);
-  await entered.change(async () => {
-    const all = await statIfThere(entered.client.files, pathIn(bucket, [reserved.uploads]), 'none', call.signal);
-    await checkUploadShare(call, entered, all);
-    const made: GroupedOperation = { kind: 'make-directory', path, mode: 0o770, parents: 'must-exist', follow: 'none' };
+  await authorized.commit(async () => {
+    const uploadsDirectory = await statIfThere(
+      authorized.client.files,
+      pathIn(bucket, [reserved.uploads]),
+      'none',
+      call.signal,
+    );
+    await checkUploadShare(call, authorized, uploadsDirectory);
+    const createDirectory: GroupedOperation = {
+      kind: 'make-directory',
+      path,
+      mode: 0o770,
+      parents: 'must-exist',
+      follow: 'none',
+    };
     const record = recordAttribute({
-      ...labels,
+      ...metadata,
       key,
       checksum,
       lock,
@@ -68,9 +80,13 @@ export async function createUpload(call: Call): Promise<HttpReply> {
     });
     return {
       operations: [
-        ...makeWay(entered.state, [reserved.uploads], all === undefined ? [] : [all]).operations,
-        made,
-        label(path, record),
+        ...createDirectories(
+          authorized.state,
+          [reserved.uploads],
+          uploadsDirectory === undefined ? [] : [uploadsDirectory],
+        ).operations,
+        createDirectory,
+        setExtendedOperation(path, record),
       ],
     };
   });
@@ -87,14 +103,14 @@ export async function createUpload(call: Call): Promise<HttpReply> {
   );
 }
 
-export async function uploadPart(call: Call): Promise<HttpReply> {
+export async function uploadPart(call: S3Call): Promise<HttpReply> {
   const name = partName(call.request.query.get('partNumber'));
-  const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
-  const upload = await mustUpload(call, entered);
-  const payload = new Payload(call.sent, {
+  const authorized = await authorize(call, { right: 'write', need: 'write', action: 'PutObject' });
+  const upload = await mustUpload(call, authorized);
+  const payload = new Payload(call.rawBody, {
     bytesMax: limits.s3PutBytesMax,
     checksum: upload.record.checksum?.algorithm,
-    ...(entered.settings.etag === 'fast' ? {} : { md5: 'always' }),
+    ...(authorized.settings.etag === 'fast' ? {} : { md5: 'always' }),
   });
   const part = {
     path: `${upload.path}/${name}`,
@@ -102,7 +118,7 @@ export async function uploadPart(call: Call): Promise<HttpReply> {
     chunkBytes: chunkBytesOfPart(payload.bytes ?? 0),
     record: () => ({ etag: payload.md5, checksum: payload.checksum }),
   };
-  const { etag, checksum } = await storePart(call, entered, part);
+  const { etag, checksum } = await storePart(call, authorized, part);
   return {
     status: 200,
     headers: {
@@ -112,11 +128,11 @@ export async function uploadPart(call: Call): Promise<HttpReply> {
   };
 }
 
-export async function copyPart(call: Call): Promise<HttpReply> {
+export async function copyPart(call: S3Call): Promise<HttpReply> {
   const { query, headers } = call.request;
   const name = partName(query.get('partNumber'));
-  const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
-  const upload = await mustUpload(call, entered);
+  const authorized = await authorize(call, { right: 'write', need: 'write', action: 'PutObject' });
+  const upload = await mustUpload(call, authorized);
   const source = await openSource(call);
   const bytes = bytesOf(source.version);
   const [, first, last] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(headers.get('x-amz-copy-source-range') ?? '') ?? [];
@@ -125,15 +141,18 @@ export async function copyPart(call: Call): Promise<HttpReply> {
   const range = first === undefined ? { start: 0, end: bytes } : { start: Number(first), end: Number(last) + 1 };
   if (range.end > bytes) throw new S3Error('InvalidRange');
   if (range.end - range.start > limits.s3PutBytesMax) throw new S3Error('EntityTooLarge');
-  const cut = source.file?.chunkBytes;
-  const isAligned = cut !== undefined && range.start % cut === 0 && (range.end % cut === 0 || range.end === bytes);
+  const sourceChunkBytes = source.file?.chunkBytes;
+  const isAligned =
+    sourceChunkBytes !== undefined &&
+    range.start % sourceChunkBytes === 0 &&
+    (range.end % sourceChunkBytes === 0 || range.end === bytes);
   const algorithm = upload.record.checksum?.algorithm;
-  return patiently(
+  return withKeepAlive(
     call,
     (async () => {
       const checksum = algorithm && (await checksumOf(call, source, range, algorithm));
-      const chunkBytes = isAligned ? cut : chunkBytesOfPart(range.end - range.start);
-      const { etag } = await storePart(call, entered, {
+      const chunkBytes = isAligned ? sourceChunkBytes : chunkBytesOfPart(range.end - range.start);
+      const { etag } = await storePart(call, authorized, {
         path: `${upload.path}/${name}`,
         source: rangeOf(call, source, range),
         chunkBytes,
@@ -144,7 +163,7 @@ export async function copyPart(call: Call): Promise<HttpReply> {
           'CopyPartResult',
           [
             ['ETag', `"${etag}"`],
-            ['LastModified', timeText(call.clock.wallMs())],
+            ['LastModified', formatIsoTime(call.clock.wallMs())],
             ...checksumElements(checksum).slice(0, 1),
           ],
         ],
@@ -155,11 +174,11 @@ export async function copyPart(call: Call): Promise<HttpReply> {
   );
 }
 
-export async function abortUpload(call: Call): Promise<HttpReply> {
-  const entered = await enter(call, { right: 'write', need: 'write', action: 'AbortMultipartUpload' });
+export async function abortUpload(call: S3Call): Promise<HttpReply> {
+  const authorized = await authorize(call, { right: 'write', need: 'write', action: 'AbortMultipartUpload' });
   const initiated = call.request.headers.get('x-amz-if-match-initiated-time');
-  await entered.change(async () => {
-    const upload = await mustUpload(call, entered);
+  await authorized.commit(async () => {
+    const upload = await mustUpload(call, authorized);
     if (
       initiated !== undefined &&
       Math.floor(Date.parse(initiated) / 1000) !== Math.floor((upload.record.writtenMs ?? 0) / 1000)
@@ -170,12 +189,12 @@ export async function abortUpload(call: Call): Promise<HttpReply> {
   return noContent;
 }
 
-export function removalOf({ path }: Upload): GroupedOperation {
+export function removalOf({ path }: MultipartUpload): GroupedOperation {
   return { kind: 'remove', path, what: 'tree', follow: 'none' };
 }
 
 /** Throws `NoSuchUpload` if the upload does not exist or belongs to another key. */
-export async function mustUpload({ request, signal }: Call, { client }: Entered): Promise<Upload> {
+export async function mustUpload({ request, signal }: S3Call, { client }: AuthorizedRequest): Promise<MultipartUpload> {
   const id = request.query.get('uploadId') ?? '';
   const path = pathIn(request.bucket, [reserved.uploads, id]);
   const node = /^[0-9a-f]{32}$/.test(id) ? await statIfThere(client.files, path, 'none', signal) : undefined;
@@ -198,16 +217,16 @@ interface NewPart {
 }
 
 async function storePart(
-  { signal, id: operationId }: Call,
-  { client: { files }, storageClass }: Entered,
+  { signal, id: operationId }: S3Call,
+  { client: { files }, storageClass }: AuthorizedRequest,
   part: NewPart,
 ): Promise<ObjectRecord> {
   const { path, source, chunkBytes } = part;
   let record: ObjectRecord = {};
   const publish = async (content: FileContent): Promise<Outcome> => {
     const id = content.kind === 'inline' ? await files.contents.idOf(content.bytes) : content.contentId;
-    const given = part.record();
-    record = { ...given, content: id, etag: given.etag ?? id.slice(0, 32) };
+    const base = part.record();
+    record = { ...base, content: id, etag: base.etag ?? id.slice(0, 32) };
     const [outcome] = await files.run(
       [
         {
@@ -232,8 +251,8 @@ async function storePart(
   return record;
 }
 
-function checksumWish(headers: ReadonlyMap<string, string>): Checksum | undefined {
-  const algorithm = algorithmNamed(headers.get('x-amz-checksum-algorithm'));
+function requestedChecksum(headers: ReadonlyMap<string, string>): Checksum | undefined {
+  const algorithm = parseAlgorithm(headers.get('x-amz-checksum-algorithm'));
   if (algorithm === undefined && headers.has('x-amz-checksum-type'))
     throw new S3Error('InvalidRequest', 'x-amz-checksum-type requires x-amz-checksum-algorithm');
   if (algorithm === undefined) return undefined;

@@ -4,16 +4,18 @@
 import type { ShellSession } from '../session.ts';
 
 /** Does nothing if another key is in use, or if the key comes from the environment. */
-export async function leaveFirstKey(session: ShellSession, signal: AbortSignal): Promise<void> {
+export async function replaceFirstKey(session: ShellSession, signal: AbortSignal): Promise<void> {
   const { access } = await session.remote();
-  const isGiven = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FILE'].some((name) => (session.options.env[name] ?? '') !== '');
-  if (isGiven || (await access.me(signal))?.isFirstKey !== true) return;
+  const isFromEnvironment = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FILE'].some(
+    (name) => (session.options.env[name] ?? '') !== '',
+  );
+  if (isFromEnvironment || (await access.me(signal))?.isFirstKey !== true) return;
   const { logins } = session.deps;
-  const { id, secret, hash } = await logins.drawKey();
+  const { id, secret, hash } = await logins.generateKey();
   const { authority, trackers } = await access.addKey(
     { key: { id, hash }, name: logins.machine, use: 'files', scopes: [] },
     signal,
   );
-  await logins.keep({ id, secret, authority, trackers: [...new Set([...(await session.trackers()), ...trackers])] });
+  await logins.save({ id, secret, authority, trackers: [...new Set([...(await session.trackers()), ...trackers])] });
   await session.close();
 }

@@ -4,30 +4,30 @@
 import type { Authority } from '../../model/access.ts';
 import type { Credential, Invitation, KeyPair } from '../../model/access-strings.ts';
 
-export interface DrawnKey extends KeyPair {
+export interface GeneratedKey extends KeyPair {
   /** SHA-256 of the secret. Trackers receive only this hash. */
   readonly hash: string;
 }
 
 export interface Logins {
-  drawKey(): Promise<DrawnKey>;
+  generateKey(): Promise<GeneratedKey>;
   /** Generates the secret for a new cluster, as a string. */
-  drawSecret(): Promise<string>;
+  generateSecret(): Promise<string>;
   /** Derives the authority and root's first key from a secret. Returns undefined if the text is not a secret. */
-  openSecret(
+  deriveFromSecret(
     text: string,
     number: number,
   ): Promise<{ readonly authority: Authority; readonly firstKey: KeyPair } | undefined>;
   /** Derives root's first key from the secret in a tracker's data directory. */
-  firstKeyIn(data: string): Promise<(KeyPair & { readonly authority: Authority }) | undefined>;
+  readFirstKey(data: string): Promise<(KeyPair & { readonly authority: Authority }) | undefined>;
   /** Exchanges an invitation for a key with this name. */
   accept(invitation: Invitation, name: string, signal: AbortSignal): Promise<Credential>;
   /** Returns the key's user. Throws if the cluster rejects the key. */
   check(credential: Credential, signal: AbortSignal): Promise<string>;
   /** Saves the credential as the one to use for its trackers. Returns the path of the file. */
-  keep(credential: Credential): Promise<string>;
+  save(credential: Credential): Promise<string>;
   /** Returns false if no key was saved for these trackers. */
-  forget(trackers: readonly string[]): Promise<boolean>;
+  remove(trackers: readonly string[]): Promise<boolean>;
   /** The name of this machine. */
   readonly machine: string;
 }

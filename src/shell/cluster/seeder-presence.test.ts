@@ -8,10 +8,10 @@ import { missingSeeders } from './seeder-presence.ts';
 const { rows } = new MemorySeederAdmin(new MemoryJobAdmin());
 
 /** Applies `change` to the first seeder. The last heartbeat of the other seeders was 400 ms ago. */
-function missingWith(change: Partial<SeederRow>, watchedMs = 10_000): string {
+function missingWith(change: Partial<SeederRow>, waitedMs = 10_000): string {
   return missingSeeders(
     rows.map((row, i) => (i === 0 ? { ...row, ...change } : row)),
-    watchedMs,
+    waitedMs,
   ).join('; ');
 }
 

@@ -5,19 +5,19 @@
 import { limits } from '../../base/limits.ts';
 import type { SeederRow } from '../../protocol/seeder-admin-api.ts';
 
-/** Describes each seeder that is not confirmed to be up. `watchedMs` is how long the caller has been waiting. */
-export function missingSeeders(seeders: readonly SeederRow[], watchedMs: number): readonly string[] {
-  const silent: string[] = [];
-  const away = seeders.flatMap((seeder): readonly string[] => {
-    const why = whyAway(seeder);
-    if (why !== undefined) return [`${seeder.name} ${why}`];
-    if ((seeder.silentMs ?? Number.POSITIVE_INFINITY) >= watchedMs) silent.push(seeder.name);
+/** Describes each seeder that is not confirmed to be up. `waitedMs` is how long the caller has been waiting. */
+export function missingSeeders(seeders: readonly SeederRow[], waitedMs: number): readonly string[] {
+  const unconfirmed: string[] = [];
+  const offline = seeders.flatMap((seeder): readonly string[] => {
+    const reason = offlineReason(seeder);
+    if (reason !== undefined) return [`${seeder.name} ${reason}`];
+    if ((seeder.silentMs ?? Number.POSITIVE_INFINITY) >= waitedMs) unconfirmed.push(seeder.name);
     return [];
   });
-  return silent.length === 0 ? away : [...away, `waiting for a heartbeat from ${silent.join(', ')}`];
+  return unconfirmed.length === 0 ? offline : [...offline, `waiting for a heartbeat from ${unconfirmed.join(', ')}`];
 }
 
-function whyAway({ name, state, silentMs }: SeederRow): string | undefined {
+function offlineReason({ name, state, silentMs }: SeederRow): string | undefined {
   const isSilent = silentMs === undefined || silentMs >= limits.suspectMs;
   switch (state) {
     case 'maintenance':

@@ -2,23 +2,23 @@
 
 import { displayWidth, toTable } from './format.ts';
 
-/** Returns the table's lines. `spare` lists the columns to drop if the table is too wide, least important first. */
+/** Returns the table's lines. `optionalColumns` lists the columns to drop if the table is too wide, least important first. */
 export function fitTable(
   rows: readonly (readonly string[])[],
-  { width, spare }: { readonly width: number; readonly spare: readonly number[] },
+  { width, optionalColumns }: { readonly width: number; readonly optionalColumns: readonly number[] },
 ): string[] {
-  const left = new Set<number>();
+  const dropped = new Set<number>();
   const linesOf = (): string[] => {
-    const kept = rows.map((row) => row.filter((_, column) => !left.has(column)));
+    const visible = rows.map((row) => row.filter((_, column) => !dropped.has(column)));
     return toTable(
-      kept,
-      (kept[0] ?? []).map(() => 'left' as const),
+      visible,
+      (visible[0] ?? []).map(() => 'left' as const),
     );
   };
   let lines = linesOf();
-  for (const column of spare) {
+  for (const column of optionalColumns) {
     if (lines.every((line) => displayWidth(line) <= width)) break;
-    left.add(column);
+    dropped.add(column);
     lines = linesOf();
   }
   return lines;

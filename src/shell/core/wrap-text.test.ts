@@ -40,8 +40,11 @@ test('a table drops its least important columns until it fits', () => {
     ['tracker-1', 'term 2', 'lag 0'],
     ['tracker-2', 'term 2', 'lag 0'],
   ];
-  assert.equal(fitTable(rows, { width: 24, spare: [1] }), ['tracker-1  term 2  lag 0', 'tracker-2  term 2  lag 0']);
-  assert.equal(fitTable(rows, { width: 23, spare: [1, 2] }), ['tracker-1  lag 0', 'tracker-2  lag 0']);
+  assert.equal(fitTable(rows, { width: 24, optionalColumns: [1] }), [
+    'tracker-1  term 2  lag 0',
+    'tracker-2  term 2  lag 0',
+  ]);
+  assert.equal(fitTable(rows, { width: 23, optionalColumns: [1, 2] }), ['tracker-1  lag 0', 'tracker-2  lag 0']);
 });
 
 test.run();

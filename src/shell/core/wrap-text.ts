@@ -10,21 +10,21 @@ const nameWidthMax = 26;
 export function wrapText(text: string, width: number): string[] {
   const lines: string[] = [];
   let table: (readonly [string, string])[] = [];
-  const endTable = (): void => {
+  const flushTable = (): void => {
     const column = Math.max(0, ...table.map(([name]) => displayWidth(name))) + 2;
-    lines.push(...table.flatMap(([name, about]) => rowOf(name, about, { width, column })));
+    lines.push(...table.flatMap(([name, description]) => rowOf(name, description, { width, column })));
     table = [];
   };
   for (const line of text.split('\n')) {
-    const [, name, about] = /^(\S.*?)\s{2,}(\S.*)$/.exec(line) ?? [];
-    if (name !== undefined && about !== undefined && displayWidth(name) <= width / 2) {
-      table.push([name, about]);
+    const [, name, description] = /^(\S.*?)\s{2,}(\S.*)$/.exec(line) ?? [];
+    if (name !== undefined && description !== undefined && displayWidth(name) <= width / 2) {
+      table.push([name, description]);
       continue;
     }
-    endTable();
+    flushTable();
     lines.push(...wrapWords(line, { width, measure: displayWidth }));
   }
-  endTable();
+  flushTable();
   return lines;
 }
 

@@ -3,7 +3,7 @@
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import type { RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import { resolveRemote } from '../core/remote-path.ts';
-import { mustBeAsTyped } from './remote-typed.ts';
+import { checkTrailingSlash } from './remote-typed.ts';
 
 /** At least five digits and nothing else: less would be guessing. */
 const contentPrefix = /^[0-9a-f]{5,64}$/;
@@ -11,7 +11,7 @@ const contentPrefix = /^[0-9a-f]{5,64}$/;
 /** Path that the operand means. Throws `ambiguous` with the candidates when the digits name different contents. */
 export async function findNamed(files: RemoteFiles, given: { readonly typed: string; readonly cwd: string }, signal: AbortSignal): Promise<string> {
   const path = resolveRemote(given.cwd, given.typed);
-  await mustBeAsTyped(files, { typed: given.typed, path }, { follow: 'final-symlink', missing: 'refused' }, signal);
+  await checkTrailingSlash(files, { typed: given.typed, path }, { follow: 'final-symlink', missing: 'refused' }, signal);
   if (!contentPrefix.test(given.typed)) return path;
   try {
     await files.stat(path, 'final-symlink', signal);

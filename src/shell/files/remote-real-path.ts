@@ -6,21 +6,25 @@ import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 
-export async function realRemote(files: Pick<RemoteFiles, 'stat'>, path: string, signal: AbortSignal): Promise<string> {
-  let left = path.split('/').filter((name) => name !== '');
+export async function remoteRealPath(
+  files: Pick<RemoteFiles, 'stat'>,
+  path: string,
+  signal: AbortSignal,
+): Promise<string> {
+  let remaining = path.split('/').filter((name) => name !== '');
   let real = '/';
-  for (let hops = 0; left.length > 0; ) {
-    const [name = '', ...rest] = left;
+  for (let hops = 0; remaining.length > 0; ) {
+    const [name = '', ...rest] = remaining;
     const next = joinPath(real, name);
     const node = await files.stat(next, 'never', signal);
-    left = rest;
+    remaining = rest;
     if (node.kind !== 'symlink') {
       real = next;
       continue;
     }
     hops += 1;
     if (hops > limits.symlinkHopsMax) throw new OffshoreError('too-many-links', { path });
-    left = [
+    remaining = [
       ...resolveRemote(real, node.target ?? '')
         .split('/')
         .filter((each) => each !== ''),

@@ -6,7 +6,7 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import { quoteName } from '../failure.ts';
 
-interface Typed {
+interface PathOperand {
   readonly typed: string;
   readonly path: string;
 }
@@ -16,7 +16,7 @@ export function endsInDots(typed: string): boolean {
   return /(?:^|\/)\.{1,2}\/*$/.test(typed);
 }
 
-export function saysDirectory(typed: string): boolean {
+export function requiresDirectory(typed: string): boolean {
   return typed.endsWith('/') || endsInDots(typed);
 }
 
@@ -25,17 +25,17 @@ export function saysDirectory(typed: string): boolean {
  * directory, because the link itself would be changed. `missing` says whether the directory may be absent and created
  * later.
  */
-export async function mustBeAsTyped(
+export async function checkTrailingSlash(
   files: Pick<RemoteFiles, 'stat'>,
-  { typed, path }: Typed,
-  wish: { readonly follow: 'final-symlink' | 'never'; readonly missing: 'fine' | 'refused' },
+  { typed, path }: PathOperand,
+  options: { readonly follow: 'final-symlink' | 'never'; readonly missing: 'fine' | 'refused' },
   signal: AbortSignal,
 ): Promise<void> {
   if (typed === '') throw new OffshoreError('not-found', {});
   // `.` and `../..` are the working directory and its ancestors.
-  if (!saysDirectory(typed) || path === '/' || /^[./]+$/.test(typed)) return;
-  const node = await statIfThere(files, path, wish.follow, signal);
-  if (node === undefined && wish.missing === 'refused') throw new OffshoreError('not-found', { path });
+  if (!requiresDirectory(typed) || path === '/' || /^[./]+$/.test(typed)) return;
+  const node = await statIfThere(files, path, options.follow, signal);
+  if (node === undefined && options.missing === 'refused') throw new OffshoreError('not-found', { path });
   if (node !== undefined && node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
 }
 
@@ -43,7 +43,7 @@ export async function mustBeAsTyped(
  * The names that one command has created in a directory. As in GNU tools, a duplicate is an error, because the first
  * file would be lost.
  */
-export class FreshNames {
+export class CreatedNames {
   readonly #names = new Set<string>();
 
   add(to: string, typed: string): void {

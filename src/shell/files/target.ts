@@ -6,7 +6,7 @@ import { baseName, joinPath } from '../../base/fs-path.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { meansDirectory } from '../core/remote-path.ts';
 import { quoteName } from '../failure.ts';
-import { endsInDots, saysDirectory } from './remote-typed.ts';
+import { endsInDots, requiresDirectory } from './remote-typed.ts';
 
 export type RemoteTarget =
   | { readonly kind: 'into'; readonly directory: string }
@@ -29,7 +29,7 @@ export async function remoteTarget(
 
 /** The root has no other name than `/`, and is there. */
 function onlyOf({ typed, path }: { readonly typed: string; readonly path: string }): { readonly only?: 'directories' } {
-  return path !== '/' && saysDirectory(typed) ? { only: 'directories' } : {};
+  return path !== '/' && requiresDirectory(typed) ? { only: 'directories' } : {};
 }
 
 /** Throws when a file would get a name such as `new/`. */

@@ -9,7 +9,7 @@ import { wrapRows, wrapText } from '../core/wrap-text.ts';
 export const helpWidthMax = 100;
 
 /** The placeholder for each option's value. Other options use VALUE. */
-const values: Readonly<Record<string, string>> = {
+const placeholders: Readonly<Record<string, string>> = {
   '--age': 'TIME',
   '--algorithm': 'NAME',
   '--at': 'TIME',
@@ -70,13 +70,13 @@ export interface CommandPage {
   readonly examples: readonly (readonly [string, string])[];
 }
 
-class OnlyCommon extends ShellCommand {
+class CommonOptionsCommand extends ShellCommand {
   static readonly help = { category: 'Session', description: '' } as const;
   async execute(): Promise<void> {}
 }
 
 /** Options that every command takes. */
-export const commonOptions: readonly (readonly [string, string])[] = optionRows(OnlyCommon);
+export const commonOptions: readonly (readonly [string, string])[] = optionRows(CommonOptionsCommand);
 
 export function pageOf(commandClass: ShellCommandClass): CommandPage {
   const {
@@ -84,13 +84,13 @@ export function pageOf(commandClass: ShellCommandClass): CommandPage {
     help,
   } = commandClass;
   const { words } = shapeOf(commandClass);
-  const own =
+  const ownOptions =
     words === 'verbatim'
       ? []
       : optionRows(commandClass).filter(
           ([option, text]) => !commonOptions.some(([each, common]) => each === option && text === common),
         );
-  const synopsis = [name, ...(own.length > 0 ? ['[OPTION]…'] : []), operandsText(commandClass)]
+  const synopsis = [name, ...(ownOptions.length > 0 ? ['[OPTION]…'] : []), operandsText(commandClass)]
     .filter((part) => part !== '')
     .join(' ');
   return {
@@ -99,7 +99,7 @@ export function pageOf(commandClass: ShellCommandClass): CommandPage {
     synopsis,
     description: help.description,
     details: help.details,
-    options: own,
+    options: ownOptions,
     examples: help.examples ?? [],
   };
 }
@@ -128,9 +128,9 @@ export function helpText(commandClass: ShellCommandClass, columns: number): stri
 
 /** Never wraps an example, so that it can be copied. If it is too long, its description goes on the next line. */
 function exampleLines(examples: CommandPage['examples'], width: number): string[] {
-  const ends = examples.map(([what, line]) => ({ what, line, end: line.length + 4 }));
-  const column = Math.max(0, ...ends.flatMap(({ what, end }) => (end + what.length <= width ? [end] : [])));
-  return ends.flatMap(({ what, line, end }) =>
+  const rows = examples.map(([what, line]) => ({ what, line, end: line.length + 4 }));
+  const column = Math.max(0, ...rows.flatMap(({ what, end }) => (end + what.length <= width ? [end] : [])));
+  return rows.flatMap(({ what, line, end }) =>
     end <= column && column + what.length <= width
       ? [`  ${line.padEnd(column - 2)}${what}`]
       : [`  ${line}`, `      ${what}`],
@@ -142,7 +142,9 @@ function optionRows(commandClass: ShellCommandClass): (readonly [string, string]
     const long = names.find((each) => each.startsWith('--'));
     const shown = commandClass.humanShort && long === '--human-readable' ? ['-h', long] : names;
     const value =
-      takes === 'nothing' ? '' : ` ${values[long ?? names[0] ?? ''] ?? (commandClass.shorts === '' ? 'VALUE' : 'N')}`;
+      takes === 'nothing'
+        ? ''
+        : ` ${placeholders[long ?? names[0] ?? ''] ?? (commandClass.shorts === '' ? 'VALUE' : 'N')}`;
     return [`${shown.join(', ')}${value}`, about] as const;
   });
 }

@@ -32,9 +32,9 @@ export function profileWarnings(profile: Profile, registry: Registry): readonly 
   return names.flatMap((name) => {
     if (needsCommandName(name)) return [`${name} in the profile is ignored: write it as COMMAND.${name}`];
     if (known.has(name)) return [];
-    const meant = suggest(name, [...profileOnlyOptions, ...known]);
+    const suggestion = suggest(name, [...profileOnlyOptions, ...known]);
     return [
-      `unknown option ${name} in the profile is ignored${meant === undefined ? '' : ` (did you mean ${meant}?)`}`,
+      `unknown option ${name} in the profile is ignored${suggestion === undefined ? '' : ` (did you mean ${suggestion}?)`}`,
     ];
   });
 }
@@ -47,9 +47,9 @@ export function subcommandWarnings(commandClass: ShellCommandClass, words: reado
   const typed = words.map((word) => word.split('=')[0] ?? '');
   return shapeOf(commandClass).options.flatMap(({ names, about }) => {
     const verbs = /^([a-z]+(?:, [a-z]+)*): /.exec(about)?.[1]?.split(', ');
-    const given = names.find((name) => typed.includes(name));
-    if (verbs === undefined || given === undefined) return [];
+    const usedOption = names.find((name) => typed.includes(name));
+    if (verbs === undefined || usedOption === undefined) return [];
     const applies = ['ls', 'set', ...words].some((word) => verbs.includes(verbAliases[word] ?? word));
-    return applies ? [] : [`${given} was ignored: it applies only to ${verbs.join(' and ')}`];
+    return applies ? [] : [`${usedOption} was ignored: it applies only to ${verbs.join(' and ')}`];
   });
 }

@@ -15,7 +15,7 @@ import type { ShellIo } from '../shell-io.ts';
 import { Stoppable } from '../stoppable.ts';
 import { LineEditor, prompts } from './line-editor.ts';
 import type { TerminalStdin } from './terminal-stdin.ts';
-import { holdsSecret } from '../../model/access-strings.ts';
+import { containsSecret } from '../../model/access-strings.ts';
 
 const historyBytesMax = 4 * limits.shellLineBytesMax;
 
@@ -105,7 +105,7 @@ async function remember(loop: Pick<Loop, 'session' | 'historyPath'>, text: strin
 }
 
 async function rememberLine(loop: Pick<Loop, 'session' | 'historyPath'>, line: string): Promise<void> {
-  if (holdsSecret(line)) return;
+  if (containsSecret(line)) return;
   if (line.trim() === '' || line.startsWith(' ')) return;
   loop.session.history.push(line);
   if (loop.session.history.length > limits.historyLinesMax) loop.session.history.shift();

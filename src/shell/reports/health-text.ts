@@ -8,7 +8,7 @@ import { lossesPromised, type Survival } from '../../model/survival.ts';
 import type { ClassHealth, ClusterStatus, RepairQueue } from '../../protocol/status-api.ts';
 import { counted, formatDuration, formatSize, toTable } from '../core/format.ts';
 import { exitStatus } from '../failure.ts';
-import { blockedClasses, cureFor, missingSeeders, storageShortage } from './seeder-shortage.ts';
+import { blockedClasses, recoveryHint, tooFewSeedersText, storageShortage } from './seeder-shortage.ts';
 
 export type Alarm = 'none' | 'look' | 'act';
 
@@ -29,14 +29,14 @@ export function headlineOf(status: ClusterStatus): Headline {
   const lost = bytesIn(status, 'lost');
   if (lost > 0) return { alarm: 'act', word: 'DATA LOST', text: `${size(lost)} of data has no copy left on any seeder. To list the files: fsck${blocked}`, exit: exitStatus.damaged };
   const waiting = bytesIn(status, 'unreadable');
-  if (waiting > 0) return { alarm: 'act', word: 'NOT ALL READABLE', text: `${size(waiting)} of data is only on seeders that are down${listed(cureFor(stoppedSeeders(status)), ': ')}. Nothing is lost yet${blocked}`, exit: exitStatus.failed };
+  if (waiting > 0) return { alarm: 'act', word: 'NOT ALL READABLE', text: `${size(waiting)} of data is only on seeders that are down${listed(recoveryHint(stoppedSeeders(status)), ': ')}. Nothing is lost yet${blocked}`, exit: exitStatus.failed };
   const below = status.classes.filter((each) => each.belowClass > 0);
   if (shortage !== undefined) {
     const copies = shortage.word === 'READ-ONLY' && below.length > 0 ? `. Everything can be read; ${below.map(shortfall).join(', ')}` : '';
     return { alarm: 'act', word: shortage.word, text: `${shortage.text}${copies}`, exit: exitStatus.failed };
   }
-  const wiped = listed(cureFor(status.seeders.filter((each) => each.wiped === true)), '. ');
-  if (below.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `everything can be read; ${below.map(shortfall).join(', ')}${listed(missingSeeders(below, status.seeders) ?? [], '. ')}${listed(stoppedSeeders(status).map(({ name }) => name), '. Not up: ')}${wiped}${blocked}`, exit: exitStatus.failed };
+  const wiped = listed(recoveryHint(status.seeders.filter((each) => each.wiped === true)), '. ');
+  if (below.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `everything can be read; ${below.map(shortfall).join(', ')}${listed(tooFewSeedersText(below, status.seeders) ?? [], '. ')}${listed(stoppedSeeders(status).map(({ name }) => name), '. Not up: ')}${wiped}${blocked}`, exit: exitStatus.failed };
   const away = [...awayTrackers(status), ...awaySeeders(status)];
   const exit = away.length > 0 ? exitStatus.failed : exitStatus.ok;
   if (status.classes.some((each) => !isProved(each))) return { alarm: 'look', word: 'CHECKING', text: `${waitingFor(status)}${listed(away, '. Nodes with a problem: ')}`, exit };

@@ -5,7 +5,7 @@ import { MiB } from '../../base/limits.ts';
 import { formatSize } from '../core/format.ts';
 
 /** Whether the amount is large enough to report. */
-export function isMuch(bytes: number): boolean {
+export function isWorthReporting(bytes: number): boolean {
   return bytes >= MiB;
 }
 

@@ -21,29 +21,29 @@ export function storageShortage({
     const urls = trackers.map(({ url }) => url).join(',');
     return {
       word: 'NO SEEDER',
-      text: `there is no seeder yet, so files cannot be stored. Add one: ${addingSeeder(urls)} (in a closed cluster, start with: offshore invite seeder seeder-1)`,
+      text: `there is no seeder yet, so files cannot be stored. Add one: ${addSeederCommand(urls)} (in a closed cluster, start with: offshore invite seeder seeder-1)`,
     };
   }
-  if (seeders.every((each) => !isThere(each))) {
-    return { word: 'NO SEEDER', text: `no seeder is up, so files cannot be stored: ${cureFor(seeders)}` };
+  if (seeders.every((each) => !isOnline(each))) {
+    return { word: 'NO SEEDER', text: `no seeder is up, so files cannot be stored: ${recoveryHint(seeders)}` };
   }
   const needed = Math.min(2, seeders.length);
   const working = seeders.filter(isWorking);
-  const taking = working.filter(({ state }) => state !== 'draining');
-  if (taking.length > 0 && taking.every(({ condition }) => condition === 'full')) {
+  const accepting = working.filter(({ state }) => state !== 'draining');
+  if (accepting.length > 0 && accepting.every(({ condition }) => condition === 'full')) {
     return { word: 'FULL', text: 'every seeder is full, so files cannot be stored: remove files or add a seeder' };
   }
   if (working.length < needed) {
-    const up = working.length === 0 ? 'no seeder can write' : `only ${namesOf(working)} can write`;
-    const cure = cureFor(seeders.filter((each) => !isWorking(each)));
+    const writersText = working.length === 0 ? 'no seeder can write' : `only ${namesOf(working)} can write`;
+    const fix = recoveryHint(seeders.filter((each) => !isWorking(each)));
     return {
       word: 'READ-ONLY',
-      text: `files cannot be stored: ${up}, and each file needs ${needed === 2 ? 'two seeders' : 'one'}: ${cure}`,
+      text: `files cannot be stored: ${writersText}, and each file needs ${needed === 2 ? 'two seeders' : 'one'}: ${fix}`,
     };
   }
-  const open = working.filter(({ condition }) => condition !== 'full');
-  if (open.length < needed) {
-    const text = `only ${namesOf(open)} has free space, and each file needs two seeders, so files cannot be stored: remove files or add a seeder`;
+  const writable = working.filter(({ condition }) => condition !== 'full');
+  if (writable.length < needed) {
+    const text = `only ${namesOf(writable)} has free space, and each file needs two seeders, so files cannot be stored: remove files or add a seeder`;
     return { word: 'FULL', text };
   }
   return undefined;
@@ -51,11 +51,12 @@ export function storageShortage({
 
 /** Reports erasure-coded classes that need more writable seeders than there are, although other classes work. */
 export function blockedClasses({ classes, seeders }: Pick<ClusterStatus, 'classes' | 'seeders'>): string | undefined {
-  const open = seeders.filter((each) => isWorking(each) && each.condition !== 'full').length;
+  const writable = seeders.filter((each) => isWorking(each) && each.condition !== 'full').length;
   const blocked = classes.filter(({ storageClass }) => {
     const parsed = parseStorageClass(storageClass);
     return (
-      parsed !== undefined && minDurable(parsed, { bytes: limits.chunkBytesMax, seedersInList: seeders.length }) > open
+      parsed !== undefined &&
+      minDurable(parsed, { bytes: limits.chunkBytesMax, seedersInList: seeders.length }) > writable
     );
   });
   if (blocked.length === 0) return undefined;
@@ -63,9 +64,9 @@ export function blockedClasses({ classes, seeders }: Pick<ClusterStatus, 'classe
 }
 
 /** How to recover these seeders. Starting a seeder does not help if its disk is empty or has failed. */
-export function cureFor(seeders: readonly SeederStatus[]): string {
+export function recoveryHint(seeders: readonly SeederStatus[]): string {
   const wiped = seeders.filter((each) => each.wiped === true);
-  const failed = seeders.filter((each) => !wiped.includes(each) && isThere(each) && each.condition === 'closed');
+  const failed = seeders.filter((each) => !wiped.includes(each) && isOnline(each) && each.condition === 'closed');
   const stopped = seeders.filter((each) => !wiped.includes(each) && !failed.includes(each));
   return [
     ...(stopped.length === 0 ? [] : [`start ${namesOf(stopped)}`]),
@@ -75,17 +76,20 @@ export function cureFor(seeders: readonly SeederStatus[]): string {
 }
 
 /** The command that adds a seeder, with the known values filled in. */
-export function addingSeeder(trackerUrls: string): string {
+export function addSeederCommand(trackerUrls: string): string {
   return `offshore --role=seeder --id=seeder-1 --listen=HOST:7101 --data=DIR --trackers=${trackerUrls}`;
 }
 
 /** Reports classes that need more seeders than the cluster has. Repair cannot fix this. */
-export function missingSeeders(classes: readonly ClassHealth[], seeders: readonly SeederStatus[]): string | undefined {
+export function tooFewSeedersText(
+  classes: readonly ClassHealth[],
+  seeders: readonly SeederStatus[],
+): string | undefined {
   const widest = Math.max(0, ...classes.map(({ storageClass }) => widthOfName(storageClass)));
   if (widest <= seeders.length) return undefined;
   const names = classes.map(({ storageClass }) => storageClass).filter((name) => widthOfName(name) === widest);
-  const there = seeders.length === 1 ? 'there is only 1' : `there are only ${seeders.length}`;
-  return `${names.join(', ')} needs ${widest} seeders, but ${there}: add ${widest - seeders.length}`;
+  const countText = seeders.length === 1 ? 'there is only 1' : `there are only ${seeders.length}`;
+  return `${names.join(', ')} needs ${widest} seeders, but ${countText}: add ${widest - seeders.length}`;
 }
 
 function widthOfName(name: string): number {
@@ -98,9 +102,9 @@ function namesOf(seeders: readonly SeederStatus[]): string {
 }
 
 function isWorking(seeder: SeederStatus): boolean {
-  return isThere(seeder) && seeder.condition !== 'closed';
+  return isOnline(seeder) && seeder.condition !== 'closed';
 }
 
-function isThere({ state }: SeederStatus): boolean {
+function isOnline({ state }: SeederStatus): boolean {
   return state !== 'down' && state !== 'suspect' && state !== 'maintenance';
 }

@@ -7,15 +7,15 @@ test('after a `no-leader` error, other files fail without an attempt until the e
   const cause = new CommonCause(async () => true);
   assert.is(cause.errorFor(0), undefined);
   const error = new OffshoreError('no-leader');
-  await cause.failed(error, 4096);
+  await cause.recordFailure(error, 4096);
   assert.is(cause.errorFor(0), error);
-  cause.forget();
+  cause.reset();
   assert.is(cause.errorFor(0), undefined);
 });
 
 test('after `disk-full`, only files smaller than the smallest failed file are attempted', async () => {
   const cause = new CommonCause(async () => true);
-  await Promise.all([10, 1000].map((bytes) => cause.failed(new OffshoreError('disk-full'), bytes)));
+  await Promise.all([10, 1000].map((bytes) => cause.recordFailure(new OffshoreError('disk-full'), bytes)));
   assert.ok(cause.errorFor(10) !== undefined);
   assert.is(cause.errorFor(9), undefined);
 });
@@ -26,7 +26,7 @@ test('an error that affects only some files is probed with exponential backoff',
     probes += 1;
     return false;
   });
-  for (let files = 0; files < 1000; files += 1) await cause.failed(new OffshoreError('chunk-unreachable'), 1);
+  for (let files = 0; files < 1000; files += 1) await cause.recordFailure(new OffshoreError('chunk-unreachable'), 1);
   assert.is(cause.errorFor(1), undefined);
   assert.ok(probes < 12, String(probes));
 });

@@ -7,7 +7,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { exitStatus } from '../failure.ts';
 
-interface Promising<File> {
+interface FilterOptions<File> {
   readonly failed: (file: File, error: unknown) => Promise<void>;
   /**
    * How many times to wait for an unavailable cluster before failing the next file. Zero while the file can still be
@@ -19,24 +19,24 @@ interface Promising<File> {
 }
 
 export class CommonCause {
-  readonly #stopsAll: (error: unknown) => Promise<boolean>;
-  #found: { readonly error: unknown; readonly bytes: number } | undefined;
+  readonly #affectsAllFiles: (error: unknown) => Promise<boolean>;
+  #cause: { readonly error: unknown; readonly bytes: number } | undefined;
   #failures = 0;
-  #nextLook = 1;
+  #nextProbeAt = 1;
   /** Waits since the cluster last responded. */
   #waits = 0;
 
-  /** `stopsAll` queries the cluster or the disk. */
-  constructor(stopsAll: (error: unknown) => Promise<boolean>) {
-    this.#stopsAll = stopsAll;
+  /** `affectsAllFiles` queries the cluster or the disk. */
+  constructor(affectsAllFiles: (error: unknown) => Promise<boolean>) {
+    this.#affectsAllFiles = affectsAllFiles;
   }
 
   /**
    * Yields the files that may succeed. Files that are bound to fail in the same way are reported without an attempt.
    */
-  async *promising<File extends { readonly node: { readonly bytes: number } }>(
+  async *filterViable<File extends { readonly node: { readonly bytes: number } }>(
     files: AsyncIterable<File> | readonly File[],
-    { failed, waitsMax, clock, signal }: Promising<File>,
+    { failed, waitsMax, clock, signal }: FilterOptions<File>,
   ): AsyncGenerator<File, void, undefined> {
     for await (const file of files) {
       while (this.#waits < waitsMax() && isOutage(this.errorFor(file.node.bytes))) await this.#wait(clock, signal);
@@ -49,35 +49,35 @@ export class CommonCause {
   async #wait(clock: Clock, signal: AbortSignal): Promise<void> {
     this.#waits += 1;
     await sleep(limits.outageRestMs, clock, signal);
-    if (await this.#stopsAll(this.#found?.error)) return;
+    if (await this.#affectsAllFiles(this.#cause?.error)) return;
     this.#waits = 0;
-    this.forget();
+    this.reset();
   }
 
   /** The error that a file of this size would fail with, or undefined if it may succeed. */
   errorFor(bytes: number): unknown {
-    return this.#found !== undefined && bytes >= this.#found.bytes ? this.#found.error : undefined;
+    return this.#cause !== undefined && bytes >= this.#cause.bytes ? this.#cause.error : undefined;
   }
 
-  async failed(error: unknown, bytes: number): Promise<void> {
+  async recordFailure(error: unknown, bytes: number): Promise<void> {
     if (this.errorFor(bytes) !== undefined) return;
     this.#failures += 1;
     // Back off exponentially when only some files fail.
-    if (this.#found === undefined && this.#failures < this.#nextLook) return;
-    this.#nextLook = this.#failures * 2;
-    if (!(await this.#stopsAll(error))) return;
+    if (this.#cause === undefined && this.#failures < this.#nextProbeAt) return;
+    this.#nextProbeAt = this.#failures * 2;
+    if (!(await this.#affectsAllFiles(error))) return;
     // A quota may limit inodes, in which case even an empty file exceeds it.
-    const isShort =
+    const isOutOfSpace =
       isOffshoreError(error) && error.row.exit === exitStatus.noSpace && error.details['inodes'] === undefined;
     // Other failures may have been recorded in the meantime.
-    this.#found = { error, bytes: Math.min(isShort ? bytes : 0, this.#found?.bytes ?? Number.POSITIVE_INFINITY) };
+    this.#cause = { error, bytes: Math.min(isOutOfSpace ? bytes : 0, this.#cause?.bytes ?? Number.POSITIVE_INFINITY) };
   }
 
   /** Call before files are retried. */
-  forget(): void {
-    this.#found = undefined;
+  reset(): void {
+    this.#cause = undefined;
     this.#failures = 0;
-    this.#nextLook = 1;
+    this.#nextProbeAt = 1;
   }
 }
 

@@ -8,7 +8,7 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { Operation } from '../../model/operation.ts';
 import { mustOk } from '../framework/base-command.ts';
 import type { Carried, Carrier, Planned } from './carrier.ts';
-import { isElsewhereToo } from './elsewhere-too.ts';
+import { isLinkedTarget } from './elsewhere-too.ts';
 import { partialPath } from './partial-file.ts';
 import { attributesOf, type RemoteMaker } from './remote-maker.ts';
 import type { TreeSide } from './tree-side.ts';
@@ -46,7 +46,7 @@ export class CopyCarrier implements Carrier {
 
   #stepsFor({ below, node, target }: Planned): readonly Operation[] {
     const to = this.#deps.maker.pathOf(below);
-    const path = isElsewhereToo(target) ? partialPath(to, this.#deps.rng) : to;
+    const path = isLinkedTarget(target) ? partialPath(to, this.#deps.rng) : to;
     return [
       { kind: 'copy', from: this.#deps.from.pathOf(below), to: path, replace: 'allowed' },
       { kind: 'set-attributes', path, change: attributesOf(node), follow: 'never' },

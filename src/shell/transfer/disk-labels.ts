@@ -13,70 +13,71 @@ import { fromDiskName, toDiskName } from './s3/s3-labels.ts';
  * ACLs refer to the machine's own users, and security module labels to its own policy, so neither is meaningful
  * elsewhere (rsync -X also omits ACLs).
  */
-const machinesOwn = /^(?:system\.|security\.(?:selinux|SMACK64.*|apparmor|ima|evm)$)/;
+const machineSpecific = /^(?:system\.|security\.(?:selinux|SMACK64.*|apparmor|ima|evm)$)/;
 
 /** Called with the reason when a file's attributes cannot be read. */
-export type Unreadable = (path: string, reason: string) => void;
+export type OnUnreadable = (path: string, reason: string) => void;
 
-export class DiskLabels {
+export class LocalXattrs {
   readonly #load: ShellDeps['diskAttributes'];
-  readonly #unreadable: Unreadable;
+  readonly #onUnreadable: OnUnreadable;
   readonly #inline: InlineCalls;
-  #calls: Promise<DiskAttributes | undefined> | undefined;
+  #addon: Promise<DiskAttributes | undefined> | undefined;
 
-  constructor(deps: Pick<ShellDeps, 'diskAttributes' | 'clock'>, unreadable: Unreadable = () => undefined) {
+  constructor(deps: Pick<ShellDeps, 'diskAttributes' | 'clock'>, onUnreadable: OnUnreadable = () => undefined) {
     this.#load = deps.diskAttributes;
-    this.#unreadable = unreadable;
+    this.#onUnreadable = onUnreadable;
     this.#inline = new InlineCalls(deps.clock);
   }
 
   /** Returns the attributes of each path, in order. The list is empty where they cannot be read. */
   async read(paths: readonly string[]): Promise<readonly (readonly ExtendedAttribute[])[]> {
-    const calls = await this.#loaded();
-    if (calls === undefined) return paths.map(() => []);
-    return Promise.all(paths.map((path) => this.#readAll(calls, path)));
+    const addon = await this.#loaded();
+    if (addon === undefined) return paths.map(() => []);
+    return Promise.all(paths.map((path) => this.#readAll(addon, path)));
   }
 
   /** Returns undefined on success, or the reason for the failure. */
   async write(path: string, { name, value }: ExtendedAttribute): Promise<string | undefined> {
-    const calls = await this.#loaded();
-    if (calls === undefined) return 'this build does not support extended attributes';
+    const addon = await this.#loaded();
+    if (addon === undefined) return 'this build does not support extended attributes';
     try {
-      await calls.setAttribute(path, toDiskName(name), fromBase64(value) ?? new Uint8Array(0));
+      await addon.setAttribute(path, toDiskName(name), fromBase64(value) ?? new Uint8Array(0));
       return undefined;
     } catch (error) {
       return reasonOf(error);
     }
   }
 
-  async #readAll(calls: DiskAttributes, path: string): Promise<ExtendedAttribute[]> {
-    const found: ExtendedAttribute[] = [];
-    for (const name of await this.#namesAt(calls, path)) {
-      if (machinesOwn.test(name) || (process.geteuid?.() !== 0 && !name.startsWith('user.'))) continue;
-      const value = await calls.getAttribute(path, name).catch(() => null);
-      if (value !== null) found.push({ name: fromDiskName(name), value: toBase64(value) });
+  async #readAll(addon: DiskAttributes, path: string): Promise<ExtendedAttribute[]> {
+    const attributes: ExtendedAttribute[] = [];
+    for (const name of await this.#namesAt(addon, path)) {
+      if (machineSpecific.test(name) || (process.geteuid?.() !== 0 && !name.startsWith('user.'))) continue;
+      const value = await addon.getAttribute(path, name).catch(() => null);
+      if (value !== null) attributes.push({ name: fromDiskName(name), value: toBase64(value) });
     }
-    return found;
+    return attributes;
   }
 
   /** Returns no names if the file has disappeared, or if the file system has no extended attributes. */
-  async #namesAt(calls: DiskAttributes, path: string): Promise<readonly string[]> {
+  async #namesAt(addon: DiskAttributes, path: string): Promise<readonly string[]> {
     try {
       return await this.#inline.run(
-        () => calls.listAttributesSync(path),
-        () => calls.listAttributes(path),
+        () => addon.listAttributesSync(path),
+        () => addon.listAttributes(path),
       );
     } catch (error) {
       // System errors carry an errno. Any other error comes from the addon, which rejects names that are not UTF-8, as
       // the cluster does.
-      if (!/ \(os error \d+\)$/.test(messageOf(error))) this.#unreadable(path, 'an attribute name is not valid UTF-8');
+      if (!/ \(os error \d+\)$/.test(messageOf(error)))
+        this.#onUnreadable(path, 'an attribute name is not valid UTF-8');
       return [];
     }
   }
 
   #loaded(): Promise<DiskAttributes | undefined> {
-    this.#calls ??= this.#load().catch(() => undefined);
-    return this.#calls;
+    this.#addon ??= this.#load().catch(() => undefined);
+    return this.#addon;
   }
 }
 

@@ -3,6 +3,6 @@
 
 import type { TreeNode } from './tree-side.ts';
 
-export function isElsewhereToo(target: Pick<TreeNode, 'kind' | 'links'> | undefined): boolean {
+export function isLinkedTarget(target: Pick<TreeNode, 'kind' | 'links'> | undefined): boolean {
   return target?.kind === 'symlink' || (target?.kind === 'file' && target.links > 1);
 }

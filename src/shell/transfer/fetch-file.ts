@@ -8,7 +8,7 @@ import type { RemoteFiles, TransferProgress } from '../../client/remote-files.ts
 import type { NodeInfo } from '../../model/node-info.ts';
 import { findLocalNow, openLocalSource } from '../files/local-files.ts';
 import type { LeftPartials } from './left-partials.ts';
-import { dressPath } from './local-attributes.ts';
+import { applyAttributesAt } from './local-attributes.ts';
 import { PartialFile } from './partial-file.ts';
 import { mustBeReplaceable, numberedName, type Existing } from './place-local.ts';
 import { hasContentOf } from './same-content.ts';
@@ -91,7 +91,7 @@ export async function keepFile(job: FetchJob, deps: Pick<FetchDeps, 'files' | 's
   try {
     if (existing !== 'number') {
       if (await hasItsBytes(to, job, deps) !== 'yes') return undefined;
-      await dressPath(to, node, 'other');
+      await applyAttributesAt(to, node, 'other');
       return kept(to);
     }
     for (let number = 0; ; number += 1) {

@@ -3,49 +3,49 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { settle } from '../../../test/support/manual-clock.ts';
-import { FolderSyncs } from './folder-syncs.ts';
+import { DirectorySyncs } from './folder-syncs.ts';
 
 function disk() {
-  const begun: { folder: string; end: () => void; fail: (error: Error) => void }[] = [];
-  const syncs = new FolderSyncs((folder) => new Promise((end, fail) => begun.push({ folder, end, fail })));
-  const ended: string[] = [];
+  const started: { folder: string; end: () => void; fail: (error: Error) => void }[] = [];
+  const syncs = new DirectorySyncs((folder) => new Promise((end, fail) => started.push({ folder, end, fail })));
+  const completed: string[] = [];
   const place = async (folder: string, name: string) => {
     syncs.sync(folder).then(
-      () => ended.push(name),
-      () => ended.push(`${name} failed`),
+      () => completed.push(name),
+      () => completed.push(`${name} failed`),
     );
     await settle();
   };
-  return { begun, ended, place };
+  return { begun: started, ended: completed, place };
 }
 
 test('files that arrive during a sync share the next sync', async () => {
-  const { begun, ended, place } = disk();
+  const { begun: started, ended: completed, place } = disk();
   for (const name of ['a', 'b', 'c']) await place('/d', name);
-  assert.is(begun.length, 1);
-  begun[0]?.end();
+  assert.is(started.length, 1);
+  started[0]?.end();
   await settle();
-  assert.equal(ended, ['a']);
-  begun[1]?.end();
+  assert.equal(completed, ['a']);
+  started[1]?.end();
   await settle();
-  assert.equal(ended, ['a', 'b', 'c']);
-  assert.is(begun.length, 2);
+  assert.equal(completed, ['a', 'b', 'c']);
+  assert.is(started.length, 2);
 });
 
 test('a failed sync affects neither other directories nor later files', async () => {
-  const { begun, ended, place } = disk();
+  const { begun: started, ended: completed, place } = disk();
   await place('/d', 'a');
   await place('/other', 'b');
   await place('/d', 'c');
-  begun[0]?.fail(new Error('EIO'));
+  started[0]?.fail(new Error('EIO'));
   await settle();
   assert.equal(
-    begun.map(({ folder }) => folder),
+    started.map(({ folder }) => folder),
     ['/d', '/other', '/d'],
   );
-  begun[2]?.end();
+  started[2]?.end();
   await settle();
-  assert.equal(ended, ['a failed', 'c']);
+  assert.equal(completed, ['a failed', 'c']);
 });
 
 test.run();

@@ -1,29 +1,29 @@
 // Makes new entries in a local directory durable. Concurrent callers share one fsync of the directory. They never join
 // an fsync that has already started, because it may have missed their entries.
 
-export class FolderSyncs {
-  readonly #sync: (folder: string) => Promise<void>;
+export class DirectorySyncs {
+  readonly #sync: (directory: string) => Promise<void>;
   /** The latest unfinished fsync of each directory, and whether it has started. */
   readonly #last = new Map<string, { readonly ended: Promise<void>; hasBegun: boolean }>();
 
-  constructor(sync: (folder: string) => Promise<void>) {
+  constructor(sync: (directory: string) => Promise<void>) {
     this.#sync = sync;
   }
 
   /** Resolves when an fsync of the directory that started after this call has completed. */
-  sync(folder: string): Promise<void> {
-    const before = this.#last.get(folder);
-    if (before?.hasBegun === false) return before.ended;
+  sync(directory: string): Promise<void> {
+    const previous = this.#last.get(directory);
+    if (previous?.hasBegun === false) return previous.ended;
     const begin = async (): Promise<void> => {
       next.hasBegun = true;
       try {
-        await this.#sync(folder);
+        await this.#sync(directory);
       } finally {
-        if (this.#last.get(folder) === next) this.#last.delete(folder);
+        if (this.#last.get(directory) === next) this.#last.delete(directory);
       }
     };
-    const next = { ended: (before?.ended ?? Promise.resolve()).then(begin, begin), hasBegun: false };
-    this.#last.set(folder, next);
+    const next = { ended: (previous?.ended ?? Promise.resolve()).then(begin, begin), hasBegun: false };
+    this.#last.set(directory, next);
     return next.ended;
   }
 }

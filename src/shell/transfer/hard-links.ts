@@ -4,41 +4,41 @@
 import type { Planned } from './carrier.ts';
 import type { TreeNode } from './tree-side.ts';
 
-interface First {
+interface FirstLink {
   readonly planned: Planned;
   /** `same`: the target already has the file. */
   readonly how: 'carried' | 'same';
   /** The number of names not seen yet. */
-  left: number;
+  remaining: number;
 }
 
 export class HardLinks {
-  readonly #firsts = new Map<string, First>();
+  readonly #firstLinks = new Map<string, FirstLink>();
   /** First names whose transfer failed. */
-  readonly #lost = new Set<string>();
+  readonly #failedPaths = new Set<string>();
 
   /** Returns the first name of a file that was already seen under another name. Call it once per name. */
-  firstOf(node: TreeNode): Pick<First, 'planned' | 'how'> | undefined {
+  firstOf(node: TreeNode): Pick<FirstLink, 'planned' | 'how'> | undefined {
     const key = keyOf(node);
-    const first = key === undefined ? undefined : this.#firsts.get(key);
+    const first = key === undefined ? undefined : this.#firstLinks.get(key);
     if (key === undefined || first === undefined) return undefined;
-    first.left -= 1;
+    first.remaining -= 1;
     // Drop finished entries, so that a tree with millions of hard links is not held in memory.
-    if (first.left === 0) this.#firsts.delete(key);
+    if (first.remaining === 0) this.#firstLinks.delete(key);
     return first;
   }
 
-  met(planned: Planned, how: First['how']): void {
+  recordFirst(planned: Planned, how: FirstLink['how']): void {
     const key = keyOf(planned.node);
-    if (key !== undefined) this.#firsts.set(key, { planned, how, left: planned.node.links - 1 });
+    if (key !== undefined) this.#firstLinks.set(key, { planned, how, remaining: planned.node.links - 1 });
   }
 
-  failed({ below, node }: Pick<Planned, 'below' | 'node'>): void {
-    if (keyOf(node) !== undefined) this.#lost.add(below);
+  recordFailure({ below, node }: Pick<Planned, 'below' | 'node'>): void {
+    if (keyOf(node) !== undefined) this.#failedPaths.add(below);
   }
 
-  hasArrived(below: string): boolean {
-    return !this.#lost.has(below);
+  wasTransferred(below: string): boolean {
+    return !this.#failedPaths.has(below);
   }
 }
 

@@ -7,18 +7,18 @@ import { joinPath } from '../../base/fs-path.ts';
 import type { Rng } from '../../base/rng.ts';
 import { errnoOf, guarded, makeLocalDirectory, removeLocal } from '../files/local-files.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';
-import type { DiskLabels } from './disk-labels.ts';
-import { dressPath, isDressed } from './local-attributes.ts';
+import type { LocalXattrs } from './disk-labels.ts';
+import { applyAttributesAt, attributesMatch } from './local-attributes.ts';
 import { LocalTree } from './local-tree.ts';
 import { partialPath } from './partial-file.ts';
 import { placeLink } from './place-link.ts';
 import { mustBeReplaceable } from './place-local.ts';
-import { s3Labels } from './s3/s3-labels.ts';
-import { lackingLabels } from './same-labels.ts';
+import { s3Xattrs } from './s3/s3-labels.ts';
+import { missingXattrs } from './same-labels.ts';
 
 export interface LocalMakerDeps {
   readonly rng: Rng;
-  readonly labels?: Pick<DiskLabels, 'write'>;
+  readonly labels?: Pick<LocalXattrs, 'write'>;
 }
 
 export class LocalMaker implements Maker {
@@ -27,7 +27,7 @@ export class LocalMaker implements Maker {
 
   /** `topLink`: whether the top may be a link to the directory that is meant. Close it at the end. */
   constructor(options: { readonly top: string; readonly topLink: 'follow' | 'refuse' }, deps: LocalMakerDeps) {
-    this.#tree = new LocalTree(options);
+    this.#tree = new LocalTree({ root: options.top, rootLink: options.topLink });
     this.#deps = deps;
   }
 
@@ -37,7 +37,7 @@ export class LocalMaker implements Maker {
 
   /** Works on this name of the tree, by a path that no link can bend. */
   at<T>(below: string, work: (path: string) => Promise<T>): Promise<T> {
-    return this.#tree.at(below, work);
+    return this.#tree.withPath(below, work);
   }
 
   close(): Promise<void> {
@@ -48,24 +48,24 @@ export class LocalMaker implements Maker {
     return this.#each(planned, onFailure, async ({ node }, path) => {
       if (node.kind !== 'symlink') return void (await makeLocalDirectory(path));
       await placeLink(path, node.target ?? '', this.#deps.rng);
-      await dressPath(path, node, 'symlink');
+      await applyAttributesAt(path, node, 'symlink');
     });
   }
 
   isDressed({ node, target }: Planned): boolean {
-    return target !== undefined && isDressed(target, node, node.kind === 'symlink' ? 'symlink' : 'other');
+    return target !== undefined && attributesMatch(target, node, node.kind === 'symlink' ? 'symlink' : 'other');
   }
 
   dress(planned: readonly Planned[], onFailure: OnFailure): Promise<void> {
     return this.#each(planned, onFailure, ({ below, node }, path) =>
-      dressPath(itself(path, { below, node }), node, node.kind === 'symlink' ? 'symlink' : 'other'),
+      applyAttributesAt(itself(path, { below, node }), node, node.kind === 'symlink' ? 'symlink' : 'other'),
     );
   }
 
   /** Names without a namespace of the system are the cluster's alone. */
   lacking({ node, target }: Planned): Labelled['labels'] {
     const namespaces = process.geteuid?.() === 0 ? /^(?:user|trusted|security)\./ : /^user\./;
-    return [...lackingLabels(node, target).filter(({ name }) => namespaces.test(name)), ...lackingLabels(node, target, s3Labels(node))];
+    return [...missingXattrs(node, target).filter(({ name }) => namespaces.test(name)), ...missingXattrs(node, target, s3Xattrs(node))];
   }
 
   async label(labelled: readonly Labelled[], onLost: OnLost): Promise<void> {
@@ -77,9 +77,9 @@ export class LocalMaker implements Maker {
           let lost = disk === undefined ? 'this transfer does not preserve them' : await disk.write(path, each);
           if (lost === 'Permission denied' && disk !== undefined) {
             // It is its owner's to write, though its mode forbids it.
-            await dressPath(path, { ...node, mode: node.mode | 0o200 }, 'other');
+            await applyAttributesAt(path, { ...node, mode: node.mode | 0o200 }, 'other');
             lost = await disk.write(path, each);
-            await dressPath(path, node, 'other');
+            await applyAttributesAt(path, node, 'other');
           }
           if (lost !== undefined) return onLost({ below, node }, lost);
         }

@@ -8,18 +8,21 @@ import { errnoOf } from '../files/local-files.ts';
 /** O_PATH of open(2), which Node.js does not export. The value is the same on all architectures that it supports. */
 const pathOnly = 0o10000000;
 
-export interface Place {
+export interface PathHandle {
   readonly handle: fs.FileHandle;
   /** Also valid in other processes, as long as the handle is open. */
   readonly path: string;
 }
 
-let looked: Promise<string | undefined> | undefined;
+let cachedDescriptors: Promise<string | undefined> | undefined;
 
 /** Returns undefined if the system has no O_PATH handles. */
-export async function openPlace(path: string, flags: number = constants.O_NOFOLLOW): Promise<Place | undefined> {
-  looked ??= findDescriptors();
-  const descriptors = await looked;
+export async function openPathHandle(
+  path: string,
+  flags: number = constants.O_NOFOLLOW,
+): Promise<PathHandle | undefined> {
+  cachedDescriptors ??= findDescriptors();
+  const descriptors = await cachedDescriptors;
   if (descriptors === undefined) return undefined;
   const handle = await fs.open(path, pathOnly | flags);
   return { handle, path: `${descriptors}/${handle.fd}` };

@@ -11,7 +11,7 @@ import { encodeUtf8 } from '../../base/utf8.ts';
 import type { FileSource } from '../../client/remote-files.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { checked, errnoOf, guarded, readFully } from '../files/local-files.ts';
-import { dress, type Worn } from './local-attributes.ts';
+import { applyAttributes, type PosixAttributes } from './local-attributes.ts';
 import { placeLocal, type Existing } from './place-local.ts';
 
 /** Room that the rest of a partial file's name takes at most. */
@@ -21,7 +21,7 @@ const digits = '0123456789abcdefghijklmnopqrstuvwxyz';
 /** Names of partial files that this process is writing: a folder may have several paths. */
 const underWay = new Set<string>();
 
-export interface PlaceOptions extends Worn {
+export interface PlaceOptions extends PosixAttributes {
   readonly bytes: number;
   readonly existing: Existing;
 }
@@ -86,7 +86,7 @@ export class PartialFile {
   async place({ bytes, existing, ...worn }: PlaceOptions): Promise<string> {
     return guarded(this.#target, async () => {
       if (bytes !== this.#bytes) await this.#handle.truncate(bytes);
-      await dress(this.#handle, worn);
+      await applyAttributes(this.#handle, worn);
       await this.#synced;
       await this.#handle.sync();
       const placed = await placeLocal(this.#path, this.#target, existing);

@@ -6,7 +6,7 @@ import { baseName } from '../../base/fs-path.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { quoteName } from '../failure.ts';
 import { errnoOf, findLocal, findLocalNow } from '../files/local-files.ts';
-import { FolderSyncs } from './folder-syncs.ts';
+import { DirectorySyncs } from './folder-syncs.ts';
 
 /**
  * `replace` writes over a file as cp does; `number` goes to `name(1).ext` when something has the name. `new`: nothing had it when the tree here was looked
@@ -14,7 +14,7 @@ import { FolderSyncs } from './folder-syncs.ts';
  */
 export type Existing = 'replace' | 'number' | 'new';
 
-const folderSyncs = new FolderSyncs(syncLocal);
+const folderSyncs = new DirectorySyncs(syncLocal);
 
 /** Returns the path that the file got. */
 export async function placeLocal(file: string, path: string, existing: Existing): Promise<string> {

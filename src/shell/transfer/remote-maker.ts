@@ -9,8 +9,8 @@ import { mustOk } from '../framework/base-command.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 import { isAbort, toFailure } from '../failure.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';
-import { restoredS3Labels } from './s3/s3-labels.ts';
-import { lackingLabels } from './same-labels.ts';
+import { restoredS3Xattrs } from './s3/s3-labels.ts';
+import { missingXattrs } from './same-labels.ts';
 import type { TreeNode } from './tree-side.ts';
 
 export interface RemoteMakerOptions {
@@ -64,7 +64,7 @@ export class RemoteMaker implements Maker {
   lacking({ node, target }: Planned): Labelled['labels'] {
     // Within the cluster files are copied with their S3 metadata, and a copy of a bucket does not take over its settings.
     const isFromDisk = node.version === undefined;
-    return [...lackingLabels(node, target), ...(isFromDisk ? restoredS3Labels(node, target) : [])];
+    return [...missingXattrs(node, target), ...(isFromDisk ? restoredS3Xattrs(node, target) : [])];
   }
 
   async label(labelled: readonly Labelled[], onLost: OnLost): Promise<void> {

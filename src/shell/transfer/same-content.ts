@@ -18,7 +18,7 @@ export async function hasContentOf(
   if ((await files.contentOf(source, signal)) === contentId) return true;
   const file = await files.open(remote.path, signal);
   return (
-    isCutOtherwise(file) &&
+    hasCustomChunkSize(file) &&
     file.node.contentId === contentId &&
     (await files.contentOf(source, signal, file)) === contentId
   );
@@ -30,9 +30,10 @@ export async function haveSameContent(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { below } = pair;
-  const ours = await sides.source.contentOf(below, pair.source, signal);
-  const theirs = await sides.target.contentOf(below, pair.target, signal);
-  if (ours === undefined || theirs === undefined || ours === theirs) return ours !== undefined && ours === theirs;
+  const sourceId = await sides.source.contentOf(below, pair.source, signal);
+  const targetId = await sides.target.contentOf(below, pair.target, signal);
+  if (sourceId === undefined || targetId === undefined || sourceId === targetId)
+    return sourceId !== undefined && sourceId === targetId;
   const source = await sides.source.open(below, signal);
   const target = await sides.target.open(below, signal);
   if (source !== undefined && target !== undefined) {
@@ -40,12 +41,16 @@ export async function haveSameContent(
     return (await firstDifference(comparedRemote(source, signal), comparedRemote(target, signal))) === undefined;
   }
   if (source !== undefined)
-    return isCutOtherwise(source) && (await sides.target.contentOf(below, pair.target, signal, source)) === ours;
+    return (
+      hasCustomChunkSize(source) && (await sides.target.contentOf(below, pair.target, signal, source)) === sourceId
+    );
   if (target !== undefined)
-    return isCutOtherwise(target) && (await sides.source.contentOf(below, pair.source, signal, target)) === theirs;
+    return (
+      hasCustomChunkSize(target) && (await sides.source.contentOf(below, pair.source, signal, target)) === targetId
+    );
   return false;
 }
 
-function isCutOtherwise({ chunkBytes }: RemoteFile): boolean {
+function hasCustomChunkSize({ chunkBytes }: RemoteFile): boolean {
   return chunkBytes !== undefined && chunkBytes !== limits.chunkBytesDefault;
 }

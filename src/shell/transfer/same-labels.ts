@@ -5,20 +5,20 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { type ExtendedAttribute, usersAttributes } from '../../model/extended-attribute.ts';
 import type { TreeNode } from './tree-side.ts';
 
-export function lackingLabels(
+export function missingXattrs(
   node: TreeNode,
   target: TreeNode | undefined,
-  wanted: readonly ExtendedAttribute[] = usersAttributes(node.extended) ?? [],
+  required: readonly ExtendedAttribute[] = usersAttributes(node.extended) ?? [],
 ): readonly ExtendedAttribute[] {
-  if (wanted.length === 0) return [];
-  const there = new Map(
+  if (required.length === 0) return [];
+  const existing = new Map(
     (target?.kind === node.kind ? target.extended : undefined)?.map(({ name, value }) => [name, value]),
   );
-  return wanted.filter(({ name, value }) => there.get(name) !== value);
+  return required.filter(({ name, value }) => existing.get(name) !== value);
 }
 
 /** Whether a file was rejected only because of its extended attributes. */
-export function isUnfitLabel(error: unknown): boolean {
+export function isXattrError(error: unknown): boolean {
   return (
     isOffshoreError(error, 'attributes-full') ||
     (isOffshoreError(error, 'invalid-name') && error.details['name'] === 'of an extended attribute')

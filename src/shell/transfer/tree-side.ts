@@ -13,7 +13,7 @@ import type { RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
 import { findLocal, findLocalNow, listLocal, openLocalSource, readLocalLink, realLocal } from '../files/local-files.ts';
-import type { DiskLabels } from './disk-labels.ts';
+import type { LocalXattrs } from './disk-labels.ts';
 import { isPartialName } from './partial-file.ts';
 
 export interface TreeNode {
@@ -100,7 +100,7 @@ export interface LocalSideDeps {
   /** A name that is not UTF-8 cannot be in the cluster: it is told, and passed over. */
   readonly onBadName: (path: string, error: OffshoreError) => Promise<void>;
   /** Absent where nobody asks for extended attributes. */
-  readonly labels?: Pick<DiskLabels, 'read'>;
+  readonly labels?: Pick<LocalXattrs, 'read'>;
   readonly topLink?: TopLink;
   /** With it, cached entries are read without threads. */
   readonly clock?: Clock;

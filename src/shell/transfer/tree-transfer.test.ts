@@ -14,10 +14,10 @@ const nodeOf = (kind: TreeNode['kind']): TreeNode => ({
   ...{ kind, bytes: 1, mode: 0o644, uid: 0, gid: 0, mtimeMs: 0, links: 1, ino: 1 },
 });
 
-/** Transfers a directory of `files` files while the trackers are down until `backMs`, and returns the totals. */
-async function transferDuringOutage(files: number, backMs: number): Promise<TreeTally> {
+/** Transfers a directory of `files` files while the trackers are down until `recoveryMs`, and returns the totals. */
+async function transferDuringOutage(files: number, recoveryMs: number): Promise<TreeTally> {
   const clock = new ManualClock();
-  const isDown = (): boolean => clock.monotonicMs() < backMs;
+  const isDown = (): boolean => clock.monotonicMs() < recoveryMs;
   const source: TreeSide = {
     pathOf: (below) => `/${below}`,
     top: async () => nodeOf('directory'),

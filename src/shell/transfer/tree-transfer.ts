@@ -126,10 +126,10 @@ export class TreeTransfer {
       const refused = new Set<string>();
       const wanted = names.filter(({ below }) => !this.#isUnmade(below));
       await this.#clearWay(wanted);
-      const usable = wanted.filter(({ twin }) => this.#hardLinks.hasArrived(twin));
+      const usable = wanted.filter(({ twin }) => this.#hardLinks.wasTransferred(twin));
       await maker.link(usable, async ({ below }) => void refused.add(below));
       for (const each of wanted) {
-        if (refused.has(each.below) || !this.#hardLinks.hasArrived(each.twin)) {
+        if (refused.has(each.below) || !this.#hardLinks.wasTransferred(each.twin)) {
           alone.push(each);
           continue;
         }
@@ -149,7 +149,7 @@ export class TreeTransfer {
 
   #carry(files: AsyncIterable<Planned> | readonly Planned[]): Promise<void> {
     const { retries, signal } = this.#options;
-    const promising = this.#common.promising(files, {
+    const promising = this.#common.filterViable(files, {
       failed: (file, error) => this.#hear({ kind: 'failed', file, error }),
       waitsMax: () => (this.#again.length < limits.transferBacklogMax ? 0 : retries), clock: this.#deps.clock, signal,
     });
@@ -186,7 +186,7 @@ export class TreeTransfer {
     await sleep(backoffMs(rest, this.#rounds, rng), clock, this.#options.signal);
     const before = this.tally.files;
     this.#rounds += 1;
-    this.#common.forget();
+    this.#common.reset();
     await this.#carry(files);
     if (this.tally.files > before) return;
     this.#rounds = this.#options.retries;
@@ -227,12 +227,12 @@ export class TreeTransfer {
     const verdict = await this.#compare(planned);
     const isNamed = first === undefined || (first.how === 'same' && isSameInode(first.planned.target, target));
     if (verdict === 'same' && isNamed) {
-      if (first === undefined) this.#hardLinks.met(planned, 'same');
+      if (first === undefined) this.#hardLinks.recordFirst(planned, 'same');
       if (first === undefined && (!maker.isDressed(planned) || maker.lacking(planned).length > 0)) this.#undressed.push(planned);
     } else if (verdict !== 'newer' && (target === undefined || target.kind === 'directory' || await report.mayReplace(maker.pathOf(planned.below)))) {
       const isKept = this.#options.existing === 'number' && target !== undefined;
       if (isKept && node.kind === 'symlink') return false;
-      if (first === undefined) this.#hardLinks.met(planned, 'carried');
+      if (first === undefined) this.#hardLinks.recordFirst(planned, 'carried');
       if (first === undefined || isKept || this.#options.mode === 'say') return true;
       this.#names.push({ ...planned, twin: first.planned.below });
       return false;
@@ -266,7 +266,7 @@ export class TreeTransfer {
       // Below a directory that could not be made everything fails, which is said once.
       if (this.#isUnmade(planned.below)) return;
       lost.add(planned.below);
-      this.#hardLinks.failed(planned);
+      this.#hardLinks.recordFailure(planned);
       if (planned.node.kind === 'directory') this.#unmade.push(planned.below);
       await this.#onFailure(planned, error);
     };
@@ -328,9 +328,9 @@ export class TreeTransfer {
     const { source, report } = this.#deps;
     const { below } = carried.file;
     if (carried.kind === 'failed') {
-      await this.#common.failed(carried.error, carried.file.node.bytes);
+      await this.#common.recordFailure(carried.error, carried.file.node.bytes);
       if (!mayPass(carried.error) || this.#rounds >= this.#options.retries || this.#again.length >= limits.transferBacklogMax) {
-        this.#hardLinks.failed(carried.file);
+        this.#hardLinks.recordFailure(carried.file);
         return this.#onFailure(carried.file, carried.error);
       }
       this.#again.push(carried.file);

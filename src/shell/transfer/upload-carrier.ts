@@ -8,9 +8,9 @@ import type { FileSource, Receipt, RemoteFiles, TransferProgress, TreeFile, Tree
 import { isAbort } from '../failure.ts';
 import type { ProgressView } from '../ui/progress.ts';
 import type { Carried, Carrier, Planned } from './carrier.ts';
-import { isElsewhereToo } from './elsewhere-too.ts';
+import { isLinkedTarget } from './elsewhere-too.ts';
 import { restoredChunkBytes } from './s3/s3-labels.ts';
-import { isUnfitLabel } from './same-labels.ts';
+import { isXattrError } from './same-labels.ts';
 import { partialPath } from './partial-file.ts';
 import { attributesOf, type RemoteMaker } from './remote-maker.ts';
 import type { TreeSide } from './tree-side.ts';
@@ -67,7 +67,7 @@ export class UploadCarrier implements Carrier {
   async #finish(file: Planned, outcome: TreeOutcome): Promise<Carried> {
     const { view, from, journals } = this.#deps;
     view.finish(outcome.path, outcome.ok ? { done: outcome.receipt.bytes, shared: outcome.receipt.bytesShared } : { done: 0, shared: 0 });
-    const unfit = !outcome.ok && isUnfitLabel(outcome.error);
+    const unfit = !outcome.ok && isXattrError(outcome.error);
     const placed = await this.#place(file, unfit ? await outcomeOf(outcome.path, this.#bare(file, outcome.path)) : outcome);
     if (!placed.ok) return { kind: 'failed', file, error: placed.error };
     const { receipt } = placed;
@@ -109,7 +109,7 @@ export class UploadCarrier implements Carrier {
     for await (const file of files) {
       try {
         const to = maker.pathOf(file.below);
-        const path = isElsewhereToo(file.target) ? partialPath(to, this.#deps.rng) : to;
+        const path = isLinkedTarget(file.target) ? partialPath(to, this.#deps.rng) : to;
         const source: FileSource = await this.#deps.journals.source(this.#deps.from.pathOf(file.below));
         underWay.set(path, file);
         const labels = this.labels === 'carried' ? maker.lacking({ below: file.below, node: file.node }) : [];

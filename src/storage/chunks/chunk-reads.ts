@@ -59,7 +59,7 @@ export class ChunkReads {
     const blocks = reader.bodyNow(row, range) ?? await reader.body(row, range, 'mostly-once');
     if (blocks === undefined) return undefined;
     const pages = Buffer.from(blocks);
-    chunkBuffers.giveBack(blocks);
+    chunkBuffers.release(blocks);
     return pages;
   }
 

@@ -11,9 +11,9 @@ import type { IndexChange } from './index-change.ts';
 
 export class DeferredRows {
   /** All deferred changes, merged into one. */
-  #sum: IndexChange | undefined;
+  #merged: IndexChange | undefined;
   #changes = 0;
-  /** The chunks of `#sum`, encoded by the first scan that needed them. */
+  /** The chunks of `#merged`, encoded by the first scan that needed them. */
   #entries: readonly KvEntry[] | undefined;
 
   /** Returns false if the change must be written now. */
@@ -25,20 +25,20 @@ export class DeferredRows {
     if (!isSmall || !hasOnlyChunks || this.#changes + change.rows > limits.deferredIndexRowsMax) return false;
     this.#changes += change.rows;
     this.#entries = undefined;
-    this.#sum ??= change;
-    for (const [name, chunk] of change.chunks) this.#sum.chunks.set(name, chunk);
-    for (const [name, slice] of change.slices) this.#sum.slices.set(name, slice);
-    for (const [slot, segment] of change.segments) this.#sum.segments.set(slot, segment);
+    this.#merged ??= change;
+    for (const [name, chunk] of change.chunks) this.#merged.chunks.set(name, chunk);
+    for (const [name, slice] of change.slices) this.#merged.slices.set(name, slice);
+    for (const [slot, segment] of change.segments) this.#merged.segments.set(slot, segment);
     return true;
   }
 
   get(key: ChunkKey): ChunkRow | undefined {
-    return this.#sum?.chunks.get(keyText(key))?.value;
+    return this.#merged?.chunks.get(keyText(key))?.value;
   }
 
   /** The chunks in the range, unordered. */
   within({ from, to }: KvRange): readonly KvEntry[] {
-    this.#entries ??= [...(this.#sum?.chunks.values() ?? [])].flatMap(({ name, value }) =>
+    this.#entries ??= [...(this.#merged?.chunks.values() ?? [])].flatMap(({ name, value }) =>
       value === undefined ? [] : [{ key: rowKey('chunk', name), value: encodeChunkRow(value) }],
     );
     return this.#entries.filter(
@@ -48,7 +48,7 @@ export class DeferredRows {
   }
 
   writes(): readonly KvWrite[] {
-    return this.#sum?.writes() ?? [];
+    return this.#merged?.writes() ?? [];
   }
 }
 

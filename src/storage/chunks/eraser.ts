@@ -7,11 +7,11 @@ import type { QuarantineRow } from './core/index-codec.ts';
 import { segmentPath } from './segment-pool.ts';
 
 export class Eraser {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #io: FileIo;
 
   constructor(options: { readonly folder: string }, deps: { readonly io: FileIo }) {
-    this.#folder = options.folder;
+    this.#directory = options.folder;
     this.#io = deps.io;
   }
 
@@ -21,7 +21,7 @@ export class Eraser {
    */
   async erase(rows: readonly QuarantineRow[]): Promise<void> {
     for (const slot of new Set(rows.map(({ at }) => at.slot))) {
-      const handle = await this.#io.open(segmentPath(this.#folder, slot), 'update');
+      const handle = await this.#io.open(segmentPath(this.#directory, slot), 'update');
       try {
         for (const row of rows) {
           if (row.at.slot !== slot) continue;

@@ -8,8 +8,8 @@ import { SegmentReader } from './segment-reader.ts';
 
 test('a large read bypasses the page cache unless it is repeated soon, and a small read never does', async () => {
   let caching = '';
-  const read = async (_offset: number, _length: number, asked: string) => {
-    caching = asked;
+  const read = async (_offset: number, _length: number, requested: string) => {
+    caching = requested;
     return new Uint8Array(0);
   };
   const reader = new SegmentReader({ folder: '/store' }, { io: { open: async () => ({ read }) } as unknown as FileIo });
@@ -17,7 +17,7 @@ test('a large read bypasses the page cache unless it is repeated soon, and a sma
     reader.bytes(1, offset, length).then(() => caching);
 
   assert.equal([await cachingOf(0, 4096), await cachingOf(0), await cachingOf(0)], ['cache', 'bypass', 'cache']);
-  for (let other = 1; other <= limits.directReadsRemembered; other += 1) assert.is(await cachingOf(other), 'bypass');
+  for (let other = 1; other <= limits.directReadsTrackedMax; other += 1) assert.is(await cachingOf(other), 'bypass');
   assert.is(await cachingOf(0), 'bypass');
 });
 

@@ -34,7 +34,7 @@ export class SegmentReader {
   /** In order of last use, oldest first. */
   readonly #open = new Map<number, OpenFile>();
   /** Where long reads began. */
-  readonly #readOnce = new LruCache<string, true>(limits.directReadsRemembered);
+  readonly #readOnce = new LruCache<string, true>(limits.directReadsTrackedMax);
   #closed = false;
 
   constructor(options: { readonly folder: string }, deps: { readonly io: FileIo }) {

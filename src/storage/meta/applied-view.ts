@@ -16,10 +16,10 @@ export interface AppliedRows extends Rows {
 const needsPin = new Error('The query must run on a pinned state');
 
 /** Returns undefined if the query must run on a pinned state, even if the query caught the error that signals this. */
-export async function tryOnApplied<Answer>(
+export async function tryOnApplied<Result>(
   rows: AppliedRows,
-  query: (view: PinnedView, pin: KvPin) => Promise<Answer>,
-): Promise<{ readonly answer: Answer } | undefined> {
+  query: (view: PinnedView, pin: KvPin) => Promise<Result>,
+): Promise<{ readonly result: Result } | undefined> {
   const index = rows.index();
   if (index === undefined) return undefined;
   let isValid = true;
@@ -30,11 +30,11 @@ export async function tryOnApplied<Answer>(
   const reject = async (): Promise<never> => abort();
   const get: Rows['get'] = (table, name) => (isValid && rows.index() === index ? rows.get(table, name) : abort());
   try {
-    const answer = await query(
+    const result = await query(
       { index, get, getMany: reject, scan: reject, count: reject },
       { get: abort, getMany: reject, page: reject, release: reject },
     );
-    return isValid ? { answer } : undefined;
+    return isValid ? { result } : undefined;
   } catch (error) {
     if (isValid) throw error;
     return undefined;

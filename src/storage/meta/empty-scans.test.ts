@@ -18,13 +18,13 @@ const keyOf = (table: { readonly number: number }): Key => `${heads[table.number
 test('a range is cached as empty until its table changes', () => {
   const scans = new EmptyScans(at(5));
   scans.add(feedTable.number, 'a', at(5));
-  scans.note([keyOf(changeTable)], at(6));
+  scans.record([keyOf(changeTable)], at(6));
   assert.is(scans.has(feedTable.number, 'a', at(5)), true);
   assert.is(scans.has(feedTable.number, 'a', at(6)), true);
   assert.is(scans.has(feedTable.number, 'b', at(6)), false);
   assert.is(scans.has(changeTable.number, 'a', at(6)), false);
 
-  scans.note([keyOf(feedTable)], at(7));
+  scans.record([keyOf(feedTable)], at(7));
   assert.is(scans.has(feedTable.number, 'a', at(7)), false);
   scans.add(feedTable.number, 'a', at(7));
   assert.is(scans.has(feedTable.number, 'a', at(7)), true);
@@ -39,7 +39,7 @@ test('the cache misses for a view that is newer than the cache or older than the
 
 test('a scan of an older view is ignored if the table has changed since', () => {
   const scans = new EmptyScans(at(5));
-  scans.note([keyOf(feedTable)], at(6));
+  scans.record([keyOf(feedTable)], at(6));
   scans.add(feedTable.number, 'a', at(5));
   assert.is(scans.has(feedTable.number, 'a', at(6)), false);
 });

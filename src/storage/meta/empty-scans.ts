@@ -12,16 +12,16 @@ export class EmptyScans {
   readonly #changedAt = new Float64Array(tablesMax);
   /** By range: the index at which it was found empty. */
   readonly #foundAt = new LruCache<string, LogIndex>(limits.emptyScansMax);
-  #notedThrough: LogIndex;
+  #recordedThrough: LogIndex;
 
   constructor(index: LogIndex) {
-    this.#notedThrough = index;
+    this.#recordedThrough = index;
   }
 
   /** Records that these rows were changed by the entries up to `index`. */
-  note(keys: readonly Key[], index: LogIndex): void {
+  record(keys: readonly Key[], index: LogIndex): void {
     for (const key of keys) this.#changedAt[key.charCodeAt(tableAt)] = index;
-    this.#notedThrough = index;
+    this.#recordedThrough = index;
   }
 
   /**
@@ -31,7 +31,7 @@ export class EmptyScans {
   has(table: number, range: string, at: LogIndex): boolean {
     const foundAt = this.#foundAt.peek(`${table} ${range}`);
     return (
-      foundAt !== undefined && foundAt <= at && at <= this.#notedThrough && (this.#changedAt[table] ?? 0) <= foundAt
+      foundAt !== undefined && foundAt <= at && at <= this.#recordedThrough && (this.#changedAt[table] ?? 0) <= foundAt
     );
   }
 

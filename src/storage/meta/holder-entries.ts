@@ -13,7 +13,7 @@ const noChange = '';
 export class HolderEntries {
   readonly #holders = new LruCache<LogIndex, string>(limits.holderEntriesMax);
 
-  note(index: LogIndex, commands: readonly Command[]): void {
+  record(index: LogIndex, commands: readonly Command[]): void {
     const [command] = commands;
     if (commands.length !== 1 || command?.kind !== 'batch' || command.holder === undefined) return;
     const changes = command.operations.filter(({ kind }) => kind !== 'journal' && kind !== 'renew-lease');
@@ -25,7 +25,7 @@ export class HolderEntries {
    * The last index up to which only `holder` has made changes since `after`. Without a holder, the last index up to
    * which nothing has changed.
    */
-  lastInRow(holder: string | undefined, after: LogIndex): LogIndex {
+  lastConsecutive(holder: string | undefined, after: LogIndex): LogIndex {
     const isSkipped = (by: string | undefined): boolean => by !== undefined && (by === noChange || by === holder);
     let last = after;
     while (isSkipped(this.#holders.peek((last + 1) as LogIndex))) last = (last + 1) as LogIndex;

@@ -181,7 +181,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     // Other commands are followed by steps outside the state, such as removing a secret's file, which must not get ahead of it.
     const mayWait = write === 'later' && entries.every((entry) => entry?.commands.every(({ kind }) => kind === 'batch') === true);
     await this.#commit(draft, progress, mayWait ? 'later' : 'now');
-    for (const [i, { index }] of group.entries()) this.holderEntries.note(index, entries[i]?.commands ?? []);
+    for (const [i, { index }] of group.entries()) this.holderEntries.record(index, entries[i]?.commands ?? []);
     this.#count(entries);
     this.#isApplying = false;
     return results;
@@ -221,7 +221,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   }
 
   #mayKeep(draft: Draft): boolean {
-    return draft.bytesHeld <= Math.min(limits.spareDraftBytesMax, this.#options.cacheBytes);
+    return draft.bytesHeld <= Math.min(limits.reusedDraftBytesMax, this.#options.cacheBytes);
   }
 
   /** Continues `begun`, which covers the first entries of the group. */
@@ -272,7 +272,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   async #commit(draft: Draft, progress: StateProgress, write: StateWrite): Promise<void> {
     const writes: KvWrite[] = [];
     const changes = draft.changes();
-    const waits = write === 'later' && this.#unwritten.count + changes.length <= limits.unwrittenRowsMax;
+    const waits = write === 'later' && this.#unwritten.count + changes.length <= limits.dirtyRowsMax;
     for (const change of changes) {
       this.#hash.note(change);
       if (waits) this.#unwritten.set(change);
@@ -285,9 +285,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     }
     for (const change of changes) this.#cache.learn(change.key, change.after ?? null);
     const leaseChanges = this.changeCounts.of([treeLeasesFact]);
-    for (const { key } of changes) this.changeCounts.note(key);
+    for (const { key } of changes) this.changeCounts.record(key);
     if (this.changeCounts.of([treeLeasesFact]) !== leaseChanges) this.#treeLeases = draft.get(treeLeasesFact, 'only') ?? [];
-    this.#emptyScans.note(changes.map(({ key }) => key), progress.index);
+    this.#emptyScans.record(changes.map(({ key }) => key), progress.index);
     this.#progress = progress;
     this.#marks.push({ index: progress.index, hash: this.#hash.total() });
     if (this.#marks.length > limits.stateMarksMax) this.#marks.shift();

@@ -25,7 +25,7 @@ test('an empty value, a removed row and an unknown row differ', () => {
   rows.set(keys[0], new Uint8Array(0));
   rows.set(keys[1], null);
   rows.set(keys[2], null);
-  rows.forget(keys[2]);
+  rows.delete(keys[2]);
   assert.equal(
     keys.map((key) => rows.get(key)),
     [new Uint8Array(0), null, undefined],

@@ -7,7 +7,7 @@ import { type Key, tableAt, tablesMax } from './core/records/key.ts';
 const noRow = -1;
 /** Each value is prefixed with its length. */
 const lengthBytes = 4;
-const firstBytes = 4096;
+const initialBytes = 4096;
 
 export class PackedRows {
   #memory = new Uint8Array(0);
@@ -16,36 +16,36 @@ export class PackedRows {
    * One map per table, because a lookup in a large map causes several CPU cache misses, and most tables have few rows
    * here.
    */
-  readonly #places = new Array<Map<Key, number> | undefined>(tablesMax).fill(undefined);
+  readonly #offsets = new Array<Map<Key, number> | undefined>(tablesMax).fill(undefined);
 
   get count(): number {
-    return this.#places.reduce((sum, places) => sum + (places?.size ?? 0), 0);
+    return this.#offsets.reduce((sum, offsets) => sum + (offsets?.size ?? 0), 0);
   }
 
   has(key: Key): boolean {
-    return this.#places[key.charCodeAt(tableAt)]?.has(key) === true;
+    return this.#offsets[key.charCodeAt(tableAt)]?.has(key) === true;
   }
 
   /** Returns `null` if the row is known not to exist, and `undefined` if it is unknown here. */
   get(key: Key): Uint8Array | null | undefined {
-    const at = this.#places[key.charCodeAt(tableAt)]?.get(key);
+    const at = this.#offsets[key.charCodeAt(tableAt)]?.get(key);
     return at === undefined ? undefined : this.#valueAt(at);
   }
 
   /** Copies the value. */
   set(key: Key, value: Uint8Array | null): void {
     const table = key.charCodeAt(tableAt);
-    const places = this.#places[table] ?? new Map<Key, number>();
-    this.#places[table] = places;
-    places.set(key, value === null ? noRow : this.#append(value));
+    const offsets = this.#offsets[table] ?? new Map<Key, number>();
+    this.#offsets[table] = offsets;
+    offsets.set(key, value === null ? noRow : this.#append(value));
   }
 
-  forget(key: Key): void {
-    this.#places[key.charCodeAt(tableAt)]?.delete(key);
+  delete(key: Key): void {
+    this.#offsets[key.charCodeAt(tableAt)]?.delete(key);
   }
 
   forEach(visit: (key: Key, value: Uint8Array | null) => void): void {
-    for (const places of this.#places) places?.forEach((at, key) => void visit(key, this.#valueAt(at)));
+    for (const offsets of this.#offsets) offsets?.forEach((at, key) => void visit(key, this.#valueAt(at)));
   }
 
   #valueAt(at: number): Uint8Array | null {
@@ -57,7 +57,7 @@ export class PackedRows {
     const at = this.#end;
     this.#end += lengthBytes + value.length;
     if (this.#end > this.#memory.length) {
-      const larger = new Uint8Array(Math.max(firstBytes, 2 * this.#end));
+      const larger = new Uint8Array(Math.max(initialBytes, 2 * this.#end));
       larger.set(this.#memory);
       this.#memory = larger;
     }

@@ -22,7 +22,7 @@ import type { BatchCommand, KeptVersion, RemovedTree } from './core/command.ts';
 import type { ClassPage } from './core/records/records-content.ts';
 import type { ContentNumber } from './core/records/records-names.ts';
 import type { ShareKey } from './core/shares.ts';
-import { type Reach, treesReached } from './core/leases/tree-reach.ts';
+import { type Footprint, treesReached } from './core/leases/tree-reach.ts';
 import type { TrimPage } from './query-feed.ts';
 import type {
   ChangesPage, ClusterFacts, CondemnableChunk, ContentMatch, DigestRequest, FileManifest, FileTarget, Listing, ListPage, ManifestRange,
@@ -36,11 +36,11 @@ import * as history from './query-history.ts';
 import * as kept from './query-kept.ts';
 import * as names from './query-names.ts';
 import { locks, locksDue } from './query-locks.ts';
-import { isBoundedBelow, leasesDue } from './query-leases.ts';
+import { hasQuotaBelow, leasesDue } from './query-leases.ts';
 import { quotas } from './query-quotas.ts';
 import { outOfTurn, type OutOfTurn, type OutOfTurnPlaces, retentions, retentionState } from './query-retention.ts';
-import { type Thinnable, thinnable, type ThinningPlaces } from './query-thinning.ts';
-import { type Yieldable, yieldable } from './query-yieldable.ts';
+import { type Thinnable, thinnable, type ThinningCursors } from './query-thinning.ts';
+import { type ReclaimableHistory, reclaimableHistory } from './query-yieldable.ts';
 import { watched, type WatchRequest } from './query-watch.ts';
 import * as past from './query-past.ts';
 import { type AppliedRows, tryOnApplied } from './applied-view.ts';
@@ -112,7 +112,7 @@ export class MetaQueries {
     if (this.#applied?.hasUnwritten() !== true) return read(this);
     const on = (view: PinnedView, pin: KvPin): MetaQueries =>
       new MetaQueries(this.#options, { views: { read: async (query) => query(view, pin) }, sha256: this.#sha256, clock: this.#clock });
-    return tryOnApplied(this.#applied, (view, pin) => read(on(view, pin))).then((tried) => (tried === undefined ? read(this) : tried.answer));
+    return tryOnApplied(this.#applied, (view, pin) => read(on(view, pin))).then((tried) => (tried === undefined ? read(this) : tried.result));
   }
 
   /** For queries of other files. `tryOut` runs a batch on the same state and writes nothing. */
@@ -187,7 +187,7 @@ export class MetaQueries {
   }
 
   /** Trees among those with these tops that a client comes into that looks there. */
-  treesReached(reach: Reach, tops: ReadonlySet<Ino>): Promise<readonly Ino[]> {
+  treesReached(reach: Footprint, tops: ReadonlySet<Ino>): Promise<readonly Ino[]> {
     return this.#at((view) => Promise.resolve([...treesReached(view, reach, tops)]));
   }
 
@@ -198,7 +198,7 @@ export class MetaQueries {
 
   /** Whether a directory below this one has a quota, as far as `limits.leaseQuotasMax` of them tell. */
   isBoundedBelow(top: Ino): Promise<boolean> {
-    return this.#at((view) => isBoundedBelow(view, top));
+    return this.#at((view) => hasQuotaBelow(view, top));
   }
 
   totals(): Promise<Totals> {
@@ -309,13 +309,13 @@ export class MetaQueries {
   }
 
   /** Versions that are too many for their age, from where the last look ended. */
-  thinnable(places: ThinningPlaces | undefined, now?: ClusterAge): Promise<Thinnable> {
+  thinnable(places: ThinningCursors | undefined, now?: ClusterAge): Promise<Thinnable> {
     return this.#at((view) => thinnable(view, places, now));
   }
 
   /** The oldest changes whose history gives way to new files, from where the last look ended. */
-  yieldable(after: string | undefined, limit: number, now?: ClusterAge): Promise<Yieldable> {
-    return this.#at((view) => yieldable(view, after, { limit, now }));
+  yieldable(after: string | undefined, limit: number, now?: ClusterAge): Promise<ReclaimableHistory> {
+    return this.#at((view) => reclaimableHistory(view, after, { limit, now }));
   }
 
   collection(asOf?: Moment, stuck?: ReadonlySet<PageId>): Promise<Collection> {
@@ -344,7 +344,7 @@ export class MetaQueries {
 
   /** Bundles of which less than half is in use, from where the last look ended. */
   emptyingBundles(after: string | undefined, inUseMax: number): Promise<bundles.BundlePage> {
-    return this.#at((view) => bundles.emptyingBundles(view, after, inUseMax));
+    return this.#at((view) => bundles.sparseBundles(view, after, inUseMax));
   }
 
   filesOfBundle(name: ClassPage): Promise<readonly bundles.SmallFile[]> {
@@ -353,7 +353,7 @@ export class MetaQueries {
 
   /** Small files with chunks of their own, among contents with neighbouring numbers (`core/content/bundles.ts`). */
   lonelyFiles(span: number): Promise<readonly bundles.SmallFile[]> {
-    return this.#at((view) => bundles.lonelyFiles(view, span));
+    return this.#at((view) => bundles.unbundledFiles(view, span));
   }
 
   nextContent(): Promise<ContentNumber> {

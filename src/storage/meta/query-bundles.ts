@@ -60,16 +60,16 @@ export async function bundlesDue(
   const { dropChunksBefore: marked } = view.get(collectionFact, 'only') ?? noCollection;
   if (marked.index > 0) {
     const bundles = [
-      ...(await since(view, 'for-good', marked.age, limit)),
-      ...(await since(view, 'aged', marked.age, limit)),
+      ...(await bundlesWithGaps(view, 'for-good', marked.age, limit)),
+      ...(await bundlesWithGaps(view, 'aged', marked.age, limit)),
     ];
     if (bundles.length > 0) return bundles;
   }
   const { collectGraceMs } = view.get(settingsFact, 'only') ?? defaultSettings;
-  return since(view, 'for-good', age - collectGraceMs, limit);
+  return bundlesWithGaps(view, 'for-good', age - collectGraceMs, limit);
 }
 
-async function since(
+async function bundlesWithGaps(
   view: PinnedView,
   why: Gap['why'],
   youngest: number,
@@ -86,7 +86,7 @@ function gapIn(body: string): ClassPage {
 }
 
 /** Scans one page of the bundles that have lost files, and returns those whose used fraction is below `inUseMax`. */
-export async function emptyingBundles(
+export async function sparseBundles(
   view: PinnedView,
   after: string | undefined,
   inUseMax: number,
@@ -124,7 +124,7 @@ export async function filesOfBundle(view: PinnedView, name: ClassPage): Promise<
 }
 
 /** The small files of one span that have an unshared chunk of their own. */
-export async function lonelyFiles(view: PinnedView, span: number): Promise<readonly SmallFile[]> {
+export async function unbundledFiles(view: PinnedView, span: number): Promise<readonly SmallFile[]> {
   const found = (await contentsIn(view, span)).flatMap(({ body, row }) => {
     const page = row.kind === 'pages' && row.pages.length === 1 ? row.pages[0] : undefined;
     return row.kind !== 'pages' || page === undefined
@@ -162,7 +162,7 @@ export async function filesToMerge(
   const found = [];
   for (const files of bundles.values()) {
     const name = mustExist(files[0], 'a bundle was found by a file');
-    const bundle = { chunk: bundleOf(view, name), isSpoiled: await isSpoiled(view, name) };
+    const bundle = { chunk: bundleOf(view, name), isSpoiled: await hasOrphanedBytes(view, name) };
     // A bundle with many files does not count as small, or a span of tiny files would be merged forever.
     const isSmall = bundle.chunk.bytes < limits.bundleSmallBytes && files.length < limits.bundleFilesMax / 2;
     if (isSmall || bundle.isSpoiled) found.push(...files.map((file) => ({ ...file, ...bundle })));
@@ -171,7 +171,7 @@ export async function filesToMerge(
 }
 
 /** Whether the bundle contains unreferenced bytes although it has lost no file. */
-async function isSpoiled(view: PinnedView, name: ClassPage): Promise<boolean> {
+async function hasOrphanedBytes(view: PinnedView, name: ClassPage): Promise<boolean> {
   const { gap, bytes = 0 } = view.get(pageCountTable, name) ?? {};
   return gap === undefined && (await bytesInUse(view, name)) < bytes;
 }

@@ -4,9 +4,9 @@
 import type { ClusterAge, Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { readU64, u64 } from './core/records/key.ts';
-import { endOf, isSealed, treeLeasesFact } from './core/records/records-leases.ts';
+import { leaseExpiryOf, isSealed, treeLeasesFact } from './core/records/records-leases.ts';
 import { direntTable, quotaTable, standingTable } from './core/records/records-names.ts';
-import { above } from './core/leases/tree-reach.ts';
+import { selfAndAncestors } from './core/leases/tree-reach.ts';
 import { rowsOf } from './held/rows-of.ts';
 import { clockOf, type PinnedView } from './pinned-view.ts';
 
@@ -14,7 +14,7 @@ import { clockOf, type PinnedView } from './pinned-view.ts';
 export function leasesDue(view: PinnedView, now: ClusterAge = clockOf(view)): readonly Ino[] {
   const leases = view.get(treeLeasesFact, 'only') ?? [];
   return leases
-    .filter((lease) => !isSealed(lease) && endOf(lease) + limits.treeSilenceMsMax <= now)
+    .filter((lease) => !isSealed(lease) && leaseExpiryOf(lease) + limits.treeSilenceMsMax <= now)
     .map(({ top }) => top);
 }
 
@@ -22,12 +22,12 @@ export function leasesDue(view: PinnedView, now: ClusterAge = clockOf(view)): re
  * Whether there is a quota at or below `top`. Scans the quotas or, if there are many, the tree. Also returns true if
  * both are too large to scan.
  */
-export async function isBoundedBelow(view: PinnedView, top: Ino): Promise<boolean> {
+export async function hasQuotaBelow(view: PinnedView, root: Ino): Promise<boolean> {
   const rows = await view.scan(quotaTable, {}, limits.leaseQuotasMax);
   if (rows.length < limits.leaseQuotasMax)
-    return rows.some(({ body }) => [...above(view, readU64(body, 0) as Ino)].includes(top));
-  if ((view.get(standingTable, top)?.tally?.treeInodes ?? 0) > limits.leaseTreeNodesMax) return true;
-  const directories = [top];
+    return rows.some(({ body }) => [...selfAndAncestors(view, readU64(body, 0) as Ino)].includes(root));
+  if ((view.get(standingTable, root)?.tally?.treeInodes ?? 0) > limits.leaseTreeNodesMax) return true;
+  const directories = [root];
   for (const directory of directories) {
     if (view.get(quotaTable, directory) !== undefined) return true;
     for await (const { row } of rowsOf(view, direntTable, { from: u64(directory), to: u64(directory + 1) }))

@@ -23,7 +23,7 @@ import { bodyBehind, clockOf, mustBeFounded, type PinnedView, type ScannedRow, t
 import { treesOf } from './query-history.ts';
 import { pathOf } from './query-names.ts';
 import { above } from './query-quotas.ts';
-import { once } from './read-once.ts';
+import { memoizeRows } from './read-once.ts';
 
 /** All of them, by inode, at most a page; with a path those that may matter for what is there, the nearest first. */
 export async function retentions(view: PinnedView, path: string | undefined): Promise<Retentions> {
@@ -74,7 +74,7 @@ export interface OutOfTurn {
  * means for the versions below. Only a large tree takes several looks, one after the other.
  */
 export async function outOfTurn(view: PinnedView, places: OutOfTurnPlaces, age: ClusterAge = clockOf(view)): Promise<OutOfTurn> {
-  const rows = once(view);
+  const rows = memoizeRows(view);
   const judgement = { settings: view.get(settingsFact, 'only') ?? defaultSettings, age, level: view.get(foundedFact, 'only')?.level ?? firstLevel };
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
   const changes = await pageOf(view, changeTable, { to: u64(prunedThrough + 1) }, places.changes);

@@ -18,21 +18,21 @@ import {
 } from './core/records/records-names.ts';
 import type { Judgement, ReplacedFile } from './core/retention/retention.ts';
 import { defaultSettings } from './core/settings.ts';
-import { type BriefFile, isBrief, isPassing } from './core/history/thinning.ts';
+import { type TransientFile, isTransientFile, isTransientVersion } from './core/history/thinning.ts';
 import { below, endOf } from './past-view.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 
 /** The cursor of each step of a rule. Cursors are not valid for another rule. */
-export interface ThinningPlaces {
+export interface ThinningCursors {
   readonly rule: string;
   readonly after: readonly (string | undefined)[];
 }
 
 export interface Thinnable {
   readonly versions: readonly ReplacedFile[];
-  readonly files: readonly BriefFile[];
+  readonly files: readonly TransientFile[];
   /** The cursors for the next query, once these versions and files have been thinned. */
-  readonly next: ThinningPlaces;
+  readonly next: ThinningCursors;
   readonly rest: 'none' | 'maybe-more';
   /** The cluster age at which the next change becomes old enough for a step. */
   readonly dueAge?: number;
@@ -40,27 +40,27 @@ export interface Thinnable {
 
 export async function thinnable(
   view: PinnedView,
-  places: ThinningPlaces | undefined,
+  cursors: ThinningCursors | undefined,
   age: ClusterAge = clockOf(view),
 ): Promise<Thinnable> {
   mustBeFounded(view);
   const settings = view.get(settingsFact, 'only') ?? defaultSettings;
   const rule = settings.historyThinning;
   const steps = (view.get(foundedFact, 'only')?.level ?? 1) < 2 ? [] : (parseThinning(rule) ?? []);
-  const known = places?.rule === rule ? places.after : [];
+  const positions = cursors?.rule === rule ? cursors.after : [];
   const versions: ReplacedFile[] = [];
-  const files: BriefFile[] = [];
+  const files: TransientFile[] = [];
   const after: (string | undefined)[] = [];
   const dueAges: number[] = [];
   let rest: Thinnable['rest'] = 'none';
   for (const [i, step] of steps.entries()) {
-    const page = await changesOf(view, { after: known[i], step, age });
+    const page = await changesOf(view, { after: positions[i], step, age });
     for (const { change, row } of page.changes) {
       const found = await replacedBy(view, change, row, { settings, age });
       versions.push(...found.versions);
       files.push(...found.files);
     }
-    after.push(page.last ?? known[i]);
+    after.push(page.last ?? positions[i]);
     if (page.dueAge !== undefined) dueAges.push(page.dueAge);
     if (page.changes.length === limits.thinPageMax) rest = 'maybe-more';
   }
@@ -68,7 +68,7 @@ export async function thinnable(
   return { versions, files, next: { rule, after }, rest, ...due };
 }
 
-interface ChangesPage {
+interface DueChangesPage {
   readonly changes: readonly { readonly change: Since; readonly row: ChangeRow }[];
   readonly last?: string;
   /** The cluster age at which the following change becomes old enough too. */
@@ -79,7 +79,7 @@ interface ChangesPage {
 async function changesOf(
   view: PinnedView,
   { after, step, age }: { readonly after: string | undefined; readonly step: ThinningStep; readonly age: ClusterAge },
-): Promise<ChangesPage> {
+): Promise<DueChangesPage> {
   const from = after === undefined ? '' : bodyBehind(after);
   // Usually nothing is due, and reading one row is enough to find that out.
   const isDue = (row: ChangeRow): boolean => row.age + step.afterMs <= age;
@@ -102,29 +102,29 @@ async function replacedBy(
   view: PinnedView,
   change: Since,
   row: ChangeRow,
-  judgement: Judgement,
+  policy: Judgement,
 ): Promise<Pick<Thinnable, 'versions' | 'files'>> {
   const versions: ReplacedFile[] = [];
-  const files: BriefFile[] = [];
+  const files: TransientFile[] = [];
   for (const of of row.records) {
     const stored = view.get(historyTable, { of, until: change });
     if (stored === undefined) continue;
     if (of.kind === 'inode') {
       const version = { ino: of.ino, until: change };
-      if (isPassing(view, version, inodeTable.decode(stored), judgement)) versions.push(version);
+      if (isTransientVersion(view, version, inodeTable.decode(stored), policy)) versions.push(version);
       continue;
     }
     const { ino } = direntTable.decode(stored);
     const inode = view.get(inodeTable, ino);
     if (inode?.kind !== 'file' || view.get(detachedTable, { since: change, ino }) === undefined) continue;
-    const file = { since: change, ino, ...(await nextEnd(view, of, change)) };
-    if (isBrief(view, file, inode, judgement)) files.push(file);
+    const file = { since: change, ino, ...(await nextRemoval(view, of, change)) };
+    if (isTransientFile(view, file, inode, policy)) files.push(file);
   }
   return { versions, files };
 }
 
 /** The next change after `change` that removed or replaced the name. Empty if there has been none. */
-async function nextEnd(view: PinnedView, name: DirentName, change: Since): Promise<Pick<BriefFile, 'again'>> {
+async function nextRemoval(view: PinnedView, name: DirentName, change: Since): Promise<Pick<TransientFile, 'again'>> {
   const prefix = historyPrefix({ kind: 'dirent', ...name });
   const from = `${prefix}${u64(change.index)}${u32(change.position + 1)}`;
   const [next] = await view.scan(historyTable, { ...below(prefix), from }, 1);

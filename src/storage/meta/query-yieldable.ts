@@ -12,27 +12,27 @@ import { defaultSettings } from './core/settings.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 
 /** `bytes` is the size of the versions and files that the change retains in history. */
-export interface YieldableChange {
+export interface ReclaimableChange {
   readonly change: Since;
   readonly user: string;
   readonly bytes: number;
 }
 
-export interface Yieldable {
-  readonly changes: readonly YieldableChange[];
+export interface ReclaimableHistory {
+  readonly changes: readonly ReclaimableChange[];
   /** The last change that was examined. */
   readonly last?: string;
   /** Pass as `after` in the next query. Absent at the end of history. */
   readonly next?: string;
 }
 
-export async function yieldable(
+export async function reclaimableHistory(
   view: PinnedView,
   after: string | undefined,
   { limit, now = clockOf(view) }: { readonly limit: number; readonly now?: ClusterAge | undefined },
-): Promise<Yieldable> {
+): Promise<ReclaimableHistory> {
   mustBeFounded(view);
-  const judgement = { settings: view.get(settingsFact, 'only') ?? defaultSettings, age: now };
+  const policy = { settings: view.get(settingsFact, 'only') ?? defaultSettings, age: now };
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
   // Unless users have shares, all remaining history before `prunedThrough` is retained by directory rules.
   const first = hasRules(view) && !sharesHistory(view) ? u64(prunedThrough + 1) : '';
@@ -40,7 +40,7 @@ export async function yieldable(
   const rows = await view.scan(changeTable, { from }, limit);
   const changes = rows
     .map(({ body, row }) => ({ change: sinceIn(body), row }))
-    .filter(({ change, row }) => !isAskedFor(view, change, row, judgement))
+    .filter(({ change, row }) => !isAskedFor(view, change, row, policy))
     .map(({ change, row }) => ({
       change,
       user: row.user,

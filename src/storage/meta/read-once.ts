@@ -2,14 +2,14 @@
 
 import type { Rows, Table } from './core/records/tables.ts';
 
-export function once(rows: Rows): Rows {
-  const known = new Map<string, unknown>();
+export function memoizeRows(rows: Rows): Rows {
+  const cache = new Map<string, unknown>();
   return {
     follower: rows.follower,
     get: <K, V>(table: Table<K, V>, name: K) => {
       const key = `${table.number} ${table.key(name)}`;
-      if (!known.has(key)) known.set(key, rows.get(table, name));
-      return known.get(key) as V | undefined;
+      if (!cache.has(key)) cache.set(key, rows.get(table, name));
+      return cache.get(key) as V | undefined;
     },
   };
 }

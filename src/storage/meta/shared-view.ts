@@ -21,43 +21,43 @@ export interface SharedViewsDeps {
   readonly cached: (key: Key) => Uint8Array | null | undefined;
 }
 
-interface Shared {
+interface SharedView {
   readonly pin: KvPin;
   readonly view: PinnedView;
   /** Reference count: one for each running query, plus one while this is the newest view. */
-  users: number;
+  references: number;
 }
 
 export class SharedViews {
   readonly #group: number;
   readonly #deps: SharedViewsDeps;
-  #newest: Shared | undefined;
+  #newest: SharedView | undefined;
 
   constructor({ group }: { readonly group: number }, deps: SharedViewsDeps) {
     this.#group = group;
     this.#deps = deps;
   }
 
-  async read<Answer>(query: (view: PinnedView, pin: KvPin) => Promise<Answer>): Promise<Answer> {
+  async read<Result>(query: (view: PinnedView, pin: KvPin) => Promise<Result>): Promise<Result> {
     const flushed = this.#deps.flush();
     if (flushed !== undefined) await flushed;
     this.#newest ??= this.#pin();
     const shared = this.#newest;
-    shared.users += 1;
+    shared.references += 1;
     try {
       return await query(shared.view, shared.pin);
     } finally {
-      leave(shared);
+      release(shared);
     }
   }
 
   /** Call when the store has changed, and before it is closed. */
   expire(): void {
-    if (this.#newest !== undefined) leave(this.#newest);
+    if (this.#newest !== undefined) release(this.#newest);
     this.#newest = undefined;
   }
 
-  #pin(): Shared {
+  #pin(): SharedView {
     const { kv, emptyScans, applied, cached } = this.#deps;
     const pin = kv.pin();
     const plain = pinnedView(pin, this.#group, emptyScans);
@@ -84,21 +84,21 @@ export class SharedViews {
     const scan = async <K, V>(table: Table<K, V>, range: ScanRange, limit: number) => {
       if (table.number !== tableNumbers.dirent) return plain.scan(table, range, limit);
       const name = `${limit} ${range.order} ${rangeName(range)}`;
-      const known = pages.get(name) as readonly ScannedRow<V>[] | undefined;
-      if (known !== undefined) return known;
+      const cachedPage = pages.get(name) as readonly ScannedRow<V>[] | undefined;
+      if (cachedPage !== undefined) return cachedPage;
       const page = await plain.scan(table, range, limit);
       charge(page.reduce((sum, { body }) => sum + rowOverheadBytes + body.length, rowOverheadBytes + name.length));
       pages.set(name, page);
       return page;
     };
-    return { pin, view: { ...plain, get, scan }, users: 1 };
+    return { pin, view: { ...plain, get, scan }, references: 1 };
   }
 }
 
 const rowOverheadBytes = 200;
 
-function leave(shared: Shared): void {
-  shared.users -= 1;
+function release(shared: SharedView): void {
+  shared.references -= 1;
   // Releasing fails only if the store is closed.
-  if (shared.users === 0) shared.pin.release().catch(() => undefined);
+  if (shared.references === 0) shared.pin.release().catch(() => undefined);
 }

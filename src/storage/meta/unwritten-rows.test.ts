@@ -9,14 +9,14 @@ async function writesOf(steps: string, exists: boolean) {
   const key = `${keyHead(1, 7)}k` as Key;
   const value = Uint8Array.of(1);
   const written: string[] = [];
-  let isThere = exists;
+  let isPresent = exists;
   for (const step of steps) {
     if (step === 'w') {
       await rows.writeWith(async (writes) => void written.push(writes.map(({ kind }) => kind).join()));
       continue;
     }
-    rows.set({ key, before: isThere ? value : undefined, after: step === '+' ? value : undefined });
-    isThere = step === '+';
+    rows.set({ key, before: isPresent ? value : undefined, after: step === '+' ? value : undefined });
+    isPresent = step === '+';
   }
   return written;
 }

@@ -8,7 +8,7 @@ import { type Key, toBytes } from './core/records/key.ts';
 import { PackedRows } from './packed-rows.ts';
 
 export class UnwrittenRows {
-  #waiting = new PackedRows();
+  #pending = new PackedRows();
   /** Waiting rows that already exist in the store, or will after a write that is in flight. */
   #stored = new Set<Key>();
   /** Batches that are being written to the store, newest first. */
@@ -16,27 +16,27 @@ export class UnwrittenRows {
 
   /** The number of rows not yet handed to the store. */
   get count(): number {
-    return this.#waiting.count;
+    return this.#pending.count;
   }
 
   /** Returns `null` if the row was removed, and `undefined` if the store has its newest value. */
   get(key: Key): Uint8Array | null | undefined {
-    let value = this.#waiting.get(key);
+    let value = this.#pending.get(key);
     for (const rows of this.#writing) if (value === undefined) value = rows.get(key);
     return value;
   }
 
   /** A row that is created and removed between two writes is never written. */
   set({ key, before, after }: RowChange): void {
-    if (before !== undefined && !this.#waiting.has(key)) this.#stored.add(key);
-    if (after === undefined && !this.#stored.has(key)) this.#waiting.forget(key);
-    else this.#waiting.set(key, after ?? null);
+    if (before !== undefined && !this.#pending.has(key)) this.#stored.add(key);
+    if (after === undefined && !this.#stored.has(key)) this.#pending.delete(key);
+    else this.#pending.set(key, after ?? null);
   }
 
   /** `store` must preserve the order of its calls. Rows that it fails to write remain readable. */
   async writeWith(store: (writes: KvWrite[]) => Promise<void>): Promise<void> {
-    const rows = this.#waiting;
-    this.#waiting = new PackedRows();
+    const rows = this.#pending;
+    this.#pending = new PackedRows();
     this.#stored = new Set();
     this.#writing = [rows, ...this.#writing];
     const writes: KvWrite[] = [];

@@ -6,7 +6,7 @@ import { isOffshoreError } from '../../../src/base/errors.ts';
 import type { ClusterAge, LogIndex, WallMillis } from '../../../src/base/ids.ts';
 import { day } from '../../../src/base/limits.ts';
 import { buildTree } from '../../../src/client/history/tree-copy.ts';
-import { type Asker, later, type Moment, type Right, rights } from '../../../src/model/access.ts';
+import { type Requester, timeAfter, type LeaderTime, type Right, rights } from '../../../src/model/access.ts';
 import type { AttributeChange, Operation, OperationId, Outcome } from '../../../src/model/operation.ts';
 import type { Share } from '../../../src/model/share.ts';
 import { linksToSweep } from '../../../src/storage/meta/access/lists.ts';
@@ -16,10 +16,10 @@ import type { AccessChange, HashedKey } from '../../../src/storage/meta/core/acc
 import { supportedLevel } from '../../../src/storage/meta/core/levels.ts';
 import { inlineFile, StateWorld } from '../state-world.ts';
 
-export const root: Asker = { kind: 'key', id: 'root' };
-export const ann: Asker = { kind: 'key', id: 'ann' };
-export const ben: Asker = { kind: 'key', id: 'ben' };
-export const cy: Asker = { kind: 'key', id: 'cy' };
+export const root: Requester = { kind: 'key', id: 'root' };
+export const ann: Requester = { kind: 'key', id: 'ann' };
+export const ben: Requester = { kind: 'key', id: 'ben' };
+export const cy: Requester = { kind: 'key', id: 'cy' };
 
 export const drawHex = (bytes: number): string => randomBytes(bytes).toString('hex');
 export const keyNamed = (id = drawHex(10)): HashedKey => ({ id, hash: drawHex(32) });
@@ -79,7 +79,7 @@ export class AccessWorld {
     this.state = state;
   }
 
-  get now(): Moment {
+  get now(): LeaderTime {
     return { age: this.state.age as ClusterAge, wallMs: this.state.wallMs as WallMillis };
   }
 
@@ -87,26 +87,26 @@ export class AccessWorld {
     return this.actor(ann).groups[1] ?? 0;
   }
 
-  actor(by: Asker): ReturnType<typeof mustActor> {
+  actor(by: Requester): ReturnType<typeof mustActor> {
     return mustActor(this.state.machine.rows, by, this.now);
   }
 
-  queries(by: Asker): UserQueries {
+  queries(by: Requester): UserQueries {
     return new UserQueries(this.state.machine.queries, { by, wallMs: this.now.wallMs });
   }
 
   /** Returns `ok` or the error code. */
-  async change(by: Asker | undefined, change: AccessChange): Promise<string> {
+  async change(by: Requester | undefined, change: AccessChange): Promise<string> {
     const result = await this.state.command({ kind: 'access', ...(by === undefined ? {} : { by }), change });
     return result.kind === 'refused' ? result.code : 'ok';
   }
 
-  async mustChange(by: Asker | undefined, change: AccessChange): Promise<void> {
+  async mustChange(by: Requester | undefined, change: AccessChange): Promise<void> {
     const code = await this.change(by, change);
     if (code !== 'ok') throw new Error(`${change.kind}: ${code}`);
   }
 
-  async run(by: Asker, operations: readonly Operation[]): Promise<readonly Outcome[]> {
+  async run(by: Requester, operations: readonly Operation[]): Promise<readonly Outcome[]> {
     const operation = drawHex(16) as OperationId;
     const result = await this.state.command({ kind: 'batch', operation, user: this.actor(by).name, by, operations });
     if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
@@ -114,13 +114,13 @@ export class AccessWorld {
   }
 
   /** Returns `ok` or the error code. */
-  async code(by: Asker, operation: Operation): Promise<string> {
+  async code(by: Requester, operation: Operation): Promise<string> {
     const [outcome] = await this.run(by, [operation]);
     return outcome?.ok === false ? outcome.code : 'ok';
   }
 
   /** Runs each operation in its own log entry, and returns the index of the last entry. */
-  async must(by: Asker, ...operations: readonly Operation[]): Promise<LogIndex> {
+  async must(by: Requester, ...operations: readonly Operation[]): Promise<LogIndex> {
     for (const operation of operations) {
       const code = await this.code(by, operation);
       if (code !== 'ok') throw new Error(`${JSON.stringify(operation)}: ${code}`);
@@ -129,7 +129,7 @@ export class AccessWorld {
   }
 
   /** Returns `ok` or the error code. */
-  read(by: Asker, path: string, at?: LogIndex): Promise<string> {
+  read(by: Requester, path: string, at?: LogIndex): Promise<string> {
     return this.queries(by)
       .manifest({ kind: 'path', path }, { fromPage: 0, pages: 1 }, at)
       .then(
@@ -143,7 +143,7 @@ export class AccessWorld {
   }
 
   /** Creates a key for the same user that is scoped to a directory. */
-  async key(by: Asker, path: string, given: readonly Right[] = rights): Promise<Asker> {
+  async key(by: Requester, path: string, given: readonly Right[] = rights): Promise<Requester> {
     const [key, user] = [keyNamed(), this.actor(by).name];
     const scopes = [{ ino: await this.queries(by).directoryAt(path, user), rights: given }];
     await this.mustChange(by, { kind: 'add-key', key, user, name: 'limited', use: 'files', scopes });
@@ -151,19 +151,28 @@ export class AccessWorld {
   }
 
   newLink(path: string, kind: Share['kind'] = 'read'): Extract<AccessChange, { kind: 'add-link' }> {
-    return { kind: 'add-link', id: drawHex(8), hash: drawHex(32), share: { kind, path }, ends: later(this.now, day) };
+    return {
+      kind: 'add-link',
+      id: drawHex(8),
+      hash: drawHex(32),
+      share: { kind, path },
+      ends: timeAfter(this.now, day),
+    };
   }
 
-  async link(by: Asker, path: string, kind: Share['kind'] = 'read'): Promise<Asker> {
+  async link(by: Requester, path: string, kind: Share['kind'] = 'read'): Promise<Requester> {
     const link = this.newLink(path, kind);
     await this.mustChange(by, link);
     return { kind: 'link', id: link.id };
   }
 
   /** Returns the hash of the invitation. */
-  async invite(by: Asker, name = this.actor(by).name): Promise<string> {
+  async invite(by: Requester, name = this.actor(by).name): Promise<string> {
     const hash = drawHex(32);
-    await this.mustChange(by, { kind: 'invite', invitation: { hash, role: 'user', name, ends: later(this.now, day) } });
+    await this.mustChange(by, {
+      kind: 'invite',
+      invitation: { hash, role: 'user', name, ends: timeAfter(this.now, day) },
+    });
     return hash;
   }
 
@@ -178,7 +187,7 @@ export class AccessWorld {
     });
   }
 
-  async browser(by: Asker): Promise<Asker> {
+  async browser(by: Requester): Promise<Requester> {
     const key = keyNamed();
     const code = await this.logIn(this.actor(by).name, await this.invite(by), key);
     if (code !== 'ok') throw new Error(`log-in: ${code}`);
@@ -186,7 +195,7 @@ export class AccessWorld {
   }
 
   /** Restores a path as the client does. Returns the index of the `attach`. */
-  async restore(by: Asker, path: string, at: LogIndex, to = path): Promise<LogIndex> {
+  async restore(by: Requester, path: string, at: LogIndex, to = path): Promise<LogIndex> {
     const queries = (): UserQueries => this.queries(by);
     const files: Parameters<typeof buildTree>[1]['files'] = {
       stat: (each) => queries().stat(each, 'never', at),

@@ -4,7 +4,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Operation } from '../../../src/model/operation.ts';
-import { May } from '../../../src/storage/meta/core/access/may.ts';
+import { PermissionChecker } from '../../../src/storage/meta/core/access/may.ts';
 import type { Rows } from '../../../src/storage/meta/core/records/tables.ts';
 import { forget } from '../forget.ts';
 import { AccessWorld, ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from './access-world.ts';
@@ -212,9 +212,9 @@ test('path resolution for a key scoped to a deep directory takes a linear number
     reads += 1;
     return world.state.machine.rows.get(table, name);
   };
-  assert.is(new May({ get }, actor).reach(`${deep}${'/e'.repeat(100)}`, 'never').kind, 'entry');
+  assert.is(new PermissionChecker({ get }, actor).resolve(`${deep}${'/e'.repeat(100)}`, 'never').kind, 'entry');
   assert.ok(reads < 2000, `${reads} reads`);
-  assert.throws(() => new May({ get }, actor).reach(`${deep}/out/d`, 'never'), /Permission denied/);
+  assert.throws(() => new PermissionChecker({ get }, actor).resolve(`${deep}/out/d`, 'never'), /Permission denied/);
 });
 
 test.run();

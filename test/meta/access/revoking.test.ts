@@ -3,10 +3,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../src/base/limits.ts';
-import type { Asker } from '../../../src/model/access.ts';
+import type { Requester } from '../../../src/model/access.ts';
 import { AccessWorld, ann, put, root } from './access-world.ts';
 
-async function withBrowser(level?: number): Promise<{ world: AccessWorld; browser: Asker; link: Asker; code: string }> {
+async function withBrowser(
+  level?: number,
+): Promise<{ world: AccessWorld; browser: Requester; link: Requester; code: string }> {
   const world = await AccessWorld.make(level);
   await world.must(ann, put('/home/ann/f'));
   const browser = await world.browser(ann);

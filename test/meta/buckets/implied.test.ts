@@ -3,12 +3,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { hasAttribute, s3Attributes } from '../../../src/model/s3.ts';
-import { makeWay } from '../../../src/s3/core/changes.ts';
+import { createDirectories } from '../../../src/s3/core/changes.ts';
 import { ann, ben, cy, mkdir, put } from '../access/access-world.ts';
 import { mustBeSound } from '../lease-holder.ts';
 import { TeamBucket, together, top, viaS3 } from './team-bucket.ts';
 
-const way = (level: number, ...names: string[]) => makeWay({ bucket: 'team', place: { level } }, names, []).operations;
+const way = (level: number, ...names: string[]) =>
+  createDirectories({ bucket: 'team', place: { level } }, names, []).operations;
 const implied = (path: string) =>
   ({ kind: 'make-directory', path, mode: 0o700, parents: 'make', implied: true }) as const;
 

@@ -8,8 +8,8 @@ import { day } from '../../../src/base/limits.ts';
 import { versionAttribute } from '../../../src/model/bucket-settings.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { formatLock, s3Attributes, toAttribute } from '../../../src/model/s3.ts';
-import { deleteKey, deleteVersion, label, recordAttribute } from '../../../src/s3/core/changes.ts';
-import { versionWith } from '../../../src/s3/core/key-state.ts';
+import { deleteKey, deleteVersion, setExtendedOperation, recordAttribute } from '../../../src/s3/core/changes.ts';
+import { findVersion } from '../../../src/s3/core/key-state.ts';
 import { ann, ben, mkdir, mv, put, rm, root, set } from '../access/access-world.ts';
 import { isLeased, leasedWorld, mustBeSound } from '../lease-holder.ts';
 import { inlineFile } from '../state-world.ts';
@@ -17,7 +17,8 @@ import { copy, link, TeamBucket, top, versioned, viaS3 } from './team-bucket.ts'
 
 const lockFor = ({ world }: TeamBucket, mode: 'COMPLIANCE' | 'GOVERNANCE' = 'COMPLIANCE'): string =>
   formatLock({ mode, untilMs: world.state.wallMs + 90 * day, hold: 'NONE' });
-const settings = (record: object): Operation => label(top, toAttribute(s3Attributes.bucket, JSON.stringify(record)));
+const settings = (record: object): Operation =>
+  setExtendedOperation(top, toAttribute(s3Attributes.bucket, JSON.stringify(record)));
 
 test('not even root can hide a locked version with a rename, an attribute change or chmod', async () => {
   const bucket = await TeamBucket.locked();
@@ -37,10 +38,10 @@ test('not even root can hide a locked version with a rename, an attribute change
     mv(`${versionsPath}/${older}`, `${versionsPath}/${'f'.repeat(20)}`),
     mv(top, '/s3/other'),
     put(`${versionsPath}/${'0'.repeat(20)}`),
-    label(file, { name: s3Attributes.object }),
-    label(file, recordAttribute({ version: older })),
-    label(file, toAttribute(versionAttribute, older)),
-    label(top, { name: s3Attributes.bucket }),
+    setExtendedOperation(file, { name: s3Attributes.object }),
+    setExtendedOperation(file, recordAttribute({ version: older })),
+    setExtendedOperation(file, toAttribute(versionAttribute, older)),
+    setExtendedOperation(top, { name: s3Attributes.bucket }),
     settings({ versioning: { status: 'Suspended', since: 0 } }),
     settings({ versioning: { status: 'Enabled', since: 1_000_000 } }),
     set(file, { mode: 0 }),
@@ -50,7 +51,7 @@ test('not even root can hide a locked version with a rename, an attribute change
     for (const attempt of attempts)
       assert.is(await world.code(user, attempt), 'permission-denied', JSON.stringify(attempt));
   await world.must(ann, settings({ ...versioned, region: 5 }), set(file, { mode: 0o600, mtimeMs: 0 as WallMillis }));
-  for (const id of [older, current]) assert.is(versionWith(await bucket.state('d/k', id), id)?.name, id);
+  for (const id of [older, current]) assert.is(findVersion(await bucket.state('d/k', id), id)?.name, id);
 });
 
 test('S3 can still move a locked version when a delete marker is added or removed, or a key is written below it', async () => {
@@ -125,10 +126,13 @@ test("a hard link from a user's own locked bucket does not let them lift another
     ben,
     mkdir('/s3/own'),
     link(`${top}/k`, '/s3/own/k'),
-    label('/s3/own', toAttribute(s3Attributes.lock, '')),
+    setExtendedOperation('/s3/own', toAttribute(s3Attributes.lock, '')),
   );
   await bucket.put(ben, 'k');
-  assert.is(await world.code(viaS3(ben), label('/s3/own/k', { name: s3Attributes.lock })), 'permission-denied');
+  assert.is(
+    await world.code(viaS3(ben), setExtendedOperation('/s3/own/k', { name: s3Attributes.lock })),
+    'permission-denied',
+  );
 });
 
 test('/s3 cannot be renamed once a locked bucket has been moved into it', async () => {
@@ -137,7 +141,7 @@ test('/s3 cannot be renamed once a locked bucket has been moved into it', async 
     ann,
     mkdir('/home/ann/b'),
     put('/home/ann/b/k'),
-    label('/home/ann/b', toAttribute(s3Attributes.lock, '')),
+    setExtendedOperation('/home/ann/b', toAttribute(s3Attributes.lock, '')),
     mv('/home/ann/b', '/s3/moved'),
   );
   assert.is(await world.code(root, mv('/s3', '/away')), 'permission-denied');
@@ -147,7 +151,7 @@ test('enabling object lock waits for the leases inside the bucket', async () => 
   const { world, ann: holder, bob } = await leasedWorld();
   await world.mkdir(`${top}/d`);
   await holder.take(`${top}/d`);
-  assert.ok(isLeased(await bob.send([label(top, toAttribute(s3Attributes.lock, ''))])));
+  assert.ok(isLeased(await bob.send([setExtendedOperation(top, toAttribute(s3Attributes.lock, ''))])));
 });
 
 test('root can restore versions and locks from another cluster, and new versions sort before them', async () => {
@@ -161,7 +165,7 @@ test('root can restore versions and locks from another cluster, and new versions
     extended: [recordAttribute({ content, version }), toAttribute(s3Attributes.lock, lockFor(bucket))],
   });
   await bucket.world.must(root, restored('k', newer), restored(`.s3~versions/k/.s3~self/${older}`, older));
-  await bucket.world.must(root, settings(versioned), label(top, toAttribute(s3Attributes.lock, '')));
+  await bucket.world.must(root, settings(versioned), setExtendedOperation(top, toAttribute(s3Attributes.lock, '')));
   const newest = await bucket.put(root, 'k');
   const state = await bucket.state('k');
   assert.equal([state.current?.name, ...state.older.map(({ name }) => name)], [newest, newer, older]);

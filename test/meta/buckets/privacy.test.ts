@@ -5,7 +5,13 @@ import * as assert from 'uvu/assert';
 import type { WallMillis } from '../../../src/base/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { s3Attributes } from '../../../src/model/s3.ts';
-import { deleteKey, deleteVersion, label, makeWay, recordAttribute } from '../../../src/s3/core/changes.ts';
+import {
+  deleteKey,
+  deleteVersion,
+  setExtendedOperation,
+  createDirectories,
+  recordAttribute,
+} from '../../../src/s3/core/changes.ts';
 import { ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from '../access/access-world.ts';
 import { mustBeSound } from '../lease-holder.ts';
 import { copy, link, TeamBucket, together, top, versioned, viaS3, xml } from './team-bucket.ts';
@@ -13,9 +19,9 @@ import { copy, link, TeamBucket, together, top, versioned, viaS3, xml } from './
 const versionsOf = (key: string): string => `${top}/.s3~versions/${key}/.s3~self`;
 const upload = `${top}/.s3~uploads/1`;
 const startUpload = together(
-  ...makeWay({ bucket: 'team', place: { level: 5 } }, ['.s3~uploads'], []).operations,
+  ...createDirectories({ bucket: 'team', place: { level: 5 } }, ['.s3~uploads'], []).operations,
   mkdir(upload, 0o770),
-  label(upload, recordAttribute({ key: 'private/big' })),
+  setExtendedOperation(upload, recordAttribute({ key: 'private/big' })),
   put(`${upload}/00001`, { mode: 0o660 }),
 );
 
@@ -104,7 +110,7 @@ test('only S3, root and undo can modify the hidden directories', async () => {
       mv(path, `${top}/out`),
       link(path, '/home/ann/third'),
       copy('/home/ann/f', `${path}-new`),
-      label(path, { name: s3Attributes.object, value: '' }),
+      setExtendedOperation(path, { name: s3Attributes.object, value: '' }),
       set(path, { mtimeMs: 0 as WallMillis }),
     ]),
     put('/home/ann/second'),
@@ -220,7 +226,7 @@ test('a user who can replace a key can also manage its versions and uploads, wha
   const exactly = (operation: Operation): Operation => ({ ...operation, follow: 'none' }) as Operation;
   await world.must(
     viaS3(cy),
-    together(...makeWay({ bucket: 'team', place: { level: 5 } }, ['.s3~uploads'], []).operations),
+    together(...createDirectories({ bucket: 'team', place: { level: 5 } }, ['.s3~uploads'], []).operations),
     exactly(mkdir(upload, 0o770)),
   );
   await world.must(viaS3(cy), exactly(rm(upload)));

@@ -9,7 +9,7 @@ import { day, limits } from '../../../src/base/limits.ts';
 import { reserved, s3Attributes, toAttribute } from '../../../src/model/s3.ts';
 import { BucketSweeper } from '../../../src/roles/tracker/s3/bucket-sweeper.ts';
 import type { TreeRecalls } from '../../../src/roles/tracker/tree-recalls.ts';
-import { deleteKey, label } from '../../../src/s3/core/changes.ts';
+import { deleteKey, setExtendedOperation } from '../../../src/s3/core/changes.ts';
 import { accessFact } from '../../../src/storage/meta/core/access/records.ts';
 import { never } from '../../support/seeder-world.ts';
 import { TrackerWorld } from '../../support/tracker-world.ts';
@@ -117,7 +117,7 @@ test('a bucket whose sweep fails does not stop the other buckets, and is swept i
     ann,
     put(`${top}/k`),
     mkdir('/s3/zzz/a/b/c'),
-    label('/s3/zzz', toAttribute(s3Attributes.bucket, JSON.stringify(month))),
+    setExtendedOperation('/s3/zzz', toAttribute(s3Attributes.bucket, JSON.stringify(month))),
     put('/s3/zzz/k'),
   );
   const authority = world.state.machine.rows.get(accessFact, 'only')?.authority.key ?? '';

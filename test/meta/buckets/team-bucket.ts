@@ -2,18 +2,18 @@
 // and through the other interfaces.
 
 import { mustExist } from '../../../src/base/assert.ts';
-import type { Asker } from '../../../src/model/access.ts';
+import type { Requester } from '../../../src/model/access.ts';
 import type { NodeInfo } from '../../../src/model/node-info.ts';
 import type { GroupedOperation, Operation } from '../../../src/model/operation.ts';
 import { type BucketRecord, lockOf, type ObjectRecord, s3Attributes, toAttribute } from '../../../src/model/s3.ts';
 import { bucketRecordOf, objectRecordOf } from '../../../src/protocol/s3-api.ts';
-import { asOwnerOf, type Pages, sweepBucket } from '../../../src/roles/tracker/s3/bucket-sweep.ts';
+import { asOwnerOf, type SweepIterator, sweepBucket } from '../../../src/roles/tracker/s3/bucket-sweep.ts';
 import { listKeys } from '../../../src/roles/tracker/s3/key-list.ts';
-import { mustBucket, placeOf } from '../../../src/roles/tracker/s3/place.ts';
-import { type Change, label, writeObject } from '../../../src/s3/core/changes.ts';
+import { mustBucket, resolveKey } from '../../../src/roles/tracker/s3/place.ts';
+import { type KeyChange, setExtendedOperation, writeObject } from '../../../src/s3/core/changes.ts';
 import { type KeyState, keyStateOf } from '../../../src/s3/core/key-state.ts';
 import { readXml } from '../../../src/s3/read-xml.ts';
-import { May } from '../../../src/storage/meta/core/access/may.ts';
+import { PermissionChecker } from '../../../src/storage/meta/core/access/may.ts';
 import { day } from '../../../src/base/limits.ts';
 import type { Ino } from '../../../src/base/ids.ts';
 import { AccessWorld, ann, drawHex, mkdir, root, set } from '../access/access-world.ts';
@@ -25,7 +25,7 @@ export const xml = (text: string) => readXml(Buffer.from(`<X>${text}</X>`), 'X')
 export const lifecycle = (rule: string): BucketRecord => ({
   lifecycle: xml(`<Rule><Status>Enabled</Status>${rule}</Rule>`),
 });
-export const viaS3 = (user: Asker): Asker => ({ kind: 's3', id: user.id, as: 'caller' });
+export const viaS3 = (user: Requester): Requester => ({ kind: 's3', id: user.id, as: 'caller' });
 export const together = (...operations: readonly Operation[]): Operation => ({
   kind: 'together',
   operations: operations as readonly GroupedOperation[],
@@ -49,7 +49,7 @@ export class TeamBucket {
   static async locked(days?: number, level?: number): Promise<TeamBucket> {
     const rule = `<Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>${days}</Days></DefaultRetention></Rule>`;
     const bucket = await TeamBucket.make({ ...versioned, lock: days === undefined ? undefined : xml(rule) }, level);
-    await bucket.world.must(viaS3(ann), label(top, toAttribute(s3Attributes.lock, '')));
+    await bucket.world.must(viaS3(ann), setExtendedOperation(top, toAttribute(s3Attributes.lock, '')));
     return bucket;
   }
 
@@ -59,7 +59,10 @@ export class TeamBucket {
 
   async configure(changed: BucketRecord): Promise<void> {
     const record = { ...bucketRecordOf(await this.stat('')), ...changed };
-    await this.world.must(viaS3(ann), label(top, toAttribute(s3Attributes.bucket, JSON.stringify(record))));
+    await this.world.must(
+      viaS3(ann),
+      setExtendedOperation(top, toAttribute(s3Attributes.bucket, JSON.stringify(record))),
+    );
   }
 
   stat(name: string): Promise<NodeInfo> {
@@ -73,24 +76,24 @@ export class TeamBucket {
   async state(key: string, version?: string, user = root): Promise<KeyState> {
     const actor = this.world.actor(viaS3(user));
     const place = await this.world.state.machine.queries.pinned((view) =>
-      placeOf(view, { bucket: 'team', key, version }, actor),
+      resolveKey(view, { bucket: 'team', key, version }, actor),
     );
     return keyStateOf({ bucket: 'team', key, place, settings: bucketRecordOf(place.bucket) }, objectRecordOf);
   }
 
   async change(
-    user: Asker,
+    user: Requester,
     key: string,
-    plan: (state: KeyState, random: string) => Change,
+    plan: (state: KeyState, random: string) => KeyChange,
     version?: string,
-  ): Promise<Change> {
+  ): Promise<KeyChange> {
     const change = plan(await this.state(key, version, user), drawHex(4));
     await this.world.must(viaS3(user), together(...change.operations));
     return change;
   }
 
   /** PutObject. Returns the name of the version. */
-  async put(user: Asker, key: string, { lock, ...labels }: ObjectRecord = {}): Promise<string> {
+  async put(user: Requester, key: string, { lock, ...labels }: ObjectRecord = {}): Promise<string> {
     const content = { kind: 'inline', bytes: Buffer.from(drawHex(4)) } as const;
     const [sample] = await this.world.run(root, [
       { kind: 'publish', path: '/tmp/id', content, attributes: {}, parents: 'must-exist' },
@@ -106,7 +109,7 @@ export class TeamBucket {
   /** ListObjectVersions. Returns the key of each version. */
   async keys(user = root): Promise<readonly string[]> {
     const { rows } = await this.world.state.machine.queries.pinned((view) => {
-      const may = new May(view, this.world.actor(viaS3(user)));
+      const may = new PermissionChecker(view, this.world.actor(viaS3(user)));
       const query = { bucket: 'team', prefix: '', delimiter: '', limit: 1000, versions: 'all' } as const;
       return listKeys(view, mustBucket(view, 'team'), query, (directory) => may.has(directory, 'rx'));
     });
@@ -114,7 +117,7 @@ export class TeamBucket {
   }
 
   /** The leader's sweep, page by page. */
-  async pages(bucket = 'team', scoped: readonly Ino[] = []): Promise<Pages> {
+  async pages(bucket = 'team', scoped: readonly Ino[] = []): Promise<SweepIterator> {
     const { world } = this;
     const node = await world.queries(root).stat(`/s3/${bucket}`, 'never');
     const nowMs = world.state.wallMs;
@@ -144,7 +147,7 @@ export class TeamBucket {
   }
 
   /** Reverts all changes of one log entry, as `undo` does. */
-  async undo(user: Asker, index: number): Promise<string> {
+  async undo(user: Requester, index: number): Promise<string> {
     const log = await this.world.queries(root).log({ limit: 100, each: 'change' });
     const changes = log.changes.filter((each) => each.index === index);
     return this.world.code(

@@ -27,11 +27,8 @@ export const chunkBugs: readonly PlantedBug[] = [
   {
     id: 'buffer-freed-too-early', what: 'The buffer of a relayed chunk is free for the next one while the chunk is still being stored.',
     file: 'src/platform/relays/relay-receiver.ts',
-    find: `const answer = await this.#deps.store(head, lease.bytes.subarray(0, head.bodyBytes));
-    lease.end();`,
-    replace: `const storing = this.#deps.store(head, lease.bytes.subarray(0, head.bodyBytes));
-    lease.end();
-    const answer = await storing;`,
+    find: 'const response = await this.#deps.store(head, lease.bytes.subarray(0, head.bodyBytes));\n    lease.release();',
+    replace: 'const storing = this.#deps.store(head, lease.bytes.subarray(0, head.bodyBytes));\n    lease.release();\n    const response = await storing;',
     detectors: ['src/roles/seeder/relays/relays.test.ts'],
   },
   {

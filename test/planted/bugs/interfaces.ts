@@ -7,8 +7,8 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'past-ignores-chmod',
     what: 'The past of a file stays readable after chmod has closed the file.',
     file: 'src/storage/meta/access/sight.ts',
-    find: "if (!may.has(node, 'r') || !may.has(await this.#last(node.ino), 'r')) return false;",
-    replace: "if (!may.has(node, 'r')) return false;",
+    find: "if (!permissions.has(node, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;",
+    replace: "if (!permissions.has(node, 'r')) return false;",
   },
   {
     id: 'planted-symlink-followed',
@@ -21,8 +21,8 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'key-rights-ignored',
     what: 'A key that is limited to a folder has every right there.',
     file: 'src/storage/meta/core/access/may.ts',
-    find: 'scope.rights.includes(right) && this.#covers(scope, place)',
-    replace: 'this.#covers(scope, place)',
+    find: 'scope.rights.includes(right) && this.#covers(scope, location)',
+    replace: 'this.#covers(scope, location)',
   },
   {
     id: 'restore-ends-keys',
@@ -35,15 +35,15 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'deny-binds-only-s3',
     what: 'A Deny of a bucket policy binds S3 and no other interface.',
     file: 'src/storage/meta/core/access/may.ts',
-    find: 'return isDeniedByPolicy(this.#rows, this, place, right);',
+    find: 'return isDeniedByPolicy(this.#rows, this, location, right);',
     replace: 'return false;',
   },
   {
     id: 's3-ignores-key-folders',
     what: 'S3 lets a key that is limited to a folder use the whole bucket.',
     file: 'src/s3/core/key-rights.ts',
-    find: 'there.filter((scope) => path.startsWith(within(scope)))',
-    replace: 'there',
+    find: 'existing.filter((scope) => path.startsWith(prefixOf(scope)))',
+    replace: 'existing',
   },
   {
     id: 'locked-version-renamed',
@@ -56,7 +56,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'private-bucket-stays-open',
     what: 'A file that another interface puts into a private bucket stays readable for all users.',
     file: 'src/storage/meta/core/s3/rules.ts',
-    find: 'closeArrival(context, running, arrival);',
+    find: 'restrictIncomingNode(context, running, incoming);',
     replace: '',
   },
   {
@@ -70,7 +70,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'dav-save-opens-file',
     what: 'A WebDAV MOVE over a file drops the mode of that file.',
     file: 'src/dav/changes.ts',
-    find: '...(await permissionsOfSave(call, transfer)),',
+    find: '...(await inheritPermissions(call, transfer)),',
     replace: '',
   },
   {

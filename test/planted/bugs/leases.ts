@@ -24,7 +24,7 @@ export const leaseBugs: readonly PlantedBug[] = [
     id: 'recall-is-lost',
     what: 'A lease is not recalled: others wait until its holder gives it back, or is silent.',
     file: 'src/storage/meta/core/leases/tree-leases.ts',
-    find: 'isMeant(lease) ? { ...lease, recalled: context.age } : lease',
+    find: 'isTarget(lease) ? { ...lease, recalled: context.age } : lease',
     replace: 'lease',
     detectors: ['cluster simulator', 'test/meta/tree-leases.test.ts'],
   },

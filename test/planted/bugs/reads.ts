@@ -41,8 +41,8 @@ export const readBugs: readonly PlantedBug[] = [
   {
     id: 'early-read-always-counts', what: 'A shared read that ran during its barrier counts, although the barrier found entries that it had not seen.',
     file: 'src/roles/tracker/tree-recalls.ts',
-    find: 'return (isCurrent ? early : undefined) ?? this.#readFree(holder, query);',
-    replace: 'return early ?? this.#readFree(holder, query);',
+    find: 'return (isCurrent ? speculative : undefined) ?? this.#readUnleased(holder, query);',
+    replace: 'return speculative ?? this.#readUnleased(holder, query);',
     detectors: ['src/roles/tracker/tree-recalls.test.ts'],
   },
   {

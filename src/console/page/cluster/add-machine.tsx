@@ -3,15 +3,15 @@
 import { useState } from 'preact/hooks';
 import { sizeText } from '../../../base/words.ts';
 import { CopyText } from '../parts/copy-text.tsx';
-import { Choice, Field, Form } from '../parts/dialog.tsx';
+import { Select, Field, Form } from '../parts/dialog.tsx';
 import { Page } from '../parts/page.tsx';
 import { clockText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
-import { me } from '../state/session.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { currentUser } from '../state/session.ts';
+import { useQuery } from '../state/use-answer.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 
-interface Invited {
+interface MachineInvitation {
   readonly role: 'seeder' | 'tracker' | 'gateway' | 's3';
   readonly name: string;
   readonly folder: string;
@@ -20,12 +20,12 @@ interface Invited {
 }
 
 export function AddMachine() {
-  const [invited, setInvited] = useState<Invited | undefined>(undefined);
+  const [invited, setInvited] = useState<MachineInvitation | undefined>(undefined);
   const invite = async (field: (name: string) => string): Promise<void> => {
-    const [role, name] = [field('role') as Invited['role'], field('name')];
+    const [role, name] = [field('role') as MachineInvitation['role'], field('name')];
     setInvited({ role, name, folder: field('folder'), ...(await call('invite', { role, name })) });
   };
-  if (me.value?.key === undefined)
+  if (currentUser.value?.key === undefined)
     return (
       <Page title="Add a machine">
         <p>
@@ -34,7 +34,7 @@ export function AddMachine() {
         </p>
       </Page>
     );
-  if (me.value.rank !== 'root')
+  if (currentUser.value.rank !== 'root')
     return (
       <Page title="Add a machine">
         <p>Only root can add machines.</p>
@@ -43,11 +43,11 @@ export function AddMachine() {
   return (
     <Page
       title="Add a machine"
-      about="Disks store file contents. Trackers store metadata; three or five are recommended. Gateways serve this console."
+      description="Disks store file contents. Trackers store metadata; three or five are recommended. Gateways serve this console."
     >
-      <Form isInPage verb="Create invitation" does={invite}>
+      <Form isInline submitLabel="Create invitation" onSubmit={invite}>
         <div class="buttons filters">
-          <Choice
+          <Select
             label="Role"
             name="role"
             options={[
@@ -73,7 +73,7 @@ export function AddMachine() {
           </li>
           <li>
             <span role="status">
-              <Arrival {...invited} />
+              <JoinStatus {...invited} />
             </span>
           </li>
         </ol>
@@ -82,14 +82,14 @@ export function AddMachine() {
   );
 }
 
-function Arrival({ role, name }: Invited) {
-  const isHere =
-    useAnswer('nodes', {}, 2000).item?.some((node) => node.name === name && node.state !== 'removed') === true;
-  const seeder = useAnswer('seeders', isHere && role === 'seeder' ? {} : undefined, 2000).item?.find(
+function JoinStatus({ role, name }: MachineInvitation) {
+  const hasJoined =
+    useQuery('nodes', {}, 2000).item?.some((node) => node.name === name && node.state !== 'removed') === true;
+  const seeder = useQuery('seeders', hasJoined && role === 'seeder' ? {} : undefined, 2000).item?.find(
     (each) => each.name === name,
   );
-  if (!isHere) return <>Waiting for {name}…</>;
-  const next =
+  if (!hasJoined) return <>Waiting for {name}…</>;
+  const nextStep =
     role === 'tracker'
       ? 'To make it a voting member, run “offshore tracker add”.'
       : seeder?.wantedBytes
@@ -97,7 +97,7 @@ function Arrival({ role, name }: Invited) {
         : '';
   return (
     <>
-      <strong class="success">{name} has joined.</strong> {next}
+      <strong class="success">{name} has joined.</strong> {nextStep}
     </>
   );
 }

@@ -1,14 +1,14 @@
 // `/cluster/…`: the pages for operators.
 
 import { Page } from '../parts/page.tsx';
-import { href, place } from '../state/place.ts';
-import { me } from '../state/session.ts';
+import { href, route } from '../state/place.ts';
+import { currentUser } from '../state/session.ts';
 import { AddMachine } from './add-machine.tsx';
-import { Audit, Events } from './events.tsx';
+import { AuditLog, Events } from './events.tsx';
 import { Load } from './load.tsx';
 import { Machines } from './machines.tsx';
 import { Overview } from './overview.tsx';
-import { People } from './people.tsx';
+import { Users } from './people.tsx';
 import { Settings } from './settings.tsx';
 
 const pages = [
@@ -17,19 +17,19 @@ const pages = [
   { path: '/add', text: 'Add a machine', Component: AddMachine },
   { path: '/events', text: 'Events', Component: Events },
   { path: '/load', text: 'Load', Component: Load },
-  { path: '/people', text: 'Users and keys', Component: People },
-  { path: '/audit', text: 'Audit log', Component: Audit },
+  { path: '/people', text: 'Users and keys', Component: Users },
+  { path: '/audit', text: 'Audit log', Component: AuditLog },
   { path: '/settings', text: 'Settings', Component: Settings },
 ] as const;
 
 export function Cluster() {
-  if (me.value?.rank === 'user')
+  if (currentUser.value?.rank === 'user')
     return (
       <Page title="Cluster">
         <p class="empty">You must be in the “operators” group to view these pages.</p>
       </Page>
     );
-  const page = pages.find(({ path }) => path === place.value.path) ?? pages[0];
+  const page = pages.find(({ path }) => path === route.value.path) ?? pages[0];
   return (
     <>
       <nav class="tabs" aria-label="Cluster">

@@ -1,22 +1,22 @@
 // The dialog for changing a disk. It shows the effect of a change before asking for confirmation.
 
 import { durationText, listText, sizeText } from '../../../base/words.ts';
-import { Choice, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
-import { type Ask, call, type Item } from '../state/api.ts';
+import { Select, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
+import { type CallParams, call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
 
 type Seeder = Item<'seeders'>[number];
-type Change = Ask<'changeSeeder'>['request']['change'];
+type DiskChange = CallParams<'changeSeeder'>['request']['change'];
 
-interface Option {
+interface DiskAction {
   readonly text: string;
   readonly verb: string;
-  readonly change: Change;
+  readonly change: DiskChange;
 }
 
-export function askDiskChange({ id: seeder, name, state, zone, partitions }: Seeder): Promise<void> {
-  const options: readonly Option[] = [
-    ...(state === 'wiped' ? [replacement({ id: seeder, name })] : []),
+export function showDiskDialog({ id: seeder, name, state, zone, partitions }: Seeder): Promise<void> {
+  const options: readonly DiskAction[] = [
+    ...(state === 'wiped' ? [replaceAction({ id: seeder, name })] : []),
     state === 'cordoned' || state === 'draining'
       ? {
           text: 'Return to service',
@@ -42,32 +42,32 @@ export function askDiskChange({ id: seeder, name, state, zone, partitions }: See
     },
     { text: 'Move to another zone', verb: 'Change zone', change: { kind: 'label', seeder } },
   ];
-  const choose = async (option: Option | undefined): Promise<void> => {
-    if (option?.change.kind !== 'label') return option && plan(option);
+  const choose = async (option: DiskAction | undefined): Promise<void> => {
+    if (option?.change.kind !== 'label') return option && previewChange(option);
     const label = (field: (name: string) => string): Promise<void> =>
-      plan({ ...option, change: { kind: 'label', seeder, label: field('zone') } });
+      previewChange({ ...option, change: { kind: 'label', seeder, label: field('zone') } });
     void showDialog(
       `Move ${name} to another zone`,
-      <Form verb="Preview change" does={label}>
+      <Form submitLabel="Preview change" onSubmit={label}>
         <Field label="Zone, such as a room or a building" name="zone" value={zone} />
       </Form>,
     );
   };
   return showDialog(
     `Change ${name}`,
-    <Form verb="Continue" does={(field) => choose(options[Number(field('what'))])}>
-      <Choice label="What do you want to do?" name="what" options={options.map(({ text }, at) => [at, text])} />
+    <Form submitLabel="Continue" onSubmit={(field) => choose(options[Number(field('what'))])}>
+      <Select label="What do you want to do?" name="what" options={options.map(({ text }, index) => [index, text])} />
     </Form>,
   );
 }
 
-export async function askReplace(name: string): Promise<void> {
+export async function showReplaceDialog(name: string): Promise<void> {
   const seeder = (await call('seeders', {})).find((row) => row.name === name && row.state === 'wiped');
-  if (seeder !== undefined) await plan(replacement(seeder));
+  if (seeder !== undefined) await previewChange(replaceAction(seeder));
 }
 
 /** Like `seeder replace`: once the old seeder is removed, the empty seeder that is waiting under its name joins. */
-function replacement({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): Option {
+function replaceAction({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): DiskAction {
   return {
     text: 'Replace (a new disk was installed)',
     verb: `Replace ${name}`,
@@ -76,7 +76,7 @@ function replacement({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): Option 
 }
 
 /** A change that would make data unreadable is refused here; the shell can force it. */
-async function plan({ verb, change }: Option): Promise<void> {
+async function previewChange({ verb, change }: DiskAction): Promise<void> {
   const { bytes, ms, risk, pillars } = await call('changeSeeder', {
     request: { change, mode: 'plan', danger: 'refuse' },
   });
@@ -88,7 +88,7 @@ async function plan({ verb, change }: Option): Promise<void> {
   };
   void showDialog(
     verb,
-    <Form verb={verb} does={run}>
+    <Form submitLabel={verb} onSubmit={run}>
       <p>
         {bytes === 0
           ? 'No data will be moved.'

@@ -4,41 +4,44 @@ import { useState } from 'preact/hooks';
 import { Button, type Column, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import type { Item } from '../state/api.ts';
-import { me } from '../state/session.ts';
-import { type Answer, useAnswer } from '../state/use-answer.ts';
+import { currentUser } from '../state/session.ts';
+import { type QueryState, useQuery } from '../state/use-answer.ts';
 
-type Happening = Item<'events'>[number];
+type EventRecord = Item<'events'>[number];
 
 const pageRows = 50;
-const isRefusal = ({ event }: Happening): boolean => event === 'access.refused';
-const columns: readonly Column<Happening>[] = [
-  { head: 'Event', kind: 'main', cell: (each) => <Told {...each} /> },
+const isRefusal = ({ event }: EventRecord): boolean => event === 'access.refused';
+const columns: readonly Column<EventRecord>[] = [
+  { head: 'Event', kind: 'main', cell: (each) => <EventDescription {...each} /> },
   { head: 'Node', cell: ({ node }) => node },
   { head: 'Time', cell: ({ time }) => <Time ms={Date.parse(time)} /> },
 ];
 
 export function Events() {
-  const [story, troubles] = [useAnswer('events', { of: 'story' }, 5000), useAnswer('events', { of: 'troubles' }, 5000)];
+  const [clusterEvents, warnings] = [
+    useQuery('events', { of: 'story' }, 5000),
+    useQuery('events', { of: 'troubles' }, 5000),
+  ];
   return (
-    <Page title="Events" about="Recent events since each node last started. For older events, see the node logs.">
+    <Page title="Events" description="Recent events since each node last started. For older events, see the node logs.">
       <h2>Warnings</h2>
-      <Paged
-        of={troubles}
-        rows={troubles.item?.filter((each) => !isRefusal(each))}
+      <PagedTable
+        query={warnings}
+        rows={warnings.item?.filter((each) => !isRefusal(each))}
         columns={columns}
         empty="No warnings."
       />
       <h2>Cluster events</h2>
-      <Paged of={story} rows={story.item} columns={columns} empty="No events yet." />
+      <PagedTable query={clusterEvents} rows={clusterEvents.item} columns={columns} empty="No events yet." />
     </Page>
   );
 }
 
-export function Audit() {
-  const isClosed = me.value?.key !== undefined;
-  const [deeds, troubles] = [
-    useAnswer('deeds', isClosed ? {} : undefined),
-    useAnswer('events', { of: 'troubles' }, 5000),
+export function AuditLog() {
+  const isClosed = currentUser.value?.key !== undefined;
+  const [auditRecords, warnings] = [
+    useQuery('deeds', isClosed ? {} : undefined),
+    useQuery('events', { of: 'troubles' }, 5000),
   ];
   if (!isClosed)
     return (
@@ -49,9 +52,9 @@ export function Audit() {
   return (
     <Page title="Audit log">
       <h2>Administrative actions</h2>
-      <Paged
-        of={deeds}
-        rows={deeds.items}
+      <PagedTable
+        query={auditRecords}
+        rows={auditRecords.items}
         empty="No actions recorded yet."
         columns={[
           { head: 'Action', kind: 'main', cell: ({ what }) => <bdi>{what}</bdi> },
@@ -60,13 +63,18 @@ export function Audit() {
         ]}
       />
       <h2>Denied requests</h2>
-      <Paged of={troubles} rows={troubles.item?.filter(isRefusal)} columns={columns} empty="No denied requests." />
+      <PagedTable
+        query={warnings}
+        rows={warnings.item?.filter(isRefusal)}
+        columns={columns}
+        empty="No denied requests."
+      />
     </Page>
   );
 }
 
-function Told({ about, event, level, fields, cure }: Happening) {
-  const facts = Object.entries(fields).map(
+function EventDescription({ about, event, level, fields, cure }: EventRecord) {
+  const details = Object.entries(fields).map(
     ([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );
   return (
@@ -75,30 +83,30 @@ function Told({ about, event, level, fields, cure }: Happening) {
       {about === '' ? event : about.replace(/^./, (first) => first.toUpperCase())}
       {cure !== undefined && <div class="warning">{cure}</div>}
       <div class="muted">
-        <bdi>{facts.join(' · ').slice(0, 300)}</bdi>
+        <bdi>{details.join(' · ').slice(0, 300)}</bdi>
       </div>
     </>
   );
 }
 
-function Paged<Row>({
-  of,
+function PagedTable<Row>({
+  query,
   rows,
-  columns: own,
+  columns: tableColumns,
   empty,
 }: {
-  readonly of: Answer<unknown>;
+  readonly query: QueryState<unknown>;
   readonly rows: readonly Row[] | undefined;
   readonly columns: readonly Column<Row>[];
   readonly empty: string;
 }) {
-  const [most, setMost] = useState(pageRows / 5);
+  const [rowLimit, setRowLimit] = useState(pageRows / 5);
   return (
     <>
-      <Table of={of} rows={rows?.slice(0, most)} columns={own} empty={empty} />
-      {rows !== undefined && rows.length > most && (
+      <Table query={query} rows={rows?.slice(0, rowLimit)} columns={tableColumns} empty={empty} />
+      {rows !== undefined && rows.length > rowLimit && (
         <div class="buttons">
-          <Button does={() => setMost(most + pageRows)}>Show more</Button>
+          <Button onClick={() => setRowLimit(rowLimit + pageRows)}>Show more</Button>
         </div>
       )}
     </>

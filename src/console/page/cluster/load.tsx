@@ -1,14 +1,14 @@
 // The load of the last day in six charts. Each also has a table of its numbers, for accessibility.
 
 import { numberText, sizeText } from '../../../base/words.ts';
-import { Loading, Page, Table, Trouble } from '../parts/page.tsx';
+import { Loading, Page, Table, ErrorMessage } from '../parts/page.tsx';
 import { clockText } from '../parts/time.tsx';
 import type { Item } from '../state/api.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-answer.ts';
 
 type Minute = NonNullable<Item<'load'>[number]['minutes']>[number];
 
-interface Measure {
+interface ChartMetric {
   readonly title: string;
   readonly role: string;
   /** Computes one bar from its minutes, grouped by node. */
@@ -18,8 +18,8 @@ interface Measure {
 
 const sum = (nodes: readonly (readonly Minute[])[], field: Exclude<keyof Minute, 'freeBytes'>): number =>
   nodes.flat().reduce((total, each) => total + each[field], 0);
-const meanMs: Measure['value'] = (nodes) => (1000 * sum(nodes, 'seconds')) / Math.max(1, sum(nodes, 'requests'));
-const measures: readonly Measure[] = [
+const meanMs: ChartMetric['value'] = (nodes) => (1000 * sum(nodes, 'seconds')) / Math.max(1, sum(nodes, 'requests'));
+const metrics: readonly ChartMetric[] = [
   { title: 'Data written', role: 'seeder', value: (nodes) => sum(nodes, 'bytesIn'), text: sizeText },
   { title: 'Data read', role: 'seeder', value: (nodes) => sum(nodes, 'bytesOut'), text: sizeText },
   {
@@ -49,36 +49,38 @@ const measures: readonly Measure[] = [
 const bars = 60;
 
 export function Load() {
-  const { item: nodes, failure } = useAnswer('load', {}, 30_000);
-  const all =
+  const { item: nodes, failure } = useQuery('load', {}, 30_000);
+  const bounds =
     nodes?.flatMap(({ minutes = [] }) =>
       [minutes[0]?.minute, minutes.at(-1)?.minute].filter((minute) => minute !== undefined),
     ) ?? [];
-  const last = Math.max(0, ...all);
-  const barMinutes = Math.max(1, Math.min(24, Math.ceil((last - Math.min(last, ...all) + 1) / bars)));
-  const starts = Array.from({ length: bars }, (_, at) => last + 1 - (bars - at) * barMinutes);
+  const last = Math.max(0, ...bounds);
+  const barMinutes = Math.max(1, Math.min(24, Math.ceil((last - Math.min(last, ...bounds) + 1) / bars)));
+  const starts = Array.from({ length: bars }, (_, index) => last + 1 - (bars - index) * barMinutes);
   return (
     <Page
       title="Load"
-      about={
+      description={
         nodes &&
         `Showing the last ${barMinutes === 1 ? 'hour' : `${barMinutes} hours`}. Each bar covers ${barMinutes === 1 ? 'one minute' : `${barMinutes} minutes`}. A node’s statistics are reset when it restarts.`
       }
     >
       {nodes === undefined ? (
         failure ? (
-          <Trouble failure={failure} />
+          <ErrorMessage failure={failure} />
         ) : (
           <Loading />
         )
       ) : (
         <div class="charts">
-          {measures.map((measure) => {
-            const own = nodes.filter(({ role }) => role === measure.role).map(({ minutes = [] }) => minutes);
+          {metrics.map((measure) => {
+            const nodeMinutes = nodes.filter(({ role }) => role === measure.role).map(({ minutes = [] }) => minutes);
             const points = starts.map((start) => ({
               ms: start * 60_000,
               value: measure.value(
-                own.map((minutes) => minutes.filter(({ minute }) => minute >= start && minute < start + barMinutes)),
+                nodeMinutes.map((minutes) =>
+                  minutes.filter(({ minute }) => minute >= start && minute < start + barMinutes),
+                ),
               ),
             }));
             return <Chart key={measure.title} measure={measure} points={points} />;
@@ -93,18 +95,18 @@ function Chart({
   measure: { title, text },
   points,
 }: {
-  readonly measure: Measure;
+  readonly measure: ChartMetric;
   readonly points: readonly { readonly ms: number; readonly value: number }[];
 }) {
-  const most = Math.max(...points.map(({ value }) => value));
-  const summary = most === 0 ? 'none' : `peak ${text(most)}`;
+  const peak = Math.max(...points.map(({ value }) => value));
+  const summary = peak === 0 ? 'none' : `peak ${text(peak)}`;
   return (
     <section>
       <h2>
         {title} <span class="muted">{summary}</span>
       </h2>
       <svg role="img" aria-label={`${title}: ${summary}`} viewBox={`0 0 ${bars} 1`} preserveAspectRatio="none">
-        <path d={points.map(({ value }, x) => (value === 0 ? '' : `M${x} 1h.8v${-value / most}h-.8z`)).join('')} />
+        <path d={points.map(({ value }, x) => (value === 0 ? '' : `M${x} 1h.8v${-value / peak}h-.8z`)).join('')} />
       </svg>
       <div class="neighbours muted">
         <span>{clockText(points[0]?.ms ?? 0)}</span>
@@ -115,7 +117,7 @@ function Chart({
           Show values<span class="sr-only"> for {title}</span>
         </summary>
         <Table
-          of={{ isDone: true }}
+          query={{ isDone: true }}
           rows={points.filter(({ value }) => value > 0).reverse()}
           empty="All values are zero."
           columns={[

@@ -6,13 +6,13 @@ import { Button, Loading, Page } from '../parts/page.tsx';
 import type { Item } from '../state/api.ts';
 import { status } from '../state/news.ts';
 import { href } from '../state/place.ts';
-import { useAnswer } from '../state/use-answer.ts';
-import { askDiskChange } from './disk-dialog.tsx';
+import { useQuery } from '../state/use-answer.ts';
+import { showDiskDialog } from './disk-dialog.tsx';
 import { WhatIf } from './what-if.tsx';
 
 type Seeder = Item<'seeders'>[number];
 
-interface Part {
+interface MachineNode {
   readonly name: string;
   readonly host: string;
   readonly zone?: string;
@@ -22,17 +22,17 @@ interface Part {
 }
 
 export function Machines() {
-  const now = status.value;
-  const rows = useAnswer('seeders', {}, 2000).item;
+  const clusterStatus = status.value;
+  const rows = useQuery('seeders', {}, 2000).item;
   const [lost, setLost] = useState<readonly string[]>([]);
-  if (now === undefined)
+  if (clusterStatus === undefined)
     return (
       <Page title="Machines">
         <Loading />
       </Page>
     );
-  const parts: readonly Part[] = [
-    ...now.seeders
+  const nodes: readonly MachineNode[] = [
+    ...clusterStatus.seeders
       .filter(({ state }) => state !== 'removed')
       .map(({ name, url, zone, state, condition = 'open' }) => {
         const seeder = rows?.find((row) => row.name === name && row.state !== 'removed');
@@ -41,19 +41,19 @@ export function Machines() {
           host: new URL(url).hostname,
           zone,
           seeder,
-          statusText: seeder === undefined ? state : diskWords(seeder),
+          statusText: seeder === undefined ? state : diskStatusText(seeder),
           isHealthy: state === 'up' && seeder?.state !== 'wiped' && condition !== 'full' && condition !== 'closed',
         };
       }),
-    ...now.trackers.map(({ name, url, role }) => ({
+    ...clusterStatus.trackers.map(({ name, url, role }) => ({
       name,
       host: new URL(url).hostname,
       statusText: role === 'unreachable' ? 'not responding' : role === 'leader' ? 'leader' : 'follower',
       isHealthy: role !== 'unreachable',
     })),
   ];
-  const hosts = [...new Set(parts.map(({ host }) => host))];
-  const box = (names: readonly string[]) => {
+  const hosts = [...new Set(nodes.map(({ host }) => host))];
+  const checkbox = (names: readonly string[]) => {
     const isLost = names.every((name) => lost.includes(name));
     return (
       <input
@@ -66,7 +66,7 @@ export function Machines() {
   return (
     <Page
       title="Machines"
-      about="Select a machine or disk to see what would happen if it failed. This is only a simulation."
+      description="Select a machine or disk to see what would happen if it failed. This is only a simulation."
       actions={
         <a class="button" href={href('cluster', '/add')}>
           Add a machine
@@ -78,15 +78,15 @@ export function Machines() {
       </div>
       <div class={hosts.length > 50 ? 'machines many' : 'machines'}>
         {hosts.map((host) => {
-          const own = parts
-            .filter((part) => part.host === host)
+          const hostNodes = nodes
+            .filter((node) => node.host === host)
             .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
-          const zones = [...new Set(own.flatMap(({ zone }) => (zone && zone !== 'default' ? [zone] : [])))];
+          const zones = [...new Set(hostNodes.flatMap(({ zone }) => (zone && zone !== 'default' ? [zone] : [])))];
           return (
             <fieldset key={host}>
               <legend>
                 <label>
-                  {box(own.map(({ name }) => name))}
+                  {checkbox(hostNodes.map(({ name }) => name))}
                   <strong>{host}</strong>
                   {zones.length === 1 && (
                     <span class="muted">
@@ -95,15 +95,15 @@ export function Machines() {
                   )}
                 </label>
               </legend>
-              {own.map(({ name, statusText, isHealthy, seeder }) => (
+              {hostNodes.map(({ name, statusText, isHealthy, seeder }) => (
                 <div key={name} class={lost.includes(name) ? 'part is-lost' : 'part'}>
                   <label>
-                    {box([name])}
+                    {checkbox([name])}
                     {name}
                   </label>
                   <span class={isHealthy ? 'muted' : 'warning'}>{statusText}</span>
                   {seeder !== undefined && (
-                    <Button look="quiet" label={`Change ${name}`} does={() => askDiskChange(seeder)}>
+                    <Button variant="quiet" label={`Change ${name}`} onClick={() => showDiskDialog(seeder)}>
                       Change
                     </Button>
                   )}
@@ -117,7 +117,7 @@ export function Machines() {
   );
 }
 
-function diskWords({ state, condition, usedBytes = 0, capacityBytes, wantedBytes = 0, silentMs }: Seeder): string {
+function diskStatusText({ state, condition, usedBytes = 0, capacityBytes, wantedBytes = 0, silentMs }: Seeder): string {
   if (state === 'suspect' || state === 'down')
     return silentMs === undefined ? 'not responding' : `no response for ${durationText(silentMs)}`;
   if (state === 'maintenance') return 'stopped';

@@ -2,41 +2,41 @@
 
 import type { ComponentChildren } from 'preact';
 import { countText, durationText, sizeText } from '../../../base/words.ts';
-import { Button, Loading, Page, Table, Trouble } from '../parts/page.tsx';
+import { Button, Loading, Page, Table, ErrorMessage } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { status } from '../state/news.ts';
 import { attempt } from '../state/notice.ts';
 import { href } from '../state/place.ts';
-import { useAnswer } from '../state/use-answer.ts';
-import { askReplace } from './disk-dialog.tsx';
+import { useQuery } from '../state/use-answer.ts';
+import { showReplaceDialog } from './disk-dialog.tsx';
 import { showFilesAtRisk } from './what-if.tsx';
 
 type Status = NonNullable<typeof status.value>;
 type Job = Item<'overview'>['jobs'][number];
 
 export function Overview() {
-  const now = status.value;
-  const overview = useAnswer('overview', {}, 3000);
+  const clusterStatus = status.value;
+  const overview = useQuery('overview', {}, 3000);
   const { item } = overview;
-  if (now === undefined)
+  if (clusterStatus === undefined)
     return (
       <Page title="Overview">
         <Loading />
       </Page>
     );
-  const needs = needsOf(now);
-  const { chunks, bytes, remainingMs } = now.repair;
+  const problems = problemsOf(clusterStatus);
+  const { chunks, bytes, remainingMs } = clusterStatus.repair;
   return (
     <Page title="Overview">
       <h2>Needs attention</h2>
-      {needs.length === 0 ? (
+      {problems.length === 0 ? (
         <p>
-          No problems. {countText(now.seeders.filter(({ state }) => state !== 'removed').length, 'disk')} and{' '}
-          {countText(now.trackers.length, 'tracker')} are running.
+          No problems. {countText(clusterStatus.seeders.filter(({ state }) => state !== 'removed').length, 'disk')} and{' '}
+          {countText(clusterStatus.trackers.length, 'tracker')} are running.
         </p>
       ) : (
-        needs.map(([text, button]) => (
+        problems.map(([text, button]) => (
           <div key={text} class="problem">
             <span>{text}</span>
             {button}
@@ -45,18 +45,19 @@ export function Overview() {
       )}
       <h2>Storage</h2>
       {item === undefined ? (
-        <Trouble failure={overview.failure} />
+        <ErrorMessage failure={overview.failure} />
       ) : (
         <>
           <p>
-            {sizeText(now.bytes)} used by {countText(now.inodes, 'item')}, {sizeText(item.freeBytes)} available.
+            {sizeText(clusterStatus.bytes)} used by {countText(clusterStatus.inodes, 'item')},{' '}
+            {sizeText(item.freeBytes)} available.
             {item.historyBytes > 0 && ` Old versions and the trash use at least ${sizeText(item.historyBytes)}.`}
           </p>
           <progress
             class="space"
             aria-label="Storage used"
-            max={now.bytes + item.historyBytes + item.freeBytes}
-            value={now.bytes + item.historyBytes}
+            max={clusterStatus.bytes + item.historyBytes + item.freeBytes}
+            value={clusterStatus.bytes + item.historyBytes}
           />
         </>
       )}
@@ -68,7 +69,7 @@ export function Overview() {
       </p>
       {item !== undefined && item.jobs.length > 0 && (
         <Table
-          of={overview}
+          query={overview}
           rows={item.jobs.toReversed()}
           empty=""
           columns={[
@@ -85,7 +86,7 @@ export function Overview() {
             {
               head: 'Actions',
               kind: 'actions',
-              cell: (job) => (job.state === 'running' || job.state === 'paused') && <Steering job={job} />,
+              cell: (job) => (job.state === 'running' || job.state === 'paused') && <JobControls job={job} />,
             },
           ]}
         />
@@ -94,60 +95,63 @@ export function Overview() {
   );
 }
 
-function needsOf({
+function problemsOf({
   seeders,
   trackers,
   classes,
   secret,
   access,
 }: Status): readonly (readonly [string, ComponentChildren?])[] {
-  const toMachines = (
+  const machinesLink = (
     <a class="button" href={href('cluster', '/machines')}>
       View machines
     </a>
   );
-  const toAdd = (
+  const addDiskLink = (
     <a class="button" href={href('cluster', '/add')}>
       Add a disk
     </a>
   );
-  const needs: (readonly [string, ComponentChildren?])[] = [];
+  const problems: (readonly [string, ComponentChildren?])[] = [];
   if (classes.some(({ survival }) => survival.some(({ state, bytes }) => state === 'lost' && bytes > 0)))
-    needs.push([
+    problems.push([
       'Some data has no remaining copies. Bring all available disks back online.',
-      <Button key="files" does={() => showFilesAtRisk([])}>
+      <Button key="files" onClick={() => showFilesAtRisk([])}>
         Show affected files
       </Button>,
     ]);
   for (const { name, state, condition, wiped } of seeders) {
     if (wiped === true)
-      needs.push([
+      problems.push([
         `${name} is running with an empty disk. If the disk was swapped, replace the seeder. If the disk is not mounted, mount it and restart the seeder.`,
-        <Button key="replace" does={() => attempt(`Could not replace ${name}`, () => askReplace(name))}>
+        <Button key="replace" onClick={() => attempt(`Could not replace ${name}`, () => showReplaceDialog(name))}>
           Replace {name}
         </Button>,
       ]);
     else if (state === 'suspect' || state === 'down')
-      needs.push([`${name} is not responding. Start it, or remove it if its disk has failed.`, toMachines]);
-    else if (state === 'maintenance') needs.push([`${name} was stopped. Start it again.`, toMachines]);
+      problems.push([`${name} is not responding. Start it, or remove it if its disk has failed.`, machinesLink]);
+    else if (state === 'maintenance') problems.push([`${name} was stopped. Start it again.`, machinesLink]);
     else if (state === 'cordoned')
-      needs.push([`${name} is in maintenance. Return it to service when the work is complete.`, toMachines]);
-    else if (condition === 'full') needs.push([`${name} is full.`, toAdd]);
+      problems.push([`${name} is in maintenance. Return it to service when the work is complete.`, machinesLink]);
+    else if (condition === 'full') problems.push([`${name} is full.`, addDiskLink]);
     else if (condition === 'closed')
-      needs.push([`${name} could not write to its disk. Check the disk, then restart the seeder.`, toMachines]);
+      problems.push([`${name} could not write to its disk. Check the disk, then restart the seeder.`, machinesLink]);
   }
   for (const { name, role } of trackers)
     if (role === 'unreachable')
-      needs.push([`${name} is not responding. Start it, or replace it with “offshore tracker replace”.`, toMachines]);
+      problems.push([
+        `${name} is not responding. Start it, or replace it with “offshore tracker replace”.`,
+        machinesLink,
+      ]);
   if (secret?.copy === 'unsaved')
-    needs.push([
+    problems.push([
       'The cluster secret has not been backed up. Store the output of “offshore secret show” in a safe place, then run “offshore secret check”.',
     ]);
   if (access !== 'closed')
-    needs.push([
+    problems.push([
       'This cluster is open: anyone who can connect can read and modify every file. Run “offshore secure” to see how to require authentication.',
     ]);
-  return needs;
+  return problems;
 }
 
 function stateText({ state, done, total, startedMs, problem }: Job): string {
@@ -155,13 +159,15 @@ function stateText({ state, done, total, startedMs, problem }: Job): string {
   return `${Math.floor((100 * done) / total)}%, about ${durationText(((Date.now() - startedMs) * (total - done)) / done)} left`;
 }
 
-function Steering({ job: { id, state } }: { readonly job: Job }) {
-  const steer = (to: 'running' | 'paused' | 'cancelled') => () =>
+function JobControls({ job: { id, state } }: { readonly job: Job }) {
+  const setJobState = (to: 'running' | 'paused' | 'cancelled') => () =>
     attempt('Could not update the job', () => call('steerJob', { request: { job: id, to } }));
   return (
     <>
-      <Button does={steer(state === 'paused' ? 'running' : 'paused')}>{state === 'paused' ? 'Resume' : 'Pause'}</Button>{' '}
-      <Button does={steer('cancelled')}>Cancel</Button>
+      <Button onClick={setJobState(state === 'paused' ? 'running' : 'paused')}>
+        {state === 'paused' ? 'Resume' : 'Pause'}
+      </Button>{' '}
+      <Button onClick={setJobState('cancelled')}>Cancel</Button>
     </>
   );
 }

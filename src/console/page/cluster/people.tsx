@@ -3,26 +3,26 @@
 import { useState } from 'preact/hooks';
 import { countText } from '../../../base/words.ts';
 import { CopyLink, CopyText } from '../parts/copy-text.tsx';
-import { Close, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
+import { CloseButton, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
 import { KeyTable } from '../parts/key-table.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { timeText } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { attempt, notice } from '../state/notice.ts';
 import { loginUrl } from '../state/place.ts';
-import { me } from '../state/session.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { currentUser } from '../state/session.ts';
+import { useQuery } from '../state/use-answer.ts';
 
 type User = Item<'users'>['users'][number];
 
 const groupsLabel = 'Groups, separated by spaces. Members of “operators” can manage the cluster.';
-const words = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
+const splitGroups = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
 
-export function People() {
-  const users = useAnswer('users', {});
-  const [shown, setShown] = useState(me.value?.name);
-  const isRoot = me.value?.rank === 'root';
-  if (me.value?.key === undefined)
+export function Users() {
+  const users = useQuery('users', {});
+  const [selectedUser, setSelectedUser] = useState(currentUser.value?.name);
+  const isRoot = currentUser.value?.rank === 'root';
+  if (currentUser.value?.key === undefined)
     return (
       <Page title="Users and keys">
         <p class="empty">An open cluster has no users.</p>
@@ -33,14 +33,14 @@ export function People() {
       title="Users and keys"
       actions={
         isRoot && (
-          <Button look="primary" does={askNewUser}>
+          <Button variant="primary" onClick={showAddUserDialog}>
             Add user
           </Button>
         )
       }
     >
       <Table
-        of={users}
+        query={users}
         rows={users.item?.users.filter(({ name }) => name !== 'nobody')}
         empty="No users."
         columns={[
@@ -59,7 +59,7 @@ export function People() {
             head: 'Keys',
             cell: ({ name, keys }) =>
               isRoot ? (
-                <Button look="quiet" does={() => setShown(name)}>
+                <Button variant="quiet" onClick={() => setSelectedUser(name)}>
                   {countText(keys, 'key')}
                   <span class="sr-only"> for {name}</span>
                 </Button>
@@ -70,47 +70,47 @@ export function People() {
           { head: 'Actions', kind: 'actions', cell: (user) => isRoot && user.uid !== 0 && <Actions user={user} /> },
         ]}
       />
-      <h2>Keys for {shown}</h2>
-      <KeyTable user={shown} />
+      <h2>Keys for {selectedUser}</h2>
+      <KeyTable user={selectedUser} />
     </Page>
   );
 }
 
 function Actions({ user: { name, state, groups } }: { readonly user: User }) {
-  const turn = () =>
+  const toggleEnabled = () =>
     attempt(`Could not update ${name}`, () =>
       call('changeUser', { change: { kind: 'state', name, state: state === 'on' ? 'off' : 'on' } }),
     );
-  const regroup = (text: string): Promise<void> =>
-    call('changeUser', { change: { kind: 'groups', name, groups: words(text) } }).then(closeDialog);
+  const saveGroups = (text: string): Promise<void> =>
+    call('changeUser', { change: { kind: 'groups', name, groups: splitGroups(text) } }).then(closeDialog);
   const form = (
-    <Form verb="Save" does={(field) => regroup(field('groups'))}>
+    <Form submitLabel="Save" onSubmit={(field) => saveGroups(field('groups'))}>
       <Field label={groupsLabel} name="groups" value={groups.filter((group) => group !== name).join(' ')} isOptional />
     </Form>
   );
   return (
     <>
-      <Button does={() => attempt('Could not create a login link', () => invite(name))}>New login link</Button>{' '}
-      <Button does={() => showDialog(`Edit groups for ${name}`, form)}>Edit groups</Button>{' '}
-      <Button does={turn}>{state === 'on' ? 'Disable' : 'Enable'}</Button>
+      <Button onClick={() => attempt('Could not create a login link', () => invite(name))}>New login link</Button>{' '}
+      <Button onClick={() => showDialog(`Edit groups for ${name}`, form)}>Edit groups</Button>{' '}
+      <Button onClick={toggleEnabled}>{state === 'on' ? 'Disable' : 'Enable'}</Button>
     </>
   );
 }
 
-function askNewUser(): Promise<void> {
+function showAddUserDialog(): Promise<void> {
   const add = async (field: (name: string) => string): Promise<void> => {
     const name = field('name').toLowerCase();
     const { note, warning } = await call('changeUser', {
-      change: { kind: 'add', name, groups: words(field('groups')) },
+      change: { kind: 'add', name, groups: splitGroups(field('groups')) },
     });
     closeDialog();
-    const said = warning ?? note;
-    if (said !== undefined) notice.value = { text: said, isTrouble: warning !== undefined };
+    const message = warning ?? note;
+    if (message !== undefined) notice.value = { text: message, isError: warning !== undefined };
     await attempt(`${name} was added, but has no login link yet`, () => invite(name));
   };
   return showDialog(
     'Add user',
-    <Form verb="Add user" does={add}>
+    <Form submitLabel="Add user" onSubmit={add}>
       <Field label="Name" name="name" />
       <Field label={groupsLabel} name="groups" isOptional />
     </Form>,
@@ -130,7 +130,7 @@ async function invite(name: string): Promise<void> {
         <summary>Log in from a terminal instead</summary>
         <CopyText label="Paste this into “offshore login”" text={invitation} />
       </details>
-      <Close />
+      <CloseButton />
     </>,
   );
 }

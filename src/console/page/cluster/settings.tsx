@@ -5,7 +5,7 @@ import { closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-answer.ts';
 
 type Setting = Item<'settings'>[number];
 
@@ -13,14 +13,14 @@ const asSentence = (text: string): string =>
   text.replace(/^./, (first) => first.toUpperCase()).replace(/([^.])$/, '$1.');
 
 export function Settings() {
-  const settings = useAnswer('settings', {});
+  const settings = useQuery('settings', {});
   return (
     <Page
       title="Settings"
-      about="These settings apply to the whole cluster. You can also manage them with “offshore config”."
+      description="These settings apply to the whole cluster. You can also manage them with “offshore config”."
     >
       <Table
-        of={settings}
+        query={settings}
         rows={settings.item}
         empty="No settings."
         columns={[
@@ -47,7 +47,7 @@ export function Settings() {
             head: 'Actions',
             kind: 'actions',
             cell: (setting) => (
-              <Button label={`Change ${setting.name}`} does={() => askValue(setting)}>
+              <Button label={`Change ${setting.name}`} onClick={() => showSettingDialog(setting)}>
                 Change
               </Button>
             ),
@@ -58,17 +58,19 @@ export function Settings() {
   );
 }
 
-function askValue({ name, value, usual, takes, about }: Setting): Promise<void> {
-  const plan = async (wished: string): Promise<void> => {
-    const { before, after, expires } = await call('changeSetting', { request: { name, value: wished, mode: 'plan' } });
+function showSettingDialog({ name, value, usual, takes, about }: Setting): Promise<void> {
+  const previewChange = async (newValue: string): Promise<void> => {
+    const { before, after, expires } = await call('changeSetting', {
+      request: { name, value: newValue, mode: 'plan' },
+    });
     const run = async (): Promise<void> => {
-      await call('changeSetting', { request: { name, value: wished, mode: 'run' } });
+      await call('changeSetting', { request: { name, value: newValue, mode: 'run' } });
       notice.value = { text: `${name} is now ${after.value}.` };
       closeDialog();
     };
     void showDialog(
       `Set ${name} to ${after.value}`,
-      <Form verb={`Set ${name}`} does={run}>
+      <Form submitLabel={`Set ${name}`} onSubmit={run}>
         <p>{asSentence(about)}</p>
         <p>The current value is {before.value}. The change takes effect immediately on all machines.</p>
         {expires !== undefined && expires.versions + expires.files > 0 && (
@@ -79,7 +81,7 @@ function askValue({ name, value, usual, takes, about }: Setting): Promise<void> 
   };
   return showDialog(
     `Change ${name}`,
-    <Form verb="Continue" does={(field) => plan(field('value'))}>
+    <Form submitLabel="Continue" onSubmit={(field) => previewChange(field('value'))}>
       <p>{asSentence(about)}</p>
       <Field label={`${asSentence(takes)} Default: ${usual}.`} name="value" value={value} />
     </Form>,

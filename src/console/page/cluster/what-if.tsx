@@ -1,18 +1,18 @@
 // The effect of losing some nodes: immediately in bytes, and on request as a list of files.
 
 import { countText, durationText, listText, sizeText } from '../../../base/words.ts';
-import { Close, showDialog } from '../parts/dialog.tsx';
-import { Button, Table, Trouble } from '../parts/page.tsx';
+import { CloseButton, showDialog } from '../parts/dialog.tsx';
+import { Button, Table, ErrorMessage } from '../parts/page.tsx';
 import type { Item } from '../state/api.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-answer.ts';
 
 export function WhatIf({ lose }: { readonly lose: readonly string[] }) {
-  const { item, failure } = useAnswer('whatIf', { lose: [...lose] });
-  if (item === undefined) return <Trouble failure={failure} />;
-  const isBad = item.lostBytes > 0 || item.voters.lossesSurvived < 0;
+  const { item, failure } = useQuery('whatIf', { lose: [...lose] });
+  if (item === undefined) return <ErrorMessage failure={failure} />;
+  const isCritical = item.lostBytes > 0 || item.voters.lossesSurvived < 0;
   return (
     <p>
-      <strong class={isBad ? 'error' : 'success'}>
+      <strong class={isCritical ? 'error' : 'success'}>
         Without {listText(lose)}:{' '}
         {item.lostBytes > 0
           ? `${sizeText(item.lostBytes)} would be lost.`
@@ -23,7 +23,7 @@ export function WhatIf({ lose }: { readonly lose: readonly string[] }) {
               : 'no files would be lost.'}
       </strong>{' '}
       {consequences(item)}{' '}
-      {item.lostBytes > 0 && <Button does={() => showFilesAtRisk(lose)}>Show affected files</Button>}
+      {item.lostBytes > 0 && <Button onClick={() => showFilesAtRisk(lose)}>Show affected files</Button>}
     </p>
   );
 }
@@ -59,16 +59,16 @@ export function showFilesAtRisk(lose: readonly string[]): Promise<void> {
 }
 
 function FilesAtRisk({ lose }: { readonly lose: readonly string[] }) {
-  const files = useAnswer('filesAtRisk', { lose: [...lose] });
+  const files = useQuery('filesAtRisk', { lose: [...lose] });
   return (
     <>
-      <Close />
+      <CloseButton />
       <p class="muted">
         {countText(files.items.length, 'file')}
         {files.isDone ? '' : ' so far'}.{files.items.length > 200 && ' Showing the first 200.'}
       </p>
       <Table
-        of={files}
+        query={files}
         rows={files.items.slice(0, 200)}
         empty="Only old versions and the trash would be lost."
         columns={[

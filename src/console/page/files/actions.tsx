@@ -2,102 +2,108 @@
 // confirmation.
 
 import { signal } from '@preact/signals';
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 import { countText } from '../../../base/words.ts';
 import { closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
 import { call } from '../state/api.ts';
-import { change, notice } from '../state/notice.ts';
-import { below, href, nameOf } from '../state/place.ts';
-import { numbered } from './kinds.ts';
+import { runChange, notice } from '../state/notice.ts';
+import { childPath, href, nameOf } from '../state/place.ts';
+import { numberedName } from './kinds.ts';
 
 /** The entries that were cut or copied with Ctrl+X or Ctrl+C. */
 export const clipboard = signal<
-  { readonly folder: string; readonly names: string[]; readonly how: 'move' | 'copy' } | undefined
+  { readonly folder: string; readonly names: string[]; readonly mode: 'move' | 'copy' } | undefined
 >(undefined);
 /** Servers and proxies refuse longer URLs. */
 const urlCharsMax = 7000;
 
-function what(names: readonly string[], count = names.length): string {
+function describeItems(names: readonly string[], count = names.length): string {
   return names.length === 1 ? `“${names[0]}”` : countText(count, 'item');
 }
 
 export async function remove(folder: string, names: string[]): Promise<boolean> {
   return (
     names.length > 0 &&
-    change(
-      `Could not delete ${what(names)}`,
+    runChange(
+      `Could not delete ${describeItems(names)}`,
       () => call('remove', { folder, names }),
-      (count) => `Deleted ${what(names, count)}.`,
+      (count) => `Deleted ${describeItems(names, count)}.`,
     )
   );
 }
 
 export function move(folder: string, names: string[], to: string): Promise<boolean> {
-  return change(
-    `Could not move ${what(names)}`,
+  return runChange(
+    `Could not move ${describeItems(names)}`,
     () => call('move', { folder, names, to }),
-    (count) => `Moved ${what(names, count)} to “${nameOf(to)}”.`,
+    (count) => `Moved ${describeItems(names, count)} to “${nameOf(to)}”.`,
   );
 }
 
 export function copy(folder: string, names: string[], to: string): Promise<boolean> {
   const work = async () => {
     const free = await freeNames(to, names);
-    return call('copy', { pairs: names.map((name) => [below(folder, name), below(to, free.get(name) ?? name)]) });
+    return call('copy', {
+      pairs: names.map((name) => [childPath(folder, name), childPath(to, free.get(name) ?? name)]),
+    });
   };
-  return change(`Could not copy ${what(names)}`, work, (count) => `Copied ${what(names, count)} to “${nameOf(to)}”.`);
+  return runChange(
+    `Could not copy ${describeItems(names)}`,
+    work,
+    (count) => `Copied ${describeItems(names, count)} to “${nameOf(to)}”.`,
+  );
 }
 
 export async function paste(to: string): Promise<void> {
-  const taken = clipboard.value;
+  const contents = clipboard.value;
   clipboard.value = undefined;
-  if (taken !== undefined) await (taken.how === 'move' ? move : copy)(taken.folder, taken.names, to);
+  if (contents !== undefined) await (contents.mode === 'move' ? move : copy)(contents.folder, contents.names, to);
 }
 
-export function bringBack(folder: string, names: readonly string[], at: string): Promise<boolean> {
-  const pairs = names.map((name): [string, string] => [below(folder, name), below(folder, name)]);
-  return change(
-    `Could not restore ${what(names)}`,
+export function restoreVersions(folder: string, names: readonly string[], at: string): Promise<boolean> {
+  const pairs = names.map((name): [string, string] => [childPath(folder, name), childPath(folder, name)]);
+  return runChange(
+    `Could not restore ${describeItems(names)}`,
     () => call('copy', { pairs, at }),
-    (count) => `Restored ${what(names, count)}.`,
+    (count) => `Restored ${describeItems(names, count)}.`,
   );
 }
 
 /**
- * Maps each name to the first of `name`, `name (2)`, `name (3)` … that is free in the folder. `avoided`: names that are
+ * Maps each name to the first of `name`, `name (2)`, `name (3)` … that is free in the folder. `reserved`: names that are
  * about to be taken.
  */
 export async function freeNames(
   folder: string,
   names: readonly string[],
-  avoided: readonly string[] = [],
+  reserved: readonly string[] = [],
 ): Promise<ReadonlyMap<string, string>> {
-  const [free, given] = [new Map<string, string>(), new Set(avoided)];
+  const [free, assigned] = [new Map<string, string>(), new Set(reserved)];
   for (let number = 1; free.size < names.length; number += 1) {
-    const tries = names
+    const candidates = names
       .filter((name) => !free.has(name))
-      .map((name) => [name, number === 1 ? name : numbered(name, number)] as const);
+      .map((name) => [name, number === 1 ? name : numberedName(name, number)] as const);
     const taken = (
-      await existing(
+      await findExisting(
         folder,
-        tries.map(([, tried]) => tried),
+        candidates.map(([, candidate]) => candidate),
       )
     ).entries;
-    for (const [name, tried] of tries) {
-      if (taken.has(tried) || given.has(tried)) continue;
-      free.set(name, tried);
-      given.add(tried);
+    for (const [name, candidate] of candidates) {
+      if (taken.has(candidate) || assigned.has(candidate)) continue;
+      free.set(name, candidate);
+      assigned.add(candidate);
     }
   }
   return free;
 }
 
 /** `editors`: the user who has a file open for editing, by path. */
-export async function existing(
+export async function findExisting(
   folder: string,
   names: readonly string[],
-): Promise<{ readonly entries: ReadonlyMap<string, Entry>; readonly editors: ReadonlyMap<string, string> }> {
-  const [entries, editors] = [new Map<string, Entry>(), new Map<string, string>()];
+): Promise<{ readonly entries: ReadonlyMap<string, FolderEntry>; readonly editors: ReadonlyMap<string, string> }> {
+  const [entries, editors] = [new Map<string, FolderEntry>(), new Map<string, string>()];
   for (let at = 0; at < names.length; at += 1000) {
     const found = await call('existing', { folder, names: names.slice(at, at + 1000) });
     for (const entry of found.entries) entries.set(entry.name, entry);
@@ -107,17 +113,21 @@ export async function existing(
 }
 
 /** Undefined when the names do not fit into a URL. */
-export function downloadUrl(folder: string, entries: readonly Entry[], at: string | undefined): string | undefined {
+export function downloadUrl(
+  folder: string,
+  entries: readonly FolderEntry[],
+  at: string | undefined,
+): string | undefined {
   const [first] = entries;
   if (entries.length === 1 && first !== undefined)
-    return href('files', below(folder, first.name), { at, [first.kind === 'directory' ? 'zip' : 'save']: '' });
+    return href('files', childPath(folder, first.name), { at, [first.kind === 'directory' ? 'zip' : 'save']: '' });
   const url =
     href('files', folder, { at, zip: '' }) + entries.map(({ name }) => `&name=${encodeURIComponent(name)}`).join('');
   return url.length > urlCharsMax ? undefined : url;
 }
 
-export function askFolderName(folder: string): Promise<void> {
-  const make = async (name: string): Promise<void> => {
+export function showNewFolderDialog(folder: string): Promise<void> {
+  const create = async (name: string): Promise<void> => {
     notice.value = {
       text: `Created folder “${name}”.`,
       operation: (await call('makeFolder', { folder, name })).operation,
@@ -126,13 +136,13 @@ export function askFolderName(folder: string): Promise<void> {
   };
   return showDialog(
     'New folder',
-    <Form verb="Create" does={(field) => make(field('name'))}>
+    <Form submitLabel="Create" onSubmit={(field) => create(field('name'))}>
       <Field label="Name" name="name" />
     </Form>,
   );
 }
 
-export function askName(folder: string, from: string): Promise<void> {
+export function showRenameDialog(folder: string, from: string): Promise<void> {
   const rename = async (name: string): Promise<void> => {
     if (name !== from)
       notice.value = {
@@ -143,7 +153,7 @@ export function askName(folder: string, from: string): Promise<void> {
   };
   return showDialog(
     `Rename “${from}”`,
-    <Form verb="Rename" does={(field) => rename(field('name'))}>
+    <Form submitLabel="Rename" onSubmit={(field) => rename(field('name'))}>
       <Field label="New name" name="name" value={from} />
     </Form>,
   );

@@ -3,19 +3,19 @@
 import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { undo } from '../state/notice.ts';
-import { href, nameOf, parentOf, place } from '../state/place.ts';
-import { me } from '../state/session.ts';
-import { useAnswer } from '../state/use-answer.ts';
-import { deedWords } from './deed-words.ts';
+import { href, nameOf, parentOf, route } from '../state/place.ts';
+import { currentUser } from '../state/session.ts';
+import { useQuery } from '../state/use-answer.ts';
+import { describeOperation } from './deed-words.ts';
 
 export function Activity() {
-  const { path } = place.value;
-  const log = useAnswer('log', { path });
-  const mayUndo = (user: string): boolean => me.value?.rank === 'root' || me.value?.name === user;
+  const { path } = route.value;
+  const log = useQuery('log', { path });
+  const mayUndo = (user: string): boolean => currentUser.value?.rank === 'root' || currentUser.value?.name === user;
   return (
     <Page
       title="Activity"
-      about={
+      description={
         path !== '/' && (
           <>
             In <bdi>{nameOf(path)}</bdi>.{' '}
@@ -27,11 +27,11 @@ export function Activity() {
       }
     >
       <Table
-        of={log}
+        query={log}
         rows={log.items}
         empty="No activity yet."
         columns={[
-          { head: 'Event', kind: 'main', cell: (each) => <bdi>{deedWords(each)}</bdi> },
+          { head: 'Event', kind: 'main', cell: (each) => <bdi>{describeOperation(each)}</bdi> },
           {
             head: 'Location',
             cell: ({ paths: [first] }) =>
@@ -45,7 +45,7 @@ export function Activity() {
           {
             head: 'Actions',
             kind: 'actions',
-            cell: ({ operation, user }) => mayUndo(user) && <Button does={() => undo(operation)}>Undo</Button>,
+            cell: ({ operation, user }) => mayUndo(user) && <Button onClick={() => undo(operation)}>Undo</Button>,
           },
         ]}
       />

@@ -1,33 +1,34 @@
 // `/browse/PATH`: a folder or a file, in its current state or at a point in time.
 
 import { useEffect, useRef } from 'preact/hooks';
-import { Loading, Title, Trouble } from '../parts/page.tsx';
-import { folderNews, watched } from '../state/news.ts';
-import { ownChanges } from '../state/notice.ts';
-import { href, nameOf, parentOf, place } from '../state/place.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { Loading, Title, ErrorMessage } from '../parts/page.tsx';
+import { folderUpdate, watchedPath } from '../state/news.ts';
+import { localChangeCount } from '../state/notice.ts';
+import { href, nameOf, parentOf, route } from '../state/place.ts';
+import { useQuery } from '../state/use-answer.ts';
 import { Folder } from './folder.tsx';
 import { TimeMachine } from './time-machine.tsx';
 import { Viewer } from './viewer.tsx';
 
 export function Browse() {
-  const { path, at, query } = place.value;
-  const { item: entry, failure } = useAnswer('stat', { path, at });
-  const isThere = entry !== undefined;
+  const { path, at, query } = route.value;
+  const { item: entry, failure } = useQuery('stat', { path, at });
+  const exists = entry !== undefined;
   const isFolder = useRef(true);
   if (entry !== undefined) isFolder.current = entry.kind === 'directory';
   useEffect(() => {
-    if (at !== undefined || !isThere) return undefined;
-    watched.value = path;
+    if (at !== undefined || !exists) return undefined;
+    watchedPath.value = path;
     return () => {
-      watched.value = undefined;
+      watchedPath.value = undefined;
     };
-  }, [path, at, isThere]);
+  }, [path, at, exists]);
   // Reload a file that another program has changed, as after this page's own changes.
   useEffect(() => {
-    const first = folderNews.peek();
-    return folderNews.subscribe((news) => {
-      if (news !== first && news.changed === 'yes' && !isFolder.current) ownChanges.value = ownChanges.peek() + 1;
+    const initial = folderUpdate.peek();
+    return folderUpdate.subscribe((update) => {
+      if (update !== initial && update.changed === 'yes' && !isFolder.current)
+        localChangeCount.value = localChangeCount.peek() + 1;
     });
   }, []);
   const isMissing = failure?.problem.code === 'not-found';
@@ -36,7 +37,7 @@ export function Browse() {
       {(at !== undefined || query.has('time')) && isFolder.current && (
         <TimeMachine key={path} path={path} at={at} entry={entry} />
       )}
-      <Crumbs path={path} at={at} />
+      <Breadcrumbs path={path} at={at} />
       {entry === undefined ? (
         <>
           <div class="head">
@@ -52,7 +53,7 @@ export function Browse() {
               .
             </p>
           ) : null}
-          {failure === undefined ? <Loading /> : !isMissing && <Trouble failure={failure} />}
+          {failure === undefined ? <Loading /> : !isMissing && <ErrorMessage failure={failure} />}
         </>
       ) : entry.kind === 'directory' ? (
         <Folder key={`${at} ${path}`} path={path} at={at} entry={entry} />
@@ -63,13 +64,13 @@ export function Browse() {
   );
 }
 
-function Crumbs({ path, at }: { readonly path: string; readonly at: string | undefined }) {
-  const above: string[] = [];
-  for (let each = path; each !== '/'; each = parentOf(each)) above.unshift(parentOf(each));
-  if (above.length === 0) return <div class="crumbs" />;
+function Breadcrumbs({ path, at }: { readonly path: string; readonly at: string | undefined }) {
+  const ancestors: string[] = [];
+  for (let each = path; each !== '/'; each = parentOf(each)) ancestors.unshift(parentOf(each));
+  if (ancestors.length === 0) return <div class="crumbs" />;
   return (
     <nav class="crumbs" aria-label="Breadcrumb">
-      {above.map((each) => (
+      {ancestors.map((each) => (
         <a key={each} href={href('browse', each, { at })}>
           <bdi>{nameOf(each)}</bdi>
         </a>

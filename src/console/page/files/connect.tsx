@@ -3,12 +3,12 @@
 
 import { useState } from 'preact/hooks';
 import { CopyText } from '../parts/copy-text.tsx';
-import { Choice, Field, Form } from '../parts/dialog.tsx';
+import { Select, Field, Form } from '../parts/dialog.tsx';
 import { KeyTable } from '../parts/key-table.tsx';
 import { Page } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
 import { href } from '../state/place.ts';
-import { me } from '../state/session.ts';
+import { currentUser } from '../state/session.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 
 const programs = {
@@ -20,9 +20,9 @@ const programs = {
   rclone: 'Run the command below. You can then list the folder with “rclone ls offshore:”.',
 };
 type Program = keyof typeof programs;
-const registryLine = String.raw`reg add HKLM\SYSTEM\CurrentControlSet\Services\WebClient\Parameters /v FileSizeLimitInBytes /t REG_DWORD /d 4294967295 /f`;
+const registryCommand = String.raw`reg add HKLM\SYSTEM\CurrentControlSet\Services\WebClient\Parameters /v FileSizeLimitInBytes /t REG_DWORD /d 4294967295 /f`;
 
-interface Made {
+interface ConnectionDetails {
   readonly program: Program;
   readonly url: string;
   readonly id: string;
@@ -30,27 +30,27 @@ interface Made {
 }
 
 export function Connect() {
-  const [made, setMade] = useState<Made | undefined>(undefined);
-  const user = me.value;
+  const [details, setDetails] = useState<ConnectionDetails | undefined>(undefined);
+  const user = currentUser.value;
   const isClosed = user?.key !== undefined;
-  const make = async (field: (name: string) => string): Promise<void> => {
+  const createKey = async (field: (name: string) => string): Promise<void> => {
     const [program, path] = [field('program') as Program, `/${field('folder').split('/').filter(Boolean).join('/')}`];
     const key = isClosed
       ? await call('addKey', { name: program, path, mayWrite: field('rights') === 'write', s3: false })
       : { id: 'anyone', secret: 'anything' };
-    setMade({ program, url: location.origin + href('dav', path), ...key });
+    setDetails({ program, url: location.origin + href('dav', path), ...key });
   };
   return (
     <Page
       title="Connect an app"
-      about="Apps access your files over WebDAV. Each app gets its own key, which is limited to one folder and can be revoked separately."
+      description="Apps access your files over WebDAV. Each app gets its own key, which is limited to one folder and can be revoked separately."
     >
-      <Form isInPage verb={isClosed ? 'Create key' : 'Show connection details'} does={make}>
+      <Form isInline submitLabel={isClosed ? 'Create key' : 'Show connection details'} onSubmit={createKey}>
         <div class="buttons filters">
-          <Choice label="App" name="program" options={Object.keys(programs).map((name) => [name, name])} />
+          <Select label="App" name="program" options={Object.keys(programs).map((name) => [name, name])} />
           <Field label="Folder" name="folder" value={user?.rank === 'root' ? '/' : `/home/${user?.name}`} />
           {isClosed && (
-            <Choice
+            <Select
               label="Access"
               name="rights"
               options={[
@@ -61,7 +61,7 @@ export function Connect() {
           )}
         </div>
       </Form>
-      <div role="status">{made !== undefined && <Steps {...made} />}</div>
+      <div role="status">{details !== undefined && <Instructions {...details} />}</div>
       {isClosed && (
         <>
           <h2>Your keys and devices</h2>
@@ -72,7 +72,7 @@ export function Connect() {
   );
 }
 
-function Steps({ program, url, id, secret }: Made) {
+function Instructions({ program, url, id, secret }: ConnectionDetails) {
   return (
     <>
       <h2>{program}</h2>
@@ -90,7 +90,7 @@ function Steps({ program, url, id, secret }: Made) {
           />
           <CopyText label="Username" text={id} />
           <CopyText label="Password" text={secret} />
-          {program === 'Windows Explorer' && <CopyText label="Command to allow large files" text={registryLine} />}
+          {program === 'Windows Explorer' && <CopyText label="Command to allow large files" text={registryCommand} />}
         </>
       )}
     </>

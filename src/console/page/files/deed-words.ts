@@ -19,7 +19,7 @@ const verbs: Partial<Record<Item<'log'>['what'], string>> = {
   'drop-snapshot': 'deleted a snapshot',
 };
 
-export function deedWords({ user, what, paths: [from, to], changes = 1 }: Item<'log'>): string {
+export function describeOperation({ user, what, paths: [from, to], changes = 1 }: Item<'log'>): string {
   const name = from === undefined ? '' : ` “${nameOf(from)}”`;
   const more =
     changes === 1

@@ -2,23 +2,31 @@
 
 import { useComputed, useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 import { countText, numberText, sizeText } from '../../../base/words.ts';
 import { Icon } from '../parts/icon.tsx';
-import { Button, Loading, Title, Trouble } from '../parts/page.tsx';
+import { Button, Loading, Title, ErrorMessage } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
-import { folderNews, isResting } from '../state/news.ts';
-import { ownChanges } from '../state/notice.ts';
-import { go, href, nameOf, place } from '../state/place.ts';
-import { remember, remembered } from '../state/session.ts';
-import { dropped, picked } from '../upload/found-files.ts';
+import { folderUpdate, isDisconnected } from '../state/news.ts';
+import { localChangeCount } from '../state/notice.ts';
+import { navigate, href, nameOf, route } from '../state/place.ts';
+import { saveLocal, loadLocal } from '../state/session.ts';
+import { droppedFiles, pickedFiles } from '../upload/found-files.ts';
 import { upload } from '../upload/upload.tsx';
-import { askFolderName, askName, bringBack, clipboard, downloadUrl, paste, remove } from './actions.tsx';
+import {
+  showNewFolderDialog,
+  showRenameDialog,
+  restoreVersions,
+  clipboard,
+  downloadUrl,
+  paste,
+  remove,
+} from './actions.tsx';
 import { Grid } from './grid.tsx';
 import { kindOf } from './kinds.ts';
-import { Listing, rowsMax, sortedMax } from './listing.ts';
-import { askWhereTo } from './move-dialog.tsx';
-import { askShare } from './share-dialog.tsx';
+import { FolderListing, rowsMax, sortedMax } from './listing.ts';
+import { showMoveDialog } from './move-dialog.tsx';
+import { showShareDialog } from './share-dialog.tsx';
 
 export function Folder({
   path,
@@ -27,55 +35,55 @@ export function Folder({
 }: {
   readonly path: string;
   readonly at: string | undefined;
-  readonly entry: Entry;
+  readonly entry: FolderEntry;
 }) {
   const isLarge = (entry.children ?? 0) > sortedMax;
-  const listing = useMemo(() => new Listing(path, at, isLarge), [path, at, isLarge]);
+  const listing = useMemo(() => new FolderListing(path, at, isLarge), [path, at, isLarge]);
   const mayAdd = entry.mayWrite && at === undefined;
-  const [wished, isOver] = [useSignal(remembered(`look ${path}`)), useDrops(mayAdd ? path : undefined)];
+  const [preferredLayout, isDragOver] = [useSignal(loadLocal(`look ${path}`)), useFileDrop(mayAdd ? path : undefined)];
   const entries = listing.entries.value;
   const hasPictures = useMemo(
     () => 2 * entries.slice(0, 200).filter((each) => kindOf(each) === 'picture').length > Math.min(200, entries.length),
     [entries],
   );
-  const look = wished.value ?? (hasPictures ? 'tiles' : 'list');
+  const layout = preferredLayout.value ?? (hasPictures ? 'tiles' : 'list');
   const [filePicker, folderPicker] = [useRef<HTMLInputElement>(null), useRef<HTMLInputElement>(null)];
   useReloads(listing, entry);
   const onPick = ({ currentTarget: input }: { readonly currentTarget: HTMLInputElement }): void => {
-    upload(path, picked([...(input.files ?? [])]));
+    upload(path, pickedFiles([...(input.files ?? [])]));
     input.value = '';
   };
-  const turnLook = (): void => {
-    wished.value = look === 'list' ? 'tiles' : 'list';
-    remember(`look ${path}`, wished.value);
+  const toggleLayout = (): void => {
+    preferredLayout.value = layout === 'list' ? 'tiles' : 'list';
+    saveLocal(`look ${path}`, preferredLayout.value);
   };
   return (
-    <div class={isOver ? 'folder is-over' : 'folder'}>
+    <div class={isDragOver ? 'folder is-over' : 'folder'}>
       <div class="head">
         <Title text={nameOf(path)} />
         <div class="buttons tools">
           {mayAdd && (
             <>
-              <Button look="primary" does={() => filePicker.current?.click()}>
+              <Button variant="primary" onClick={() => filePicker.current?.click()}>
                 <Icon name="up" />
                 Upload
               </Button>
               <span class="wide">
-                <Button does={() => folderPicker.current?.click()}>Upload folder</Button>
+                <Button onClick={() => folderPicker.current?.click()}>Upload folder</Button>
               </span>
-              <Button isOff={isResting.value} does={() => askFolderName(path)}>
+              <Button isDisabled={isDisconnected.value} onClick={() => showNewFolderDialog(path)}>
                 New folder
               </Button>
-              {clipboard.value !== undefined && <Button does={() => paste(path)}>Paste</Button>}
+              {clipboard.value !== undefined && <Button onClick={() => paste(path)}>Paste</Button>}
               <input ref={filePicker} type="file" multiple hidden onChange={onPick} />
               <input ref={folderPicker} type="file" {...{ webkitdirectory: true }} hidden onChange={onPick} />
             </>
           )}
-          <Button look="quiet" label={look === 'list' ? 'Grid view' : 'List view'} does={turnLook}>
-            <Icon name={look === 'list' ? 'tiles' : 'list'} />
+          <Button variant="quiet" label={layout === 'list' ? 'Grid view' : 'List view'} onClick={toggleLayout}>
+            <Icon name={layout === 'list' ? 'tiles' : 'list'} />
           </Button>
-          {at === undefined && !place.value.query.has('time') && (
-            <Button look="quiet" label="Time machine" does={() => go(href('browse', path, { time: '' }))}>
+          {at === undefined && !route.value.query.has('time') && (
+            <Button variant="quiet" label="Time machine" onClick={() => navigate(href('browse', path, { time: '' }))}>
               <Icon name="clock" />
               <span class="wide">Time machine</span>
             </Button>
@@ -89,12 +97,12 @@ export function Folder({
           <input
             type="search"
             autocapitalize="none"
-            onInput={({ currentTarget }) => listing.beginWith(currentTarget.value)}
+            onInput={({ currentTarget }) => listing.filterByPrefix(currentTarget.value)}
           />
         </label>
       )}
-      {entries.length > 0 && <Grid listing={listing} look={look} mayChange={mayAdd} />}
-      <Trouble failure={listing.failure.value} />
+      {entries.length > 0 && <Grid listing={listing} layout={layout} mayChange={mayAdd} />}
+      <ErrorMessage failure={listing.failure.value} />
       {entries.length === 0 &&
         listing.failure.value === undefined &&
         (listing.state.value === 'loading' ? (
@@ -120,23 +128,23 @@ export function Folder({
           {countText(entries.length, 'item')}, {sizeText(entries.reduce((sum, { bytes }) => sum + bytes, 0))}
         </p>
       )}
-      <Chosen listing={listing} mayChange={mayAdd} />
+      <SelectionBar listing={listing} mayChange={mayAdd} />
     </div>
   );
 }
 
-function Chosen({ listing, mayChange }: { readonly listing: Listing; readonly mayChange: boolean }) {
-  const chosen = useComputed(() => (listing.chosen.value.size > 0 ? listing.meant() : [])).value;
+function SelectionBar({ listing, mayChange }: { readonly listing: FolderListing; readonly mayChange: boolean }) {
+  const selected = useComputed(() => (listing.selected.value.size > 0 ? listing.selectedOrFocused() : [])).value;
   const { path, at } = listing;
-  const [first] = chosen;
+  const [first] = selected;
   if (first === undefined) return null;
-  const names = chosen.map(({ name }) => name);
-  const url = downloadUrl(path, chosen, at);
+  const names = selected.map(({ name }) => name);
+  const url = downloadUrl(path, selected, at);
   return (
-    <fieldset class="line selection" disabled={isResting.value} aria-label="Selected items">
-      <strong>{numberText(chosen.length)} selected</strong>
+    <fieldset class="line selection" disabled={isDisconnected.value} aria-label="Selected items">
+      <strong>{numberText(selected.length)} selected</strong>
       {at !== undefined && (
-        <Button look="primary" does={() => bringBack(path, names, at)}>
+        <Button variant="primary" onClick={() => restoreVersions(path, names, at)}>
           Restore
         </Button>
       )}
@@ -145,11 +153,11 @@ function Chosen({ listing, mayChange }: { readonly listing: Listing; readonly ma
           Download
         </a>
       )}
-      {at === undefined && chosen.length === 1 && <Button does={() => askShare(path, first)}>Share</Button>}
-      {mayChange && <Button does={() => askWhereTo(path, names)}>Move or copy…</Button>}
-      {mayChange && chosen.length === 1 && <Button does={() => askName(path, first.name)}>Rename</Button>}
-      {mayChange && <Button does={() => remove(path, names)}>Delete</Button>}
-      <Button look="quiet" does={() => listing.choose([])}>
+      {at === undefined && selected.length === 1 && <Button onClick={() => showShareDialog(path, first)}>Share</Button>}
+      {mayChange && <Button onClick={() => showMoveDialog(path, names)}>Move or copy…</Button>}
+      {mayChange && selected.length === 1 && <Button onClick={() => showRenameDialog(path, first.name)}>Rename</Button>}
+      {mayChange && <Button onClick={() => remove(path, names)}>Delete</Button>}
+      <Button variant="quiet" onClick={() => listing.select([])}>
         Deselect
       </Button>
     </fieldset>
@@ -157,27 +165,27 @@ function Chosen({ listing, mayChange }: { readonly listing: Listing; readonly ma
 }
 
 /** Reloads the listing after this page's own changes, and when notified of other clients' changes. */
-function useReloads(listing: Listing, entry: Entry): void {
-  const seen = useRef(entry);
-  seen.current = entry;
+function useReloads(listing: FolderListing, entry: FolderEntry): void {
+  const displayed = useRef(entry);
+  displayed.current = entry;
   useEffect(() => {
-    const first = folderNews.peek();
-    const look = async (): Promise<void> => {
-      const now = await call('stat', { path: listing.path });
-      if (JSON.stringify(now) !== JSON.stringify(seen.current) || listing.failure.peek() !== undefined)
+    const first = folderUpdate.peek();
+    const reloadIfChanged = async (): Promise<void> => {
+      const latest = await call('stat', { path: listing.path });
+      if (JSON.stringify(latest) !== JSON.stringify(displayed.current) || listing.failure.peek() !== undefined)
         listing.reload();
     };
-    const stops = [
-      ownChanges.subscribe(() => listing.reload()),
-      folderNews.subscribe((news) => {
+    const subscriptions = [
+      localChangeCount.subscribe(() => listing.reload()),
+      folderUpdate.subscribe((update) => {
         // Reloading a long list would lose the user's position in it.
-        if (news === first || listing.at !== undefined || listing.entries.peek().length > sortedMax) return;
-        if (news.changed === 'yes') listing.reload();
-        else look().catch(() => undefined);
+        if (update === first || listing.at !== undefined || listing.entries.peek().length > sortedMax) return;
+        if (update.changed === 'yes') listing.reload();
+        else reloadIfChanged().catch(() => undefined);
       }),
     ];
     return () => {
-      for (const stop of stops) stop();
+      for (const unsubscribe of subscriptions) unsubscribe();
       listing.close();
     };
   }, [listing]);
@@ -187,22 +195,22 @@ function useReloads(listing: Listing, entry: Entry): void {
  * Whether files are being dragged over the page. Without a folder the drop is refused, so that the browser does not
  * open the files in place of the console.
  */
-function useDrops(folder: string | undefined): boolean {
-  const isOver = useSignal(false);
+function useFileDrop(folder: string | undefined): boolean {
+  const isDragOver = useSignal(false);
   useEffect(() => {
     const onDrag = (event: DragEvent): void => {
       const transfer = event.dataTransfer;
       if (transfer === null || !transfer.types.includes('Files')) return;
       event.preventDefault();
-      isOver.value = folder !== undefined && event.type === 'dragover';
+      isDragOver.value = folder !== undefined && event.type === 'dragover';
       if (folder === undefined) transfer.dropEffect = 'none';
-      else if (event.type === 'drop') upload(folder, dropped(transfer));
+      else if (event.type === 'drop') upload(folder, droppedFiles(transfer));
     };
     const types = ['dragover', 'dragleave', 'drop'] as const;
     for (const type of types) addEventListener(type, onDrag);
     return () => {
       for (const type of types) removeEventListener(type, onDrag);
     };
-  }, [folder, isOver]);
-  return isOver.value;
+  }, [folder, isDragOver]);
+  return isDragOver.value;
 }

@@ -3,33 +3,33 @@
 
 import { useComputed } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 import { sizeText } from '../../../base/words.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Time } from '../parts/time.tsx';
-import { below, focusAfterMove, href, nameOf } from '../state/place.ts';
-import { bringBack, move } from './actions.tsx';
+import { childPath, focusAfterNavigation, href, nameOf } from '../state/place.ts';
+import { restoreVersions, move } from './actions.tsx';
 import { onGridKey } from './grid-keys.ts';
 import { kindOf } from './kinds.ts';
-import { type Listing, type Order, order } from './listing.ts';
+import { type FolderListing, type ListingOrder, order } from './listing.ts';
 import { Thumbnail } from './thumbnail.tsx';
 
-interface Shown {
-  readonly listing: Listing;
-  readonly look: string;
+interface GridProps {
+  readonly listing: FolderListing;
+  readonly layout: string;
   readonly mayChange: boolean;
 }
 
 /** Divisible by every possible number of tile columns. */
 const blockRows = 60;
 /** Lists up to this length are rendered in full, so that the browser's find-in-page works. */
-const keptRowsMax = 2000;
+const eagerRowsMax = 2000;
 const draggedType = 'application/x-offshore-names';
 
-export function Grid({ listing, look, mayChange }: Shown) {
+export function Grid({ listing, layout, mayChange }: GridProps) {
   const entries = listing.entries.value;
-  const [grid, end] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
-  const [keptBlocks, setKeptBlocks] = useState(1);
+  const [grid, sentinel] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
+  const [eagerBlocks, setEagerBlocks] = useState(1);
   // The first paint renders only the rows that fit in the viewport.
   const [isFirstPaint, setFirstPaint] = useState(true);
   useEffect(() => setFirstPaint(false), []);
@@ -42,22 +42,22 @@ export function Grid({ listing, look, mayChange }: Shown) {
   );
   const activeRow = entries.findIndex(({ name }) => name === listing.active.value);
   useEffect(() => {
-    if (!document.activeElement?.closest('[data-keeps-focus], dialog')) focusAfterMove(grid.current);
+    if (!document.activeElement?.closest('[data-keeps-focus], dialog')) focusAfterNavigation(grid.current);
   }, []);
   // Render one block at a time, so that no click waits for a thousand rows.
   useEffect(() => {
     const timer =
-      entries.length <= keptRowsMax && keptBlocks < blocks.length
-        ? setTimeout(() => setKeptBlocks(keptBlocks + 1), 150)
+      entries.length <= eagerRowsMax && eagerBlocks < blocks.length
+        ? setTimeout(() => setEagerBlocks(eagerBlocks + 1), 150)
         : undefined;
     return () => clearTimeout(timer);
-  }, [keptBlocks, blocks, entries]);
+  }, [eagerBlocks, blocks, entries]);
   useEffect(() => {
     const observer = new IntersectionObserver(
-      (seen) => seen.some(({ isIntersecting }) => isIntersecting) && listing.more(),
+      (intersections) => intersections.some(({ isIntersecting }) => isIntersecting) && listing.loadMore(),
       { rootMargin: '8000px' },
     );
-    if (end.current !== null && entries.length > 0) observer.observe(end.current);
+    if (sentinel.current !== null && entries.length > 0) observer.observe(sentinel.current);
     return () => observer.disconnect();
   }, [listing, entries]);
   useEffect(() => {
@@ -68,7 +68,7 @@ export function Grid({ listing, look, mayChange }: Shown) {
     <>
       <div
         ref={grid}
-        class={`grid ${look}`}
+        class={`grid ${layout}`}
         role="grid"
         tabIndex={0}
         aria-label={nameOf(listing.path)}
@@ -77,35 +77,39 @@ export function Grid({ listing, look, mayChange }: Shown) {
         aria-activedescendant={activeRow < 0 ? undefined : `row-${activeRow}`}
         onKeyDown={(event) => onGridKey(event, listing, mayChange)}
       >
-        <Heads listing={listing} />
+        <HeaderRow listing={listing} />
         {blocks.map((rows, at) => (
           <Block
             key={at}
             listing={listing}
-            look={look}
+            layout={layout}
             mayChange={mayChange}
             rows={isFirstPaint ? rows.slice(0, 24) : rows}
             first={at * blockRows}
-            isKept={at < keptBlocks || at === Math.floor(activeRow / blockRows)}
+            isEager={at < eagerBlocks || at === Math.floor(activeRow / blockRows)}
           />
         ))}
       </div>
-      <div ref={end} />
+      <div ref={sentinel} />
     </>
   );
 }
 
-function Heads({ listing }: { readonly listing: Listing }) {
+function HeaderRow({ listing }: { readonly listing: FolderListing }) {
   const { by, sign } = listing.isLarge ? ({ by: 'name', sign: 1 } as const) : order.value;
-  const isAll = listing.chosen.value.size >= listing.entries.value.length;
-  const head = (own: Order['by'], text: string) => (
-    <div role="columnheader" class={own} aria-sort={own !== by ? undefined : sign === 1 ? 'ascending' : 'descending'}>
+  const isAllSelected = listing.selected.value.size >= listing.entries.value.length;
+  const columnHeader = (column: ListingOrder['by'], text: string) => (
+    <div
+      role="columnheader"
+      class={column}
+      aria-sort={column !== by ? undefined : sign === 1 ? 'ascending' : 'descending'}
+    >
       <button
         type="button"
         class="quiet"
         disabled={listing.isLarge}
         onClick={() => {
-          order.value = { by: own, sign: (own === by ? sign === -1 : own === 'name') ? 1 : -1 };
+          order.value = { by: column, sign: (column === by ? sign === -1 : column === 'name') ? 1 : -1 };
         }}
       >
         {text}
@@ -116,65 +120,81 @@ function Heads({ listing }: { readonly listing: Listing }) {
     <div role="row" class="row heads" aria-rowindex={1}>
       <div role="columnheader" class="check">
         <label>
-          <input type="checkbox" checked={isAll} onChange={() => listing.choose(isAll ? [] : listing.entries.value)} />
+          <input
+            type="checkbox"
+            checked={isAllSelected}
+            onChange={() => listing.select(isAllSelected ? [] : listing.entries.value)}
+          />
           <span class="sr-only">Select all</span>
         </label>
       </div>
-      {head('name', 'Name')}
-      {head('mtimeMs', 'Modified')}
-      {head('bytes', 'Size')}
+      {columnHeader('name', 'Name')}
+      {columnHeader('mtimeMs', 'Modified')}
+      {columnHeader('bytes', 'Size')}
     </div>
   );
 }
 
 function Block({
   listing,
-  look,
+  layout,
   mayChange,
   rows,
   first,
-  isKept,
-}: Shown & { readonly rows: readonly Entry[]; readonly first: number; readonly isKept: boolean }) {
+  isEager,
+}: GridProps & { readonly rows: readonly FolderEntry[]; readonly first: number; readonly isEager: boolean }) {
   const element = useRef<HTMLDivElement>(null);
   const [isNear, setNear] = useState(false);
   useEffect(() => {
-    const observer = new IntersectionObserver((seen) => setNear(seen.at(-1)?.isIntersecting === true), {
-      rootMargin: '1200px',
-    });
+    const observer = new IntersectionObserver(
+      (intersections) => setNear(intersections.at(-1)?.isIntersecting === true),
+      {
+        rootMargin: '1200px',
+      },
+    );
     if (element.current !== null) observer.observe(element.current);
     return () => observer.disconnect();
   }, []);
-  const isFilled = isKept || isNear;
+  const isRendered = isEager || isNear;
   // Memoized, so that keyboard navigation does not render the rows again.
-  const filling = useMemo(
+  const renderedRows = useMemo(
     () =>
-      isFilled &&
+      isRendered &&
       rows.map((entry, at) => (
-        <Row key={entry.name} listing={listing} look={look} mayChange={mayChange} entry={entry} row={first + at} />
+        <Row key={entry.name} listing={listing} layout={layout} mayChange={mayChange} entry={entry} row={first + at} />
       )),
-    [isFilled, rows, listing, look, mayChange, first],
+    [isRendered, rows, listing, layout, mayChange, first],
   );
   return (
-    <div ref={element} class="block" role={isFilled ? 'rowgroup' : 'presentation'} style={{ '--rows': rows.length }}>
-      {filling}
+    <div ref={element} class="block" role={isRendered ? 'rowgroup' : 'presentation'} style={{ '--rows': rows.length }}>
+      {renderedRows}
     </div>
   );
 }
 
-function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry: Entry; readonly row: number }) {
+function Row({
+  listing,
+  layout,
+  mayChange,
+  entry,
+  row,
+}: GridProps & { readonly entry: FolderEntry; readonly row: number }) {
   const { name } = entry;
   const { path: folder, at } = listing;
-  const [path, kind] = [below(folder, name), kindOf(entry)];
-  const isChosen = useComputed(() => listing.chosen.value.has(name)).value;
+  const [path, kind] = [childPath(folder, name), kindOf(entry)];
+  const isSelected = useComputed(() => listing.selected.value.has(name)).value;
   const isActive = useComputed(() => listing.active.value === name).value;
   const mark = useComputed(() => listing.marks.value.get(name)).value;
   const onDrag = (event: DragEvent): void => {
     const transfer = event.dataTransfer;
     if (event.type === 'dragstart') {
-      transfer?.setData(draggedType, JSON.stringify({ folder, names: isChosen ? [...listing.chosen.value] : [name] }));
+      transfer?.setData(
+        draggedType,
+        JSON.stringify({ folder, names: isSelected ? [...listing.selected.value] : [name] }),
+      );
       return;
     }
-    if (kind !== 'folder' || isChosen || !transfer?.types.includes(draggedType)) return;
+    if (kind !== 'folder' || isSelected || !transfer?.types.includes(draggedType)) return;
     event.preventDefault();
     const dragged =
       event.type === 'drop'
@@ -193,7 +213,7 @@ function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry:
       role="row"
       class={isActive ? 'row is-active' : 'row'}
       aria-rowindex={row + 2}
-      aria-selected={isChosen}
+      aria-selected={isSelected}
       draggable={mayChange}
       onDragStart={onDrag}
       onDragOver={onDrag}
@@ -206,14 +226,14 @@ function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry:
             type="checkbox"
             tabIndex={-1}
             aria-label={`Select ${name}`}
-            checked={isChosen}
+            checked={isSelected}
             onChange={() => listing.toggle(name)}
           />
         </label>
       </div>
       <div role="gridcell" class="name">
         <a href={href('browse', path, { at })} tabIndex={-1} draggable={false} title={name}>
-          {look === 'tiles' ? (
+          {layout === 'tiles' ? (
             <Thumbnail key={entry.content} path={path} at={at} entry={entry} />
           ) : (
             <Icon name={kind} />
@@ -223,7 +243,7 @@ function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry:
         {mark !== undefined && at !== undefined && (
           <span class="mark">
             {mark} since{' '}
-            <button type="button" tabIndex={-1} onClick={() => void bringBack(folder, [name], at)}>
+            <button type="button" tabIndex={-1} onClick={() => void restoreVersions(folder, [name], at)}>
               Restore
             </button>
           </span>

@@ -1,8 +1,8 @@
 // Classifies a file by its extension, for icons, the viewer and search.
 
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 
-export const endings = {
+export const extensions = {
   picture: ['jpg', 'jpeg', 'png', 'gif', 'webp', 'avif', 'bmp', 'svg', 'heic'],
   film: ['mp4', 'webm', 'mov', 'm4v', 'mkv'],
   sound: ['mp3', 'm4a', 'ogg', 'opus', 'flac', 'wav'],
@@ -30,19 +30,21 @@ export const endings = {
   ],
 };
 
-export type Kind = keyof typeof endings | 'folder' | 'other';
+export type FileCategory = keyof typeof extensions | 'folder' | 'other';
 
-export function endingOf(name: string): string {
+export function extensionOf(name: string): string {
   return /\.([^.]+)$/.exec(name)?.[1]?.toLowerCase() ?? '';
 }
 
-export function kindOf({ name, kind }: Pick<Entry, 'name' | 'kind'>): Kind {
+export function kindOf({ name, kind }: Pick<FolderEntry, 'name' | 'kind'>): FileCategory {
   if (kind === 'directory') return 'folder';
-  const ending = endingOf(name);
-  return (['picture', 'film', 'sound', 'text'] as const).find((each) => endings[each].includes(ending)) ?? 'other';
+  const extension = extensionOf(name);
+  return (
+    (['picture', 'film', 'sound', 'text'] as const).find((each) => extensions[each].includes(extension)) ?? 'other'
+  );
 }
 
 /** `beach (2).jpg`. */
-export function numbered(name: string, number: number): string {
-  return name.replace(/(?<=.)(\.[^.]+)?$/s, (ending) => ` (${number})${ending}`);
+export function numberedName(name: string, number: number): string {
+  return name.replace(/(?<=.)(\.[^.]+)?$/s, (extension) => ` (${number})${extension}`);
 }

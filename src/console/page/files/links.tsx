@@ -6,24 +6,24 @@ import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
 import { href, nameOf } from '../state/place.ts';
-import { me } from '../state/session.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { currentUser } from '../state/session.ts';
+import { useQuery } from '../state/use-answer.ts';
 
-const uses = { read: 'View and download', write: 'Upload this file', add: 'Upload files' };
+const accessLabels = { read: 'View and download', write: 'Upload this file', add: 'Upload files' };
 
 export function Links() {
-  const isClosed = me.value?.key !== undefined;
-  const links = useAnswer('links', isClosed ? {} : undefined);
-  const mayEndAll = me.value?.rank === 'root' && (!isClosed || links.items.length > 1);
+  const isClosed = currentUser.value?.key !== undefined;
+  const links = useQuery('links', isClosed ? {} : undefined);
+  const mayRevokeAll = currentUser.value?.rank === 'root' && (!isClosed || links.items.length > 1);
   return (
     <Page
       title="Links"
-      about="Shared links let people view a file or folder, or upload files, without logging in."
-      actions={mayEndAll && <Button does={() => askEnd(undefined)}>Revoke all links</Button>}
+      description="Shared links let people view a file or folder, or upload files, without logging in."
+      actions={mayRevokeAll && <Button onClick={() => confirmRevoke(undefined)}>Revoke all links</Button>}
     >
       {isClosed ? (
         <Table
-          of={links}
+          query={links}
           rows={links.items}
           empty="No links yet. To create one, select a file or folder and click Share."
           columns={[
@@ -36,11 +36,15 @@ export function Links() {
                 </a>
               ),
             },
-            { head: 'Access', cell: ({ kind }) => uses[kind] },
+            { head: 'Access', cell: ({ kind }) => accessLabels[kind] },
             { head: 'Created by', cell: ({ user }) => user },
             { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
             { head: 'Expires', cell: ({ endsMs }) => <Time ms={endsMs} /> },
-            { head: 'Actions', kind: 'actions', cell: (link) => <Button does={() => askEnd(link)}>Revoke</Button> },
+            {
+              head: 'Actions',
+              kind: 'actions',
+              cell: (link) => <Button onClick={() => confirmRevoke(link)}>Revoke</Button>,
+            },
           ]}
         />
       ) : (
@@ -51,16 +55,16 @@ export function Links() {
 }
 
 /** Asks for confirmation, because this cannot be undone. */
-function askEnd(link: Item<'links'> | undefined): Promise<void> {
-  const what = link === undefined ? 'all links' : `the link to “${nameOf(link.path)}”`;
-  const end = async (): Promise<void> => {
+function confirmRevoke(link: Item<'links'> | undefined): Promise<void> {
+  const subject = link === undefined ? 'all links' : `the link to “${nameOf(link.path)}”`;
+  const revoke = async (): Promise<void> => {
     await (link === undefined ? call('endAllLinks', {}) : call('endLink', { id: link.id }));
-    notice.value = { text: `Revoked ${what}.` };
+    notice.value = { text: `Revoked ${subject}.` };
     closeDialog();
   };
   return showDialog(
-    `Revoke ${what}?`,
-    <Form verb={link === undefined ? 'Revoke all links' : 'Revoke link'} does={end}>
+    `Revoke ${subject}?`,
+    <Form submitLabel={link === undefined ? 'Revoke all links' : 'Revoke link'} onSubmit={revoke}>
       <p>Revoked links stop working permanently. No files will be deleted.</p>
     </Form>,
   );

@@ -1,6 +1,6 @@
 // Browsers generate the thumbnails, once for all users: the cluster's machines never decode an image.
 
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 import { sendBytes } from '../state/api.ts';
 import { kindOf } from './kinds.ts';
 
@@ -8,8 +8,8 @@ export const originalBytesMax = 20_000_000;
 const edgePixels = 384;
 
 /** Produces a JPEG, because Safari cannot encode WebP. Rejects if this browser cannot decode the file. */
-export async function makeThumbnail(url: string, entry: Entry): Promise<Blob | undefined> {
-  const source = await (kindOf(entry) === 'film' ? frameOf(url) : pictureOf(url));
+export async function generateThumbnail(url: string, entry: FolderEntry): Promise<Blob | undefined> {
+  const source = await (kindOf(entry) === 'film' ? loadVideoFrame(url) : loadImage(url));
   const [width, height] =
     source instanceof Image ? [source.naturalWidth, source.naturalHeight] : [source.videoWidth, source.videoHeight];
   const scale = Math.min(1, edgePixels / Math.max(width, height));
@@ -30,18 +30,22 @@ export async function makeThumbnail(url: string, entry: Entry): Promise<Blob | u
   return new Promise((resolve) => canvas.toBlob((blob) => resolve(blob ?? undefined), 'image/jpeg', 0.75));
 }
 
-export async function keepThumbnail(path: string, { isOwn, content, bytes }: Entry, made: Blob): Promise<void> {
-  if (isOwn && content !== undefined && made.size < bytes)
-    await sendBytes('thumbnail', { path, content }, await made.arrayBuffer());
+export async function storeThumbnail(
+  path: string,
+  { isOwn, content, bytes }: FolderEntry,
+  thumbnail: Blob,
+): Promise<void> {
+  if (isOwn && content !== undefined && thumbnail.size < bytes)
+    await sendBytes('thumbnail', { path, content }, await thumbnail.arrayBuffer());
 }
 
-async function pictureOf(src: string): Promise<HTMLImageElement> {
+async function loadImage(src: string): Promise<HTMLImageElement> {
   const image = Object.assign(new Image(), { src });
   await image.decode();
   return image;
 }
 
-function frameOf(src: string): Promise<HTMLVideoElement> {
+function loadVideoFrame(src: string): Promise<HTMLVideoElement> {
   return new Promise((resolve, reject) => {
     const video = Object.assign(document.createElement('video'), { src, muted: true, preload: 'metadata' });
     video.onloadedmetadata = () => {

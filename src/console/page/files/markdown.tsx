@@ -9,23 +9,24 @@ const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>',
 
 export function markdown(text: string, folder: string): ComponentChildren {
   /** Undefined for an address outside the cluster. */
-  const inside = (page: string, target: string): string | undefined => {
+  const internalUrl = (page: string, target: string): string | undefined => {
     const base = `${location.origin}${href(page, folder).replace(/\/?$/, '/')}`;
     const url = URL.canParse(target, base) ? new URL(target, base) : undefined;
     return url?.origin === location.origin && url.pathname.startsWith(href(page)) ? url.pathname : undefined;
   };
-  const all = (tokens: readonly Token[] = []): ComponentChildren => tokens.map((token) => one(token as MarkedToken));
-  const one = (token: MarkedToken): ComponentChildren => {
+  const renderTokens = (tokens: readonly Token[] = []): ComponentChildren =>
+    tokens.map((token) => renderToken(token as MarkedToken));
+  const renderToken = (token: MarkedToken): ComponentChildren => {
     switch (token.type) {
       case 'heading':
-        return h(`h${Math.min(6, token.depth + 1)}`, {}, all(token.tokens));
+        return h(`h${Math.min(6, token.depth + 1)}`, {}, renderTokens(token.tokens));
       case 'paragraph':
-        return <p>{all(token.tokens)}</p>;
+        return <p>{renderTokens(token.tokens)}</p>;
       case 'blockquote':
       case 'strong':
       case 'em':
       case 'del':
-        return h(token.type, {}, all(token.tokens));
+        return h(token.type, {}, renderTokens(token.tokens));
       case 'br':
       case 'hr':
         return h(token.type, {});
@@ -34,24 +35,24 @@ export function markdown(text: string, folder: string): ComponentChildren {
       case 'codespan':
         return <code>{token.text}</code>;
       case 'list':
-        return h(token.ordered ? 'ol' : 'ul', {}, all(token.items));
+        return h(token.ordered ? 'ol' : 'ul', {}, renderTokens(token.items));
       case 'list_item':
-        return <li>{all(token.tokens)}</li>;
+        return <li>{renderTokens(token.tokens)}</li>;
       case 'link':
         return h(
           'a',
           {
             class: 'inline',
             rel: 'noreferrer',
-            href: /^(?:https?|mailto):/i.test(token.href) ? token.href : inside('browse', token.href),
+            href: /^(?:https?|mailto):/i.test(token.href) ? token.href : internalUrl('browse', token.href),
           } as object,
-          all(token.tokens),
+          renderTokens(token.tokens),
         );
       case 'image':
-        return inside('files', token.href) === undefined ? (
+        return internalUrl('files', token.href) === undefined ? (
           token.text
         ) : (
-          <img src={inside('files', token.href)} alt={token.text} />
+          <img src={internalUrl('files', token.href)} alt={token.text} />
         );
       case 'table':
         return h(
@@ -63,7 +64,7 @@ export function markdown(text: string, folder: string): ComponentChildren {
             h(
               'tr',
               {},
-              token.header.map((cell) => h('th', {}, all(cell.tokens))),
+              token.header.map((cell) => h('th', {}, renderTokens(cell.tokens))),
             ),
           ),
           h(
@@ -73,7 +74,7 @@ export function markdown(text: string, folder: string): ComponentChildren {
               h(
                 'tr',
                 {},
-                row.map((cell) => h('td', {}, all(cell.tokens))),
+                row.map((cell) => h('td', {}, renderTokens(cell.tokens))),
               ),
             ),
           ),
@@ -81,7 +82,7 @@ export function markdown(text: string, folder: string): ComponentChildren {
       case 'text':
         return token.tokens === undefined
           ? token.raw.replace(/&(amp|lt|gt|quot|nbsp);/g, (_, name: string) => entities[name] ?? '')
-          : all(token.tokens);
+          : renderTokens(token.tokens);
       case 'escape':
         return token.text;
       case 'def':
@@ -91,5 +92,5 @@ export function markdown(text: string, folder: string): ComponentChildren {
         return token.raw;
     }
   };
-  return all(Lexer.lex(text));
+  return renderTokens(Lexer.lex(text));
 }

@@ -4,9 +4,9 @@ import { countText, sizeText } from '../../../base/words.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
-import { go, href, nameOf, parentOf, place } from '../state/place.ts';
-import { useAnswer } from '../state/use-answer.ts';
-import { endings, kindOf } from './kinds.ts';
+import { navigate, href, nameOf, parentOf, route } from '../state/place.ts';
+import { useQuery } from '../state/use-answer.ts';
+import { extensions, kindOf } from './kinds.ts';
 
 const filters = [
   {
@@ -44,26 +44,26 @@ const filters = [
 ] as const;
 const hourMs = 3_600_000;
 /** The gateway returns at most this many results. */
-const foundMax = 1000;
+const resultsMax = 1000;
 
 export function Search() {
-  const { path, query } = place.value;
+  const { path, query } = route.value;
   const number = (name: string): number => Math.max(0, Math.floor(Number(query.get(name))) || 0);
   const sinceMs =
     number('days') === 0 ? 0 : Math.max(0, Math.floor(Date.now() / hourMs) * hourMs - number('days') * 24 * hourMs);
   const words = query.get('words') ?? '';
-  const kinds = Object.entries(endings).find(([kind]) => kind === query.get('kind'))?.[1] ?? [];
-  const found = useAnswer('search', { path, words, endings: kinds, bytesMin: number('mb') * 1_000_000, sinceMs });
-  const asked = Object.fromEntries(query);
-  const count = found.items.length;
+  const kinds = Object.entries(extensions).find(([kind]) => kind === query.get('kind'))?.[1] ?? [];
+  const results = useQuery('search', { path, words, endings: kinds, bytesMin: number('mb') * 1_000_000, sinceMs });
+  const params = Object.fromEntries(query);
+  const count = results.items.length;
   return (
     <Page
       title={words === '' ? 'Search' : `Results for “${words}”`}
-      about={
+      description={
         path !== '/' && (
           <>
             In <bdi>{nameOf(path)}</bdi>.{' '}
-            <a class="inline" href={href('search', '/', asked)}>
+            <a class="inline" href={href('search', '/', params)}>
               Search all files
             </a>
           </>
@@ -77,7 +77,7 @@ export function Search() {
             <select
               value={query.get(name) ?? ''}
               onChange={({ currentTarget }) =>
-                go(href('search', path, { ...asked, [name]: currentTarget.value || undefined }), 'replace')
+                navigate(href('search', path, { ...params, [name]: currentTarget.value || undefined }), 'replace')
               }
             >
               {options.map(([value, text]) => (
@@ -91,11 +91,11 @@ export function Search() {
       </div>
       <p class="muted" role="status">
         {count > 0 &&
-          `${countText(count, 'result')} found${count >= foundMax ? '; there may be more' : found.isDone ? '' : ' so far'}.`}
+          `${countText(count, 'result')} found${count >= resultsMax ? '; there may be more' : results.isDone ? '' : ' so far'}.`}
       </p>
       <Table
-        of={found}
-        rows={found.items}
+        query={results}
+        rows={results.items}
         empty="No results."
         columns={[
           {

@@ -2,55 +2,55 @@
 // for clicks.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 import { Icon } from '../parts/icon.tsx';
 import { href } from '../state/place.ts';
 import { kindOf } from './kinds.ts';
-import { keepThumbnail, makeThumbnail, originalBytesMax } from './make-thumbnail.ts';
+import { storeThumbnail, generateThumbnail, originalBytesMax } from './make-thumbnail.ts';
 
-interface Wanted {
+interface ThumbnailProps {
   readonly path: string;
   readonly at: string | undefined;
-  readonly entry: Entry;
+  readonly entry: FolderEntry;
 }
 
-const waiting = new Set<() => Promise<void>>();
-let working = 0;
+const queue = new Set<() => Promise<void>>();
+let activeWorkers = 0;
 
-export function Thumbnail({ path, at, entry }: Wanted) {
+export function Thumbnail({ path, at, entry }: ThumbnailProps) {
   const element = useRef<HTMLSpanElement>(null);
   const [url, setUrl] = useState<string | undefined>(undefined);
-  const first = useRef({ path, at, entry });
+  const initialProps = useRef({ path, at, entry });
   useEffect(() => {
-    const wanted = first.current;
+    const props = initialProps.current;
     if (
       element.current === null ||
-      wanted.entry.content === undefined ||
-      !['picture', 'film'].includes(kindOf(wanted.entry))
+      props.entry.content === undefined ||
+      !['picture', 'film'].includes(kindOf(props.entry))
     )
       return undefined;
-    const own: { url?: string; isGone?: true } = {};
+    const state: { url?: string; isUnmounted?: true } = {};
     const job = async (): Promise<void> => {
       observer.disconnect();
-      const blob = await load(wanted);
-      if (blob === undefined || own.isGone) return;
-      own.url = URL.createObjectURL(blob);
-      setUrl(own.url);
+      const blob = await load(props);
+      if (blob === undefined || state.isUnmounted) return;
+      state.url = URL.createObjectURL(blob);
+      setUrl(state.url);
     };
     const observer = new IntersectionObserver(
-      (seen) => {
-        if (seen.at(-1)?.isIntersecting === true) waiting.add(job);
-        else waiting.delete(job);
-        void work();
+      (intersections) => {
+        if (intersections.at(-1)?.isIntersecting === true) queue.add(job);
+        else queue.delete(job);
+        void drainQueue();
       },
       { rootMargin: '300px' },
     );
     observer.observe(element.current);
     return () => {
       observer.disconnect();
-      waiting.delete(job);
-      own.isGone = true;
-      if (own.url !== undefined) URL.revokeObjectURL(own.url);
+      queue.delete(job);
+      state.isUnmounted = true;
+      if (state.url !== undefined) URL.revokeObjectURL(state.url);
     };
   }, []);
   return (
@@ -60,23 +60,23 @@ export function Thumbnail({ path, at, entry }: Wanted) {
   );
 }
 
-async function work(): Promise<void> {
-  if (working >= 2) return;
-  working += 1;
-  for (const job of waiting) {
-    waiting.delete(job);
+async function drainQueue(): Promise<void> {
+  if (activeWorkers >= 2) return;
+  activeWorkers += 1;
+  for (const job of queue) {
+    queue.delete(job);
     // A tile without a picture keeps its icon.
     await job().catch(() => undefined);
   }
-  working -= 1;
+  activeWorkers -= 1;
 }
 
-async function load({ path, at, entry }: Wanted): Promise<Blob | undefined> {
+async function load({ path, at, entry }: ThumbnailProps): Promise<Blob | undefined> {
   const stored = await fetch(href('files', path, { at, thumbnail: entry.content }));
   if (stored.status !== 204) return stored.ok ? stored.blob() : undefined;
   const isMetered = (navigator as { connection?: { saveData?: boolean } }).connection?.saveData === true;
   if (isMetered || (kindOf(entry) === 'picture' && entry.bytes > originalBytesMax)) return undefined;
-  const made = await makeThumbnail(href('files', path, { at }), entry);
-  if (made !== undefined && at === undefined) await keepThumbnail(path, entry, made).catch(() => undefined);
-  return made;
+  const generated = await generateThumbnail(href('files', path, { at }), entry);
+  if (generated !== undefined && at === undefined) await storeThumbnail(path, entry, generated).catch(() => undefined);
+  return generated;
 }

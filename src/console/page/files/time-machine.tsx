@@ -2,15 +2,15 @@
 // one.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 import { durationText } from '../../../base/words.ts';
-import { Button, Trouble } from '../parts/page.tsx';
+import { Button, ErrorMessage } from '../parts/page.tsx';
 import { exactText, timeText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
-import { change } from '../state/notice.ts';
-import { focusAfterMove, go, href, nameOf } from '../state/place.ts';
-import { useAnswer } from '../state/use-answer.ts';
-import { deedWords } from './deed-words.ts';
+import { runChange } from '../state/notice.ts';
+import { focusAfterNavigation, navigate, href, nameOf } from '../state/place.ts';
+import { useQuery } from '../state/use-answer.ts';
+import { describeOperation } from './deed-words.ts';
 
 export function TimeMachine({
   path,
@@ -19,23 +19,23 @@ export function TimeMachine({
 }: {
   readonly path: string;
   readonly at: string | undefined;
-  readonly entry: Entry | undefined;
+  readonly entry: FolderEntry | undefined;
 }) {
-  const log = useAnswer('log', { path });
-  const past = useAnswer('past', { path }).item;
+  const log = useQuery('log', { path });
+  const historyInfo = useQuery('past', { path }).item;
   const isIndex = at === undefined || /^\d+$/.test(at);
-  const moment = useAnswer('moment', isIndex ? undefined : { at });
+  const moment = useQuery('moment', isIndex ? undefined : { at });
   const [dragged, setDragged] = useState<number | undefined>(undefined);
   const slider = useRef<HTMLInputElement>(null);
-  useEffect(() => focusAfterMove(slider.current), []);
+  useEffect(() => focusAfterNavigation(slider.current), []);
   const steps = [
     ...log.items.map((each) => ({
       index: each.index as number,
       wallMs: each.wallMs as number,
       size: each.changes ?? 1,
-      description: deedWords(each),
+      description: describeOperation(each),
     })),
-    ...(past?.snapshots ?? []).map(({ index, wallMs, name, user }) => ({
+    ...(historyInfo?.snapshots ?? []).map(({ index, wallMs, name, user }) => ({
       index,
       wallMs,
       size: 1,
@@ -52,24 +52,24 @@ export function TimeMachine({
     );
   const [step, next] = [steps[position], steps[position + 1]];
   const show = (to: string | undefined): void =>
-    go(href('browse', path, to === undefined ? { time: '' } : { at: to }), 'replace');
-  const stop = (to: number): void => {
+    navigate(href('browse', path, to === undefined ? { time: '' } : { at: to }), 'replace');
+  const goToStep = (to: number): void => {
     setDragged(undefined);
     show(to >= last ? undefined : String(steps[Math.max(0, to)]?.index));
   };
   const restore = async (moment: string): Promise<void> => {
-    const isDone = await change(
+    const isDone = await runChange(
       'Could not restore the folder',
       () => call('copy', { pairs: [[path, path]], at: moment }),
       () => `Restored “${nameOf(path)}”.`,
     );
-    if (isDone) go(href('browse', path));
+    if (isDone) navigate(href('browse', path));
   };
-  const askedMs = isIndex || dragged !== undefined ? Number.NaN : Date.parse(at);
+  const requestedMs = isIndex || dragged !== undefined ? Number.NaN : Date.parse(at);
   const when =
-    next === undefined && Number.isNaN(askedMs)
+    next === undefined && Number.isNaN(requestedMs)
       ? 'Now'
-      : exactText(Number.isNaN(askedMs) ? (step?.wallMs ?? askedMs) : askedMs);
+      : exactText(Number.isNaN(requestedMs) ? (step?.wallMs ?? requestedMs) : requestedMs);
   const tallest = Math.log(2 + Math.max(...steps.map(({ size }) => size), 1));
   return (
     <section class="time-machine" aria-label="Time machine" data-keeps-focus>
@@ -91,7 +91,7 @@ export function TimeMachine({
         aria-label="Point in time"
         aria-valuetext={step && `${timeText(step.wallMs)}, after ${step.description}`}
         onInput={({ currentTarget }) => setDragged(currentTarget.valueAsNumber)}
-        onChange={({ currentTarget }) => stop(currentTarget.valueAsNumber)}
+        onChange={({ currentTarget }) => goToStep(currentTarget.valueAsNumber)}
       />
       <p>
         {step !== undefined && step.index <= index && (
@@ -104,16 +104,16 @@ export function TimeMachine({
             Next change: <bdi>{next.description}</bdi>.{' '}
           </span>
         )}
-        {position === 0 && log.isDone && past !== undefined && (
+        {position === 0 && log.isDone && historyInfo !== undefined && (
           <span class="muted">
-            No earlier changes to show. This folder’s history is kept for {durationText(past.keptMs)}.
+            No earlier changes to show. This folder’s history is kept for {durationText(historyInfo.keptMs)}.
           </span>
         )}
       </p>
-      <Trouble failure={log.failure} />
+      <ErrorMessage failure={log.failure} />
       <div class="buttons">
-        <Button does={() => stop(position - 1)}>‹ Earlier</Button>
-        <Button does={() => stop(position + 1)}>Later ›</Button>
+        <Button onClick={() => goToStep(position - 1)}>‹ Earlier</Button>
+        <Button onClick={() => goToStep(position + 1)}>Later ›</Button>
         <label class="buttons muted">
           Go to
           <input
@@ -122,7 +122,7 @@ export function TimeMachine({
           />
         </label>
         {at !== undefined && entry !== undefined && path !== '/' && (
-          <Button look="primary" does={() => restore(at)}>
+          <Button variant="primary" onClick={() => restore(at)}>
             Restore this folder
           </Button>
         )}

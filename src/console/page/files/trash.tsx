@@ -5,25 +5,25 @@ import { Icon } from '../parts/icon.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
-import { change } from '../state/notice.ts';
-import { below, nameOf, parentOf } from '../state/place.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { runChange } from '../state/notice.ts';
+import { childPath, nameOf, parentOf } from '../state/place.ts';
+import { useQuery } from '../state/use-answer.ts';
 import { freeNames } from './actions.tsx';
 import { kindOf } from './kinds.ts';
 
 export function Trash() {
-  const trash = useAnswer('trash', {});
-  const keptMs = useAnswer('past', { path: '/' }).item?.keptMs;
+  const trash = useQuery('trash', {});
+  const retentionMs = useQuery('past', { path: '/' }).item?.keptMs;
   return (
     <Page
       title="Trash"
-      about={
-        keptMs !== undefined &&
-        `Deleted files are kept for ${durationText(keptMs)}, unless their folder has its own retention policy.`
+      description={
+        retentionMs !== undefined &&
+        `Deleted files are kept for ${durationText(retentionMs)}, unless their folder has its own retention policy.`
       }
     >
       <Table
-        of={trash}
+        query={trash}
         rows={trash.items}
         empty="The trash is empty."
         columns={[
@@ -47,7 +47,11 @@ export function Trash() {
             ),
           },
           { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
-          { head: 'Actions', kind: 'actions', cell: (node) => <Button does={() => putBack(node)}>Restore</Button> },
+          {
+            head: 'Actions',
+            kind: 'actions',
+            cell: (node) => <Button onClick={() => restoreFromTrash(node)}>Restore</Button>,
+          },
         ]}
       />
     </Page>
@@ -55,14 +59,14 @@ export function Trash() {
 }
 
 /** Restores under a numbered name if the original name is taken. */
-function putBack({ ino, path }: Item<'trash'>): Promise<boolean> {
+function restoreFromTrash({ ino, path }: Item<'trash'>): Promise<boolean> {
   const folder = parentOf(path);
   let name = nameOf(path);
   const work = async () => {
     name = (await freeNames(folder, [name])).get(name) ?? name;
-    return call('putBack', { ino, to: below(folder, name) });
+    return call('putBack', { ino, to: childPath(folder, name) });
   };
-  return change(
+  return runChange(
     `Could not restore “${name}”`,
     work,
     (_, extent) => `Restored ${extent === 'all' ? '' : 'part of '}“${name}” to “${nameOf(folder)}”.`,

@@ -2,47 +2,47 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Entry } from '../../api/file-calls.ts';
+import type { FolderEntry } from '../../api/file-calls.ts';
 import { listText, sizeText } from '../../../base/words.ts';
 import { Button, Loading, Table, Title } from '../parts/page.tsx';
 import { exactText, Time } from '../parts/time.tsx';
-import { isResting } from '../state/news.ts';
-import { below, go, href, parentOf } from '../state/place.ts';
-import { useAnswer } from '../state/use-answer.ts';
-import { bringBack, remove } from './actions.tsx';
-import { endingOf, kindOf } from './kinds.ts';
-import { Listing } from './listing.ts';
-import { askShare } from './share-dialog.tsx';
+import { isDisconnected } from '../state/news.ts';
+import { childPath, navigate, href, parentOf } from '../state/place.ts';
+import { useQuery } from '../state/use-answer.ts';
+import { restoreVersions, remove } from './actions.tsx';
+import { extensionOf, kindOf } from './kinds.ts';
+import { FolderListing } from './listing.ts';
+import { showShareDialog } from './share-dialog.tsx';
 
-interface Viewed {
+interface ViewerProps {
   readonly path: string;
   readonly at: string | undefined;
-  readonly entry: Entry;
+  readonly entry: FolderEntry;
 }
 
 const textBytesMax = 500_000;
 /** As in `base/limits.ts`, which is too large for the page. Both are part of the format. */
 const [inlineBytesMax, bundledBytesMax] = [1024, 65_536];
 /** The listing for the last viewed file, so that paging through a folder loads it once. */
-let neighbours: Listing | undefined;
+let neighbours: FolderListing | undefined;
 
-export function Viewer({ path, at, entry }: Viewed) {
+export function Viewer({ path, at, entry }: ViewerProps) {
   const folder = parentOf(path);
-  const [before, after] = useNeighbours(folder, at, entry.name);
-  const discard = async (): Promise<void> => {
+  const [previousUrl, nextUrl] = useNeighbours(folder, at, entry.name);
+  const deleteFile = async (): Promise<void> => {
     if (!(await remove(folder, [entry.name]))) return;
     neighbours = undefined;
-    go(after ?? href('browse', folder), 'replace');
+    navigate(nextUrl ?? href('browse', folder), 'replace');
   };
   return (
     <>
       <div class="head">
         <Title text={entry.name} />
-        <fieldset class="buttons tools" disabled={isResting.value} aria-label="File actions">
+        <fieldset class="buttons tools" disabled={isDisconnected.value} aria-label="File actions">
           {at !== undefined && (
             <Button
-              look="primary"
-              does={async () => (await bringBack(folder, [entry.name], at)) && go(href('browse', path))}
+              variant="primary"
+              onClick={async () => (await restoreVersions(folder, [entry.name], at)) && navigate(href('browse', path))}
             >
               Restore
             </Button>
@@ -51,20 +51,20 @@ export function Viewer({ path, at, entry }: Viewed) {
             Download
           </a>
           {at === undefined ? (
-            <Button does={() => askShare(folder, entry)}>Share</Button>
+            <Button onClick={() => showShareDialog(folder, entry)}>Share</Button>
           ) : (
             <a class="button" href={href('browse', path)}>
               View current version
             </a>
           )}
-          {at === undefined && entry.mayWrite && <Button does={discard}>Delete</Button>}
+          {at === undefined && entry.mayWrite && <Button onClick={deleteFile}>Delete</Button>}
         </fieldset>
       </div>
       {at !== undefined && <p>You are viewing the version from {exactText(entry.mtimeMs)}.</p>}
-      {(before ?? after) !== undefined && (
+      {(previousUrl ?? nextUrl) !== undefined && (
         <nav class="neighbours" aria-label="Previous and next file">
-          {before === undefined ? <span /> : <a href={before}>‹ Previous</a>}
-          {after !== undefined && <a href={after}>Next ›</a>}
+          {previousUrl === undefined ? <span /> : <a href={previousUrl}>‹ Previous</a>}
+          {nextUrl !== undefined && <a href={nextUrl}>Next ›</a>}
         </nav>
       )}
       <div class="view">
@@ -75,7 +75,7 @@ export function Viewer({ path, at, entry }: Viewed) {
   );
 }
 
-function Content({ path, at, entry }: Viewed) {
+function Content({ path, at, entry }: ViewerProps) {
   const [hasFailed, setFailed] = useState(false);
   // The content id gives each version its own URL, so the browser's cache is never stale.
   const url = href('files', path, { at, content: entry.content });
@@ -92,7 +92,7 @@ function Content({ path, at, entry }: Viewed) {
   if (kind === 'picture') return <img src={url} alt={entry.name} onError={fail} />;
   if (kind === 'film') return <video src={url} controls preload="metadata" onError={fail} />;
   if (kind === 'sound') return <audio src={url} controls onError={fail} />;
-  if (endingOf(entry.name) === 'pdf') return <iframe src={url} title={entry.name} />;
+  if (extensionOf(entry.name) === 'pdf') return <iframe src={url} title={entry.name} />;
   return <Text url={url} path={path} entry={entry} fail={setFailed} />;
 }
 
@@ -104,10 +104,10 @@ function Text({
 }: {
   readonly url: string;
   readonly path: string;
-  readonly entry: Entry;
-  readonly fail: (has: true) => void;
+  readonly entry: FolderEntry;
+  readonly fail: (hasFailed: true) => void;
 }) {
-  const [shown, setShown] = useState<ComponentChildren>(<Loading />);
+  const [content, setContent] = useState<ComponentChildren>(<Loading />);
   useEffect(() => {
     const load = async (): Promise<ComponentChildren> => {
       const response = await fetch(
@@ -115,18 +115,18 @@ function Text({
         bytes > textBytesMax ? { headers: { range: `bytes=0-${textBytesMax - 1}` } } : {},
       );
       if (!response.ok) throw new Error(response.statusText);
-      const text = decoded(new Uint8Array(await response.arrayBuffer()));
-      return endingOf(path) === 'md' ? (
+      const text = decodeText(new Uint8Array(await response.arrayBuffer()));
+      return extensionOf(path) === 'md' ? (
         (await import('./markdown.tsx')).markdown(text, parentOf(path))
       ) : (
         <pre>{text}</pre>
       );
     };
-    load().then(setShown, () => fail(true));
+    load().then(setContent, () => fail(true));
   }, [url, path, bytes, fail]);
   return (
     <div class="prose">
-      {shown}
+      {content}
       {bytes > textBytesMax && (
         <p class="muted">Showing the first {sizeText(textBytesMax)}. Download the file to see all of it.</p>
       )}
@@ -135,25 +135,25 @@ function Text({
 }
 
 /** Windows programs save UTF-16 with a byte order mark, and old ones use their code page. */
-function decoded(bytes: Uint8Array): string {
-  const marked = { 65534: 'utf-16le', 65279: 'utf-16be' }[(bytes[0] ?? 0) * 256 + (bytes[1] ?? 0)];
+function decodeText(bytes: Uint8Array): string {
+  const bomEncoding = { 65534: 'utf-16le', 65279: 'utf-16be' }[(bytes[0] ?? 0) * 256 + (bytes[1] ?? 0)];
   try {
-    return new TextDecoder(marked ?? 'utf-8', { fatal: true }).decode(bytes, { stream: true });
+    return new TextDecoder(bomEncoding ?? 'utf-8', { fatal: true }).decode(bytes, { stream: true });
   } catch {
     return new TextDecoder('windows-1252').decode(bytes);
   }
 }
 
-function Details({ path, at, entry }: Viewed) {
-  const versions = useAnswer('versions', { path });
-  const disks = useAnswer('disks', at === undefined ? { path } : undefined).item;
-  const isPresent = (version: (typeof versions.items)[number]): boolean =>
+function Details({ path, at, entry }: ViewerProps) {
+  const versions = useQuery('versions', { path });
+  const disks = useQuery('disks', at === undefined ? { path } : undefined).item;
+  const isCurrent = (version: (typeof versions.items)[number]): boolean =>
     at === undefined && version === versions.items[0];
   return (
     <>
       <h2>Version history</h2>
       <Table
-        of={versions}
+        query={versions}
         rows={versions.items}
         empty="No versions available."
         columns={[
@@ -164,25 +164,27 @@ function Details({ path, at, entry }: Viewed) {
             head: 'Actions',
             kind: 'actions',
             cell: (version) =>
-              isPresent(version) ? (
+              isCurrent(version) ? (
                 <span class="muted">Current version</span>
               ) : (
                 <>
                   <a class="button" href={href('browse', path, { at: String(version.index) })}>
                     Open
                   </a>{' '}
-                  <Button does={() => bringBack(parentOf(path), [entry.name], String(version.index))}>Restore</Button>
+                  <Button onClick={() => restoreVersions(parentOf(path), [entry.name], String(version.index))}>
+                    Restore
+                  </Button>
                 </>
               ),
           },
         ]}
       />
-      {disks !== undefined && <p class="muted">{placeText(entry, disks)}</p>}
+      {disks !== undefined && <p class="muted">{storageLocationText(entry, disks)}</p>}
     </>
   );
 }
 
-function placeText({ bytes }: Entry, disks: readonly string[]): string {
+function storageLocationText({ bytes }: FolderEntry, disks: readonly string[]): string {
   if (disks.length > 0) return `Stored on ${listText(disks)}.`;
   if (bytes <= inlineBytesMax) return 'Stored on the trackers, because the file is very small.';
   return bytes <= bundledBytesMax
@@ -199,30 +201,30 @@ function useNeighbours(folder: string, at: string | undefined, name: string): re
       !neighbours.entries.peek().some((each) => each.name === name)
     ) {
       neighbours?.close();
-      neighbours = new Listing(folder, at, false);
+      neighbours = new FolderListing(folder, at, false);
       neighbours.reload();
     }
     return neighbours;
   }, [folder, at, name]);
   const files = listing.entries.value.filter(({ kind }) => kind === 'file');
-  const own = files.findIndex((each) => each.name === name);
-  const [before, after] = (own < 0 ? [] : [files[own - 1], files[own + 1]]).map(
-    (each) => each && href('browse', below(folder, each.name), { at }),
+  const position = files.findIndex((each) => each.name === name);
+  const [previousUrl, nextUrl] = (position < 0 ? [] : [files[position - 1], files[position + 1]]).map(
+    (each) => each && href('browse', childPath(folder, each.name), { at }),
   );
   useEffect(() => {
     const onKey = ({ key, target, altKey }: KeyboardEvent): void => {
       const to =
         key === 'ArrowLeft'
-          ? before
+          ? previousUrl
           : key === 'ArrowRight'
-            ? after
+            ? nextUrl
             : key === 'Escape'
               ? href('browse', folder, { at })
               : undefined;
-      if (to !== undefined && !altKey && !(target as Element).closest('input, video, audio, dialog')) go(to);
+      if (to !== undefined && !altKey && !(target as Element).closest('input, video, audio, dialog')) navigate(to);
     };
     addEventListener('keydown', onKey);
     return () => removeEventListener('keydown', onKey);
-  }, [before, after, folder, at]);
-  return [before, after];
+  }, [previousUrl, nextUrl, folder, at]);
+  return [previousUrl, nextUrl];
 }

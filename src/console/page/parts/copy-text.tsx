@@ -16,7 +16,7 @@ export function CopyText({ label, text }: { readonly label: string; readonly tex
     <div class="copy">
       <span class="muted">{label}</span>
       <pre ref={element}>{text}</pre>
-      <Button does={copy}>
+      <Button onClick={copy}>
         {isCopied.value ? 'Copied' : 'Copy'}
         <span class="sr-only"> {label}</span>
       </Button>

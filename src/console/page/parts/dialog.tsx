@@ -3,24 +3,24 @@
 import { type Signal, signal, useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { type Failure, toFailure } from '../state/api.ts';
-import { ownChanges } from '../state/notice.ts';
-import { Button, Trouble } from './page.tsx';
+import { type ApiError, toApiError } from '../state/api.ts';
+import { localChangeCount } from '../state/notice.ts';
+import { Button, ErrorMessage } from './page.tsx';
 
-interface Shown {
+interface DialogState {
   readonly title: string;
   readonly content: ComponentChildren;
   readonly closed: () => void;
 }
 
-const shown = signal<Shown | undefined>(undefined);
-const prompt = signal<Shown | undefined>(undefined);
+const activeDialog = signal<DialogState | undefined>(undefined);
+const prompt = signal<DialogState | undefined>(undefined);
 
 /** Resolves when the dialog is closed or replaced. */
 export function showDialog(title: string, content: ComponentChildren): Promise<void> {
-  shown.peek()?.closed();
+  activeDialog.peek()?.closed();
   return new Promise((closed) => {
-    shown.value = { title, content, closed };
+    activeDialog.value = { title, content, closed };
   });
 }
 
@@ -31,10 +31,10 @@ export function showPrompt(title: string, content: ComponentChildren): Promise<v
   });
 }
 
-export const closeDialog = (): void => close(shown);
+export const closeDialog = (): void => close(activeDialog);
 export const closePrompt = (): void => close(prompt);
 
-function close(slot: Signal<Shown | undefined>): void {
+function close(slot: Signal<DialogState | undefined>): void {
   const open = slot.peek();
   if (open === undefined) return;
   document.querySelector('dialog')?.close();
@@ -44,45 +44,45 @@ function close(slot: Signal<Shown | undefined>): void {
 
 export function Dialogs() {
   const element = useRef<HTMLDialogElement>(null);
-  const slot = shown.value === undefined ? prompt : shown;
-  const now = slot.value;
+  const slot = activeDialog.value === undefined ? prompt : activeDialog;
+  const current = slot.value;
   useLayoutEffect(() => {
-    if (now === undefined) return;
+    if (current === undefined) return;
     element.current?.close();
     element.current?.showModal();
-  }, [now]);
+  }, [current]);
   // With one element for both, the Escape key that closes a dialog would also close the prompt behind it.
   const key = slot === prompt ? 'prompt' : 'dialog';
-  return now === undefined ? null : (
+  return current === undefined ? null : (
     <dialog key={key} ref={element} aria-labelledby="dialog-title" onCancel={() => close(slot)}>
       <h2 id="dialog-title">
-        <bdi>{now.title}</bdi>
+        <bdi>{current.title}</bdi>
       </h2>
-      <div key={now.title}>{now.content}</div>
+      <div key={current.title}>{current.content}</div>
     </dialog>
   );
 }
 
 /** A failure is shown in the form, and the input is kept. */
 export function Form({
-  verb,
-  does,
+  submitLabel,
+  onSubmit,
   children,
-  isInPage,
+  isInline,
 }: {
-  readonly verb: string;
-  readonly does: (field: (name: string) => string) => Promise<unknown>;
+  readonly submitLabel: string;
+  readonly onSubmit: (field: (name: string) => string) => Promise<unknown>;
   readonly children?: ComponentChildren;
-  readonly isInPage?: boolean;
+  readonly isInline?: boolean;
 }) {
-  const [failure, isBusy] = [useSignal<Failure | undefined>(undefined), useSignal(false)];
+  const [failure, isBusy] = [useSignal<ApiError | undefined>(undefined), useSignal(false)];
   const submit = async (form: HTMLFormElement): Promise<void> => {
     if (isBusy.value) return;
     const fields = new FormData(form);
     isBusy.value = true;
-    failure.value = await does((name) => String(fields.get(name) ?? '')).then(() => undefined, toFailure);
+    failure.value = await onSubmit((name) => String(fields.get(name) ?? '')).then(() => undefined, toApiError);
     isBusy.value = false;
-    ownChanges.value += 1;
+    localChangeCount.value += 1;
   };
   return (
     <form
@@ -93,12 +93,12 @@ export function Form({
       }}
     >
       {children}
-      <Trouble failure={failure.value} />
+      <ErrorMessage failure={failure.value} />
       <div class="buttons">
         <button type="submit" class="primary">
-          {verb}
+          {submitLabel}
         </button>
-        {!isInPage && <Button does={closeDialog}>Cancel</Button>}
+        {!isInline && <Button onClick={closeDialog}>Cancel</Button>}
       </div>
     </form>
   );
@@ -132,7 +132,7 @@ export function Field({
 }
 
 /** `options` are pairs of value and label. The first is selected. */
-export function Choice({
+export function Select({
   label,
   name,
   options,
@@ -155,10 +155,10 @@ export function Choice({
   );
 }
 
-export function Close() {
+export function CloseButton() {
   return (
     <div class="buttons">
-      <Button does={closeDialog}>Close</Button>
+      <Button onClick={closeDialog}>Close</Button>
     </div>
   );
 }

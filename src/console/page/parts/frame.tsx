@@ -2,15 +2,15 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { call, hasLoginEnded } from '../state/api.ts';
+import { call, isLoggedOut } from '../state/api.ts';
 import { base } from '../state/base.ts';
-import { lostMs, sentence } from '../state/news.ts';
+import { disconnectedSinceMs, statusBanner } from '../state/news.ts';
 import { attempt, notice, undo } from '../state/notice.ts';
-import { go, href, loginUrl, place } from '../state/place.ts';
-import { logIn, logOut, me } from '../state/session.ts';
-import { UploadLine } from '../upload/upload-line.tsx';
+import { navigate, href, loginUrl, route } from '../state/place.ts';
+import { logIn, logOut, currentUser } from '../state/session.ts';
+import { UploadProgressBar } from '../upload/upload-line.tsx';
 import { CopyLink } from './copy-text.tsx';
-import { Close, closeDialog, showDialog } from './dialog.tsx';
+import { CloseButton, closeDialog, showDialog } from './dialog.tsx';
 import { Icon } from './icon.tsx';
 import { LoginForm } from './login.tsx';
 import { Button } from './page.tsx';
@@ -23,7 +23,7 @@ const pages = [
   ['links', 'Links'],
   ['cluster', 'Cluster'],
 ] as const;
-const keys = [
+const shortcuts = [
   ['Arrow keys, Home, End', 'Move between items'],
   ['Letters', 'Jump to a name'],
   ['Enter', 'Open'],
@@ -39,7 +39,7 @@ const keys = [
 ] as const;
 
 export function Frame({ children }: { readonly children: ComponentChildren }) {
-  const { page, path, at, query } = place.value;
+  const { page, path, at, query } = route.value;
   const folder = page === 'browse' || page === 'search' || page === 'activity' ? path : '/';
   const search = useRef<HTMLInputElement>(null);
   useEffect(() => {
@@ -47,7 +47,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
       if ((event.target as Element).closest('input:not([type=checkbox]), select, dialog')) return;
       const operation = notice.peek()?.operation;
       if (event.key === '/') search.current?.focus();
-      else if (event.key === '?') showKeys();
+      else if (event.key === '?') showShortcuts();
       else if (event.key === 'z' && (event.ctrlKey || event.metaKey) && operation !== undefined) void undo(operation);
       else return;
       event.preventDefault();
@@ -65,7 +65,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
           </a>
           <nav aria-label="Main">
             {pages
-              .filter(([name]) => name !== 'cluster' || me.value?.rank !== 'user')
+              .filter(([name]) => name !== 'cluster' || currentUser.value?.rank !== 'user')
               .map(([name, text]) => (
                 <a
                   key={name}
@@ -80,7 +80,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
             <form
               onSubmit={(event) => {
                 event.preventDefault();
-                go(href('search', folder, { words: search.current?.value }));
+                navigate(href('search', folder, { words: search.current?.value }));
               }}
             >
               <input
@@ -92,58 +92,58 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
               />
             </form>
           </search>
-          <Button look="quiet" does={showAccount}>
-            {me.value?.name}
+          <Button variant="quiet" onClick={showAccount}>
+            {currentUser.value?.name}
           </Button>
         </div>
-        <Waterline />
+        <StatusBar />
       </header>
       <main>{children}</main>
       <footer>
-        <UploadLine />
+        <UploadProgressBar />
         <div role="status">
-          <NoticeLine />
+          <NoticeBar />
         </div>
       </footer>
     </>
   );
 }
 
-function Waterline() {
-  const enter = (code: string): Promise<void> => logIn(code).then(closeDialog);
-  const lost = lostMs.value;
-  const { alarm, text } = hasLoginEnded.value
+function StatusBar() {
+  const submitCode = (code: string): Promise<void> => logIn(code).then(closeDialog);
+  const disconnectedMs = disconnectedSinceMs.value;
+  const { alarm, text } = isLoggedOut.value
     ? { alarm: 'look', text: 'You have been logged out. Uploads are paused.' }
-    : lost !== undefined
+    : disconnectedMs !== undefined
       ? {
           alarm: 'look',
-          text: `The gateway is not responding. Last updated at ${clockText(lost)}. Reconnecting…`,
+          text: `The gateway is not responding. Last updated at ${clockText(disconnectedMs)}. Reconnecting…`,
         }
-      : (sentence.value ?? { alarm: 'unknown', text: 'Checking cluster status…' });
+      : (statusBanner.value ?? { alarm: 'unknown', text: 'Checking cluster status…' });
   return (
     <p class={`status-bar is-${alarm}`} role="status">
       <span>
         {text}{' '}
-        {hasLoginEnded.value && (
-          <Button does={() => showDialog('Log in', <LoginForm enter={enter} />)}>Log in again</Button>
+        {isLoggedOut.value && (
+          <Button onClick={() => showDialog('Log in', <LoginForm onLogin={submitCode} />)}>Log in again</Button>
         )}
       </span>
     </p>
   );
 }
 
-function NoticeLine() {
-  const shown = notice.value;
-  if (shown === undefined) return null;
-  const { text, operation, isTrouble } = shown;
+function NoticeBar() {
+  const current = notice.value;
+  if (current === undefined) return null;
+  const { text, operation, isError } = current;
   return (
     <div class="line">
-      <span class={isTrouble ? 'error' : undefined}>{text}</span>
-      {operation !== undefined && <Button does={() => undo(operation)}>Undo</Button>}
+      <span class={isError ? 'error' : undefined}>{text}</span>
+      {operation !== undefined && <Button onClick={() => undo(operation)}>Undo</Button>}
       <Button
-        look="quiet"
+        variant="quiet"
         label="Dismiss"
-        does={() => {
+        onClick={() => {
           notice.value = undefined;
         }}
       >
@@ -154,52 +154,52 @@ function NoticeLine() {
 }
 
 function showAccount(): void {
-  const hasKey = me.value?.key !== undefined;
+  const hasKey = currentUser.value?.key !== undefined;
   void showDialog(
-    hasKey ? `Logged in as ${me.value?.name}` : 'This cluster does not require a login',
+    hasKey ? `Logged in as ${currentUser.value?.name}` : 'This cluster does not require a login',
     <>
       <div class="stack">
-        {hasKey && <Button does={addDevice}>Add a device</Button>}
+        {hasKey && <Button onClick={addDevice}>Add a device</Button>}
         <a class="button" href={href('connect')} onClick={closeDialog}>
           Connect an app
         </a>
-        <Button does={showKeys}>Keyboard shortcuts</Button>
-        {hasKey && <Button does={() => attempt('Could not log out', logOut).then(closeDialog)}>Log out</Button>}
+        <Button onClick={showShortcuts}>Keyboard shortcuts</Button>
+        {hasKey && <Button onClick={() => attempt('Could not log out', logOut).then(closeDialog)}>Log out</Button>}
       </div>
-      <Close />
+      <CloseButton />
     </>,
   );
 }
 
 async function addDevice(): Promise<void> {
-  const invited = await attempt('Could not create a login link', () => call('addDevice', {}));
-  if (invited === undefined) return closeDialog();
+  const invitation = await attempt('Could not create a login link', () => call('addDevice', {}));
+  if (invitation === undefined) return closeDialog();
   await showDialog(
     'Add a device',
     <>
       <p>
         Scan the code with your phone, or open the link on the other device. The link can be used once, and expires at{' '}
-        {clockText(invited.endsMs)}.
+        {clockText(invitation.endsMs)}.
       </p>
-      <CopyLink url={loginUrl(invited.code)} />
-      <Close />
+      <CopyLink url={loginUrl(invitation.code)} />
+      <CloseButton />
     </>,
   );
 }
 
-function showKeys(): void {
+function showShortcuts(): void {
   void showDialog(
     'Keyboard shortcuts',
     <>
       <dl>
-        {keys.map(([key, does]) => (
+        {shortcuts.map(([key, description]) => (
           <div key={key}>
             <dt>{key}</dt>
-            <dd>{does}</dd>
+            <dd>{description}</dd>
           </div>
         ))}
       </dl>
-      <Close />
+      <CloseButton />
     </>,
   );
 }

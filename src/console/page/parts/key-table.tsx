@@ -3,8 +3,8 @@
 import { listText } from '../../../base/words.ts';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
-import { me } from '../state/session.ts';
-import { useAnswer } from '../state/use-answer.ts';
+import { currentUser } from '../state/session.ts';
+import { useQuery } from '../state/use-answer.ts';
 import { closeDialog, Form, showDialog } from './dialog.tsx';
 import { Button, Table } from './page.tsx';
 import { Time } from './time.tsx';
@@ -13,10 +13,10 @@ type Key = Item<'keys'>[number];
 
 /** Shows the logged-in user's keys if `user` is undefined. */
 export function KeyTable({ user }: { readonly user: string | undefined }) {
-  const keys = useAnswer('keys', { user });
+  const keys = useQuery('keys', { user });
   return (
     <Table
-      of={keys}
+      query={keys}
       rows={keys.item}
       empty="No keys."
       columns={[
@@ -26,24 +26,25 @@ export function KeyTable({ user }: { readonly user: string | undefined }) {
           cell: ({ name, id }) => (
             <>
               <bdi>{name}</bdi>
-              {id === me.value?.key && <span class="muted"> (this browser)</span>}
+              {id === currentUser.value?.key && <span class="muted"> (this browser)</span>}
             </>
           ),
         },
-        { head: 'Access', cell: (key) => <bdi>{opens(key)}</bdi> },
+        { head: 'Access', cell: (key) => <bdi>{accessText(key)}</bdi> },
         { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
         { head: 'Expires', cell: ({ endsMs }) => <Time ms={endsMs} /> },
         {
           head: 'Actions',
           kind: 'actions',
-          cell: (key) => key.id !== me.value?.key && <Button does={() => askEnd(key)}>Revoke</Button>,
+          cell: (key) =>
+            key.id !== currentUser.value?.key && <Button onClick={() => confirmRevoke(key)}>Revoke</Button>,
         },
       ]}
     />
   );
 }
 
-function opens({ use, scopes }: Key): string {
+function accessText({ use, scopes }: Key): string {
   if (use === 'metrics') return 'Metrics only';
   return (
     scopes
@@ -52,17 +53,17 @@ function opens({ use, scopes }: Key): string {
   );
 }
 
-function askEnd({ id, name }: Key): Promise<void> {
-  const end = async (): Promise<void> => {
+function confirmRevoke({ id, name }: Key): Promise<void> {
+  const revoke = async (): Promise<void> => {
     const { made = [] } = await call('endKey', { id });
     const others = listText(made.map((key) => `“${key.name}”`));
-    const rest = made.length === 0 ? '' : ` Keys that were created with it are still valid: ${others}.`;
-    notice.value = { text: `Revoked the key “${name}”.${rest}`, isTrouble: rest !== '' };
+    const warning = made.length === 0 ? '' : ` Keys that were created with it are still valid: ${others}.`;
+    notice.value = { text: `Revoked the key “${name}”.${warning}`, isError: warning !== '' };
     closeDialog();
   };
   return showDialog(
     `Revoke “${name}”?`,
-    <Form verb="Revoke key" does={end}>
+    <Form submitLabel="Revoke key" onSubmit={revoke}>
       <p>The app or device that uses this key will lose access. This cannot be undone. No files will be deleted.</p>
     </Form>,
   );

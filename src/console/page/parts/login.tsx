@@ -2,52 +2,52 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import { findLoginCode, parseLoginCode } from '../../../model/console.ts';
-import { type Failure, toFailure } from '../state/api.ts';
+import { type ApiError, toApiError } from '../state/api.ts';
 import { backOff } from '../state/news.ts';
-import { go, place } from '../state/place.ts';
-import { learnMe, logIn, me } from '../state/session.ts';
+import { navigate, route } from '../state/place.ts';
+import { loadCurrentUser, logIn, currentUser } from '../state/session.ts';
 import { Field, Form } from './dialog.tsx';
-import { Button, Title, Trouble } from './page.tsx';
+import { Button, Title, ErrorMessage } from './page.tsx';
 
 export function Login() {
-  const { code } = place.value;
-  const [failure, setFailure] = useState<Failure | undefined>(undefined);
-  const user = me.value?.name;
+  const { code } = route.value;
+  const [failure, setFailure] = useState<ApiError | undefined>(undefined);
+  const user = currentUser.value?.name;
   useEffect(() => {
-    let isOver = code !== undefined;
+    let isStopped = code !== undefined;
     // The link may be opened again in a browser that has already logged in with it.
-    if (isOver) learnMe().catch(() => undefined);
+    if (isStopped) loadCurrentUser().catch(() => undefined);
     void (async () => {
-      for (let failures = 0; !isOver; await backOff(failures++))
-        await learnMe().catch((error: unknown) => setFailure(toFailure(error)));
+      for (let failures = 0; !isStopped; await backOff(failures++))
+        await loadCurrentUser().catch((error: unknown) => setFailure(toApiError(error)));
     })();
     return () => {
-      isOver = true;
+      isStopped = true;
     };
   }, [code]);
   if (code === undefined && failure === undefined) return null;
-  const leave = (): void => go(location.pathname + location.search, 'replace');
-  const enter = async (given: string): Promise<void> => {
-    await logIn(given);
-    leave();
+  const clearCode = (): void => navigate(location.pathname + location.search, 'replace');
+  const submitCode = async (loginCode: string): Promise<void> => {
+    await logIn(loginCode);
+    clearCode();
   };
   return (
     <main class="login">
       <p class="brand">OFFSHORE</p>
       <Title text={code === undefined ? 'Log in' : 'Welcome'} />
       {code !== undefined ? (
-        <Form isInPage verb={`Log in as ${parseLoginCode(code)?.name}`} does={() => enter(code)}>
+        <Form isInline submitLabel={`Log in as ${parseLoginCode(code)?.name}`} onSubmit={() => submitCode(code)}>
           <p>This link can be used only once. You will stay logged in on this browser.</p>
         </Form>
       ) : failure?.problem.status === 401 ? (
-        <LoginForm enter={enter} isInPage />
+        <LoginForm onLogin={submitCode} isInline />
       ) : (
-        <Trouble failure={failure} />
+        <ErrorMessage failure={failure} />
       )}
       {code !== undefined && (
         <p>
           {user !== undefined && `This browser is already logged in as ${user}. `}
-          <Button does={leave}>{user === undefined ? 'Use another link' : `Continue as ${user}`}</Button>
+          <Button onClick={clearCode}>{user === undefined ? 'Use another link' : `Continue as ${user}`}</Button>
         </p>
       )}
     </main>
@@ -55,17 +55,17 @@ export function Login() {
 }
 
 export function LoginForm({
-  enter,
-  isInPage = false,
+  onLogin,
+  isInline = false,
 }: {
-  readonly enter: (code: string) => Promise<void>;
-  readonly isInPage?: boolean;
+  readonly onLogin: (code: string) => Promise<void>;
+  readonly isInline?: boolean;
 }) {
   return (
     <Form
-      isInPage={isInPage}
-      verb="Log in"
-      does={(field) => enter(findLoginCode(field('link')) ?? field('link').slice(0, 64))}
+      isInline={isInline}
+      submitLabel="Log in"
+      onSubmit={(field) => onLogin(findLoginCode(field('link')) ?? field('link').slice(0, 64))}
     >
       <p>
         Log in with a link instead of a password. To get one, choose <em>Add a device</em> on a device where you are

@@ -2,19 +2,19 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { Failure } from '../state/api.ts';
+import type { ApiError } from '../state/api.ts';
 import { failureText } from '../state/notice.ts';
-import { focusAfterMove } from '../state/place.ts';
-import type { Answer } from '../state/use-answer.ts';
+import { focusAfterNavigation } from '../state/place.ts';
+import type { QueryState } from '../state/use-answer.ts';
 
 export function Title({ text }: { readonly text: string }) {
-  const head = useRef<HTMLHeadingElement>(null);
+  const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     document.title = `${text} · OFFSHORE`;
-    if (!document.activeElement?.closest('[data-keeps-focus]')) focusAfterMove(head.current);
+    if (!document.activeElement?.closest('[data-keeps-focus]')) focusAfterNavigation(heading.current);
   }, [text]);
   return (
-    <h1 ref={head} tabIndex={-1}>
+    <h1 ref={heading} tabIndex={-1}>
       <bdi>{text}</bdi>
     </h1>
   );
@@ -22,12 +22,12 @@ export function Title({ text }: { readonly text: string }) {
 
 export function Page({
   title,
-  about,
+  description,
   actions,
   children,
 }: {
   readonly title: string;
-  readonly about?: ComponentChildren;
+  readonly description?: ComponentChildren;
   readonly actions?: ComponentChildren;
   readonly children: ComponentChildren;
 }) {
@@ -37,13 +37,13 @@ export function Page({
         <Title text={title} />
         {actions && <div class="buttons">{actions}</div>}
       </div>
-      {about && <p class="muted about">{about}</p>}
+      {description && <p class="muted about">{description}</p>}
       {children}
     </>
   );
 }
 
-export function Trouble({ failure }: { readonly failure: Failure | undefined }) {
+export function ErrorMessage({ failure }: { readonly failure: ApiError | undefined }) {
   return failure === undefined ? null : (
     <p class="error" role="alert">
       {failureText(failure)}
@@ -59,18 +59,24 @@ export interface Column<Row> {
 }
 
 export function Table<Row>({
-  of,
+  query,
   rows,
   columns,
   empty,
 }: {
-  readonly of: Pick<Answer<unknown>, 'isDone' | 'failure'>;
+  readonly query: Pick<QueryState<unknown>, 'isDone' | 'failure'>;
   readonly rows: readonly Row[] | undefined;
   readonly columns: readonly Column<Row>[];
   readonly empty: string;
 }) {
   if (rows === undefined || rows.length === 0)
-    return of.failure ? <Trouble failure={of.failure} /> : of.isDone ? <p class="empty">{empty}</p> : <Loading />;
+    return query.failure ? (
+      <ErrorMessage failure={query.failure} />
+    ) : query.isDone ? (
+      <p class="empty">{empty}</p>
+    ) : (
+      <Loading />
+    );
   return (
     <table>
       <thead>
@@ -83,8 +89,8 @@ export function Table<Row>({
         </tr>
       </thead>
       <tbody>
-        {rows.map((row, at) => (
-          <tr key={at}>
+        {rows.map((row, index) => (
+          <tr key={index}>
             {columns.map(({ head, kind, cell }) => (
               <td key={head} class={kind} data-head={kind === 'main' || kind === 'actions' ? undefined : head}>
                 {cell(row)}
@@ -103,20 +109,27 @@ export function Loading() {
 }
 
 export function Button({
-  does,
+  onClick,
   children,
-  look,
-  isOff,
+  variant,
+  isDisabled,
   label,
 }: {
-  readonly does: () => unknown;
+  readonly onClick: () => unknown;
   readonly children: ComponentChildren;
-  readonly look?: 'primary' | 'quiet';
-  readonly isOff?: boolean;
+  readonly variant?: 'primary' | 'quiet';
+  readonly isDisabled?: boolean;
   readonly label?: string;
 }) {
   return (
-    <button type="button" class={look} disabled={isOff} aria-label={label} title={label} onClick={() => void does()}>
+    <button
+      type="button"
+      class={variant}
+      disabled={isDisabled}
+      aria-label={label}
+      title={label}
+      onClick={() => void onClick()}
+    >
       {children}
     </button>
   );

@@ -2,25 +2,25 @@
 // holds no connection.
 
 import { computed, effect, signal } from '@preact/signals';
-import type { News } from '../../api/news.ts';
-import { hasLoginEnded, request, toFailure } from './api.ts';
-import { place } from './place.ts';
-import { me, otherTabs } from './session.ts';
+import type { LiveUpdate } from '../../api/news.ts';
+import { isLoggedOut, request, toApiError } from './api.ts';
+import { route } from './place.ts';
+import { currentUser, otherTabs } from './session.ts';
 
-export const sentence = signal<News['sentence']>(undefined);
-export const status = signal<News['status']>(undefined);
+export const statusBanner = signal<LiveUpdate['sentence']>(undefined);
+export const status = signal<LiveUpdate['status']>(undefined);
 /** While the gateway is unreachable, the time of its last response. */
-export const lostMs = signal<number | undefined>(undefined);
+export const disconnectedSinceMs = signal<number | undefined>(undefined);
 /** The page keeps its content, and disables its buttons. */
-export const isResting = computed(() => lostMs.value !== undefined || hasLoginEnded.value);
-export const watched = signal<string | undefined>(undefined);
+export const isDisconnected = computed(() => disconnectedSinceMs.value !== undefined || isLoggedOut.value);
+export const watchedPath = signal<string | undefined>(undefined);
 /** `maybe`: the watch has just begun, and may have missed a change. */
-export const folderNews = signal<{ readonly changed: 'yes' | 'maybe' }>({ changed: 'maybe' });
+export const folderUpdate = signal<{ readonly changed: 'yes' | 'maybe' }>({ changed: 'maybe' });
 
 const isHidden = signal(false);
 const sleepers = new Set<() => void>();
 /** Set behind a proxy that buffers responses until they are complete. */
-let mustWait = false;
+let usesLongPolling = false;
 
 /** Waits 1, 2, 4 … 30 s. Wakes early on a sign that the next attempt may succeed. */
 export function backOff(failures: number): Promise<void> {
@@ -34,9 +34,9 @@ export function backOff(failures: number): Promise<void> {
   });
 }
 
-export function followNews(): void {
-  const wantsStatus = computed(() => place.value.page === 'cluster');
-  const isWanted = computed(() => me.value !== undefined && !isHidden.value);
+export function followChangeFeed(): void {
+  const wantsStatus = computed(() => route.value.page === 'cluster');
+  const shouldConnect = computed(() => currentUser.value !== undefined && !isHidden.value);
   let timer: ReturnType<typeof setTimeout> | undefined;
   document.addEventListener('visibilitychange', () => {
     clearTimeout(timer);
@@ -49,9 +49,10 @@ export function followNews(): void {
   for (const name of ['focus', 'online']) addEventListener(name, wakeAll);
   otherTabs.addEventListener('message', wakeAll);
   effect(() => {
-    const over = new AbortController();
-    if (isWanted.value) void follow({ folder: watched.value, withStatus: wantsStatus.value }, over.signal);
-    return () => over.abort();
+    const cancellation = new AbortController();
+    if (shouldConnect.value)
+      void follow({ folder: watchedPath.value, withStatus: wantsStatus.value }, cancellation.signal);
+    return () => cancellation.abort();
   });
 }
 
@@ -61,52 +62,54 @@ function wakeAll(): void {
 
 async function follow(
   { folder, withStatus }: { readonly folder: string | undefined; readonly withStatus: boolean },
-  over: AbortSignal,
+  cancellation: AbortSignal,
 ): Promise<void> {
-  let [after, failures, heardMs] = [0, 0, Date.now()];
-  while (!over.aborted) {
+  let [after, failures, lastReceivedMs] = [0, 0, Date.now()];
+  while (!cancellation.aborted) {
     const query = new URLSearchParams({
       ...(folder && { folder }),
       ...(withStatus && { status: '' }),
-      ...(mustWait && { wait: '10' }),
+      ...(usesLongPolling && { wait: '10' }),
       after: String(after),
     });
-    const silent = new AbortController();
-    const stop = (): void => silent.abort();
+    const idleTimeout = new AbortController();
+    const stop = (): void => idleTimeout.abort();
     let timer = setTimeout(
       () => {
-        mustWait ||= failures === 0;
+        usesLongPolling ||= failures === 0;
         stop();
       },
-      mustWait ? 20_000 : 5000,
+      usesLongPolling ? 20_000 : 5000,
     );
-    over.addEventListener('abort', stop);
+    cancellation.addEventListener('abort', stop);
     try {
-      for await (const lines of request<News>(`live?${query}`, '', silent.signal)) {
+      for await (const lines of request<LiveUpdate>(`live?${query}`, '', idleTimeout.signal)) {
         clearTimeout(timer);
         timer = setTimeout(stop, 40_000);
-        if (isResting.peek()) wakeAll();
-        [failures, heardMs, lostMs.value, hasLoginEnded.value] = [0, Date.now(), undefined, false];
-        for (const news of lines) after = hear(news, after);
+        if (isDisconnected.peek()) wakeAll();
+        [failures, lastReceivedMs, disconnectedSinceMs.value, isLoggedOut.value] = [0, Date.now(), undefined, false];
+        for (const update of lines) after = applyUpdate(update, after);
       }
       // The folder cannot be watched at the moment, so the response closed immediately.
       if (after === 0 && folder !== undefined) await backOff(1);
     } catch (error) {
-      if (over.aborted) return;
-      if (toFailure(error).problem.status !== 401 && (failures > 0 || !silent.signal.aborted)) lostMs.value = heardMs;
+      if (cancellation.aborted) return;
+      if (toApiError(error).problem.status !== 401 && (failures > 0 || !idleTimeout.signal.aborted))
+        disconnectedSinceMs.value = lastReceivedMs;
       await backOff(failures++);
     } finally {
       clearTimeout(timer);
-      over.removeEventListener('abort', stop);
+      cancellation.removeEventListener('abort', stop);
     }
   }
 }
 
 /** Returns the index to resume from. */
-function hear(news: News, after: number): number {
-  if (news.sentence !== undefined && news.sentence.text !== sentence.peek()?.text) sentence.value = news.sentence;
-  if (news.status !== undefined) status.value = news.status;
-  if (news.changed === true) folderNews.value = { changed: 'yes' };
-  else if (after === 0 && news.index !== undefined) folderNews.value = { changed: 'maybe' };
-  return news.index ?? after;
+function applyUpdate(update: LiveUpdate, after: number): number {
+  if (update.sentence !== undefined && update.sentence.text !== statusBanner.peek()?.text)
+    statusBanner.value = update.sentence;
+  if (update.status !== undefined) status.value = update.status;
+  if (update.changed === true) folderUpdate.value = { changed: 'yes' };
+  else if (after === 0 && update.index !== undefined) folderUpdate.value = { changed: 'maybe' };
+  return update.index ?? after;
 }

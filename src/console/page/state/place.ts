@@ -4,7 +4,7 @@ import { signal } from '@preact/signals';
 import { parseLoginCode } from '../../../model/console.ts';
 import { base } from './base.ts';
 
-export interface Place {
+export interface PageRoute {
   readonly page: string;
   readonly path: string;
   readonly query: URLSearchParams;
@@ -16,35 +16,35 @@ export interface Place {
 
 type Query = Readonly<Record<string, string | undefined>>;
 
-export const place = signal(readPlace());
-let hasMoved = false;
+export const route = signal(parseLocation());
+let hasNavigated = false;
 
 export function href(page: string, path = '/', query: Query = {}): string {
-  const asked = new URLSearchParams(
+  const queryString = new URLSearchParams(
     Object.entries(query).filter((pair): pair is [string, string] => pair[1] !== undefined),
   ).toString();
-  return `${base}/${page}${path.split('/').map(encodeURIComponent).join('/')}${asked === '' ? '' : `?${asked}`}`;
+  return `${base}/${page}${path.split('/').map(encodeURIComponent).join('/')}${queryString === '' ? '' : `?${queryString}`}`;
 }
 
 export function loginUrl(code: string): string {
   return `${location.origin}${base}/#${code}`;
 }
 
-export function go(url: string, how: 'push' | 'replace' = 'push'): void {
-  history[how === 'push' ? 'pushState' : 'replaceState'](null, '', url);
-  if (how === 'push') scrollTo(0, 0);
-  hasMoved ||= how === 'push';
-  place.value = readPlace();
+export function navigate(url: string, mode: 'push' | 'replace' = 'push'): void {
+  history[mode === 'push' ? 'pushState' : 'replaceState'](null, '', url);
+  if (mode === 'push') scrollTo(0, 0);
+  hasNavigated ||= mode === 'push';
+  route.value = parseLocation();
 }
 
 /** Moves the focus to a new page, for keyboard and screen reader users. The first page leaves the focus at the top. */
-export function focusAfterMove(element: HTMLElement | null): void {
-  if (hasMoved) element?.focus({ preventScroll: true });
+export function focusAfterNavigation(element: HTMLElement | null): void {
+  if (hasNavigated) element?.focus({ preventScroll: true });
 }
 
-export function followLinks(): void {
+export function interceptLinks(): void {
   addEventListener('popstate', () => {
-    place.value = readPlace();
+    route.value = parseLocation();
   });
   addEventListener('click', (event) => {
     const link = (event.target as Element).closest('a');
@@ -52,7 +52,7 @@ export function followLinks(): void {
     const url = link?.getAttribute('href') ?? '';
     if (link === null || !isPlain || !url.startsWith(base) || !/^\/(?!files\/|\/)/.test(url.slice(base.length))) return;
     event.preventDefault();
-    go(link.href);
+    navigate(link.href);
   });
 }
 
@@ -64,11 +64,11 @@ export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1) || 'All files';
 }
 
-export function below(folder: string, name: string): string {
+export function childPath(folder: string, name: string): string {
   return `${folder === '/' ? '' : folder}/${name}`;
 }
 
-function readPlace(): Place {
+function parseLocation(): PageRoute {
   const [page = 'home', ...names] = location.pathname
     .slice(base.length)
     .split('/')
@@ -77,14 +77,14 @@ function readPlace(): Place {
   const code = location.hash.slice(1);
   return {
     page,
-    path: `/${names.map(decoded).join('/')}`,
+    path: `/${names.map(decodeSegment).join('/')}`,
     query,
     at: query.get('at') ?? undefined,
     code: parseLoginCode(code) && code,
   };
 }
 
-function decoded(name: string): string {
+function decodeSegment(name: string): string {
   try {
     return decodeURIComponent(name);
   } catch {

@@ -1,42 +1,42 @@
 // The logged-in user. A login in one tab applies to all tabs.
 
 import { signal } from '@preact/signals';
-import type { Me } from '../../api/call.ts';
-import { call, gathered, hasLoginEnded, request } from './api.ts';
+import type { CurrentUser } from '../../api/call.ts';
+import { call, collect, isLoggedOut, request } from './api.ts';
 import { base } from './base.ts';
 
-export const me = signal<Me | undefined>(undefined);
+export const currentUser = signal<CurrentUser | undefined>(undefined);
 export const otherTabs = new BroadcastChannel('offshore-login');
 
-export async function learnMe(): Promise<void> {
-  me.value = await call('me', {});
-  hasLoginEnded.value = false;
+export async function loadCurrentUser(): Promise<void> {
+  currentUser.value = await call('me', {});
+  isLoggedOut.value = false;
 }
 
 export async function logIn(code: string): Promise<void> {
-  await gathered(request('login', code));
-  await learnMe();
+  await collect(request('login', code));
+  await loadCurrentUser();
   otherTabs.postMessage('in');
 }
 
 export async function logOut(): Promise<void> {
-  await gathered(request('logout', ''));
+  await collect(request('logout', ''));
   location.assign(`${base}/`);
 }
 
 /** Browsers may refuse storage; then nothing is remembered. */
-export function remembered(name: string): string | undefined {
+export function loadLocal(name: string): string | undefined {
   try {
-    return localStorage.getItem(`${me.value?.name} ${name}`) ?? undefined;
+    return localStorage.getItem(`${currentUser.value?.name} ${name}`) ?? undefined;
   } catch {
     return undefined;
   }
 }
 
-export function remember(name: string, value: string | undefined): void {
+export function saveLocal(name: string, value: string | undefined): void {
   try {
-    if (value === undefined) localStorage.removeItem(`${me.value?.name} ${name}`);
-    else localStorage.setItem(`${me.value?.name} ${name}`, value);
+    if (value === undefined) localStorage.removeItem(`${currentUser.value?.name} ${name}`);
+    else localStorage.setItem(`${currentUser.value?.name} ${name}`, value);
   } catch {
     // As above.
   }

@@ -2,37 +2,37 @@
 // stays until the new one arrives.
 
 import { useEffect, useState } from 'preact/hooks';
-import { type Ask, type CallName, type Failure, type Item, stream, toFailure } from './api.ts';
+import { type CallParams, type CallName, type ApiError, type Item, stream, toApiError } from './api.ts';
 import { backOff } from './news.ts';
-import { ownChanges } from './notice.ts';
+import { localChangeCount } from './notice.ts';
 
-export interface Answer<Each> {
+export interface QueryState<Each> {
   readonly items: readonly Each[];
   /** The result of a call that responds with one line. */
   readonly item: Each | undefined;
   readonly isDone: boolean;
-  readonly failure?: Failure;
+  readonly failure?: ApiError;
 }
 
-const nothing = { items: [], item: undefined, isDone: false };
+const initialState = { items: [], item: undefined, isDone: false };
 
-/** Sends no request if `ask` is undefined. `everyMs`: the polling interval. */
-export function useAnswer<Name extends CallName>(
+/** Sends no request if `params` is undefined. `pollMs`: the polling interval. */
+export function useQuery<Name extends CallName>(
   name: Name,
-  ask: Ask<Name> | undefined,
-  everyMs?: number,
-): Answer<Item<Name>> {
-  const queryKey = JSON.stringify(ask) as string | undefined;
-  const round = ownChanges.value;
-  const [state, setState] = useState<Answer<Item<Name>> & { readonly queryKey?: string; readonly round?: number }>(
-    nothing,
+  params: CallParams<Name> | undefined,
+  pollMs?: number,
+): QueryState<Item<Name>> {
+  const queryKey = JSON.stringify(params) as string | undefined;
+  const round = localChangeCount.value;
+  const [state, setState] = useState<QueryState<Item<Name>> & { readonly queryKey?: string; readonly round?: number }>(
+    initialState,
   );
   useEffect(() => {
     if (queryKey === undefined) return undefined;
-    const over = new AbortController();
+    const controller = new AbortController();
     const load = async (): Promise<void> => {
       let items: Item<Name>[] = [];
-      for await (const part of stream(name, JSON.parse(queryKey), over.signal)) {
+      for await (const part of stream(name, JSON.parse(queryKey), controller.signal)) {
         const soFar = items.concat(part);
         items = soFar;
         setState((old) =>
@@ -44,22 +44,22 @@ export function useAnswer<Name extends CallName>(
       setState({ items, item: items[0], isDone: true, queryKey, round });
     };
     void (async () => {
-      for (let failures = 0; !over.signal.aborted; ) {
-        const failure = await load().then(() => undefined, toFailure);
-        if (over.signal.aborted) return;
+      for (let failures = 0; !controller.signal.aborted; ) {
+        const failure = await load().then(() => undefined, toApiError);
+        if (controller.signal.aborted) return;
         if (failure !== undefined)
           setState((old) => ({
-            ...(old.queryKey === queryKey && failure.isPassing ? old : nothing),
+            ...(old.queryKey === queryKey && failure.isTransient ? old : initialState),
             isDone: true,
             failure,
             queryKey,
           }));
-        if (failure?.isPassing === true) await backOff(failures++);
-        else if (everyMs === undefined) return;
-        else await new Promise((resolve) => setTimeout(resolve, everyMs));
+        if (failure?.isTransient === true) await backOff(failures++);
+        else if (pollMs === undefined) return;
+        else await new Promise((resolve) => setTimeout(resolve, pollMs));
       }
     })();
-    return () => over.abort();
-  }, [name, queryKey, round, everyMs]);
-  return state.queryKey === queryKey ? state : nothing;
+    return () => controller.abort();
+  }, [name, queryKey, round, pollMs]);
+  return state.queryKey === queryKey ? state : initialState;
 }

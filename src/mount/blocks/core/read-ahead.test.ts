@@ -2,18 +2,18 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { seededRng } from '../../../base/rng.ts';
 import { limits, MiB } from '../../../base/limits.ts';
-import { afterRead, type BlockRange, fetchTo, missingRanges, type Run } from './read-ahead.ts';
+import { afterRead, type BlockRange, readAheadEnd, missingRanges, type SequentialRun } from './read-ahead.ts';
 
 const chunk = limits.chunkBytesMax / limits.blockBytes;
 const blocks = 1000 * chunk;
 
 /** Returns, for each read, the block up to which the file is fetched. */
 function fetched(reads: readonly BlockRange[]): readonly number[] {
-  let runs: readonly Run[] = [];
+  let runs: readonly SequentialRun[] = [];
   return reads.map((read) => {
     const [run, ...others] = afterRead(runs, read);
     runs = [run, ...others];
-    return fetchTo(run, blocks);
+    return readAheadEnd(run, blocks);
   });
 }
 
@@ -42,20 +42,20 @@ test('interleaved sequential readers of one file each get read-ahead', () => {
 test('1,000 random reads in a 1 GB file fetch little more than the blocks that they touch', () => {
   const rng = seededRng(1);
   const fileBlocks = Math.ceil(1e9 / limits.blockBytes);
-  let runs: readonly Run[] = [];
+  let runs: readonly SequentialRun[] = [];
   let sum = 0;
   for (let i = 0; i < 1000; i += 1) {
     const first = Math.floor(rng() * fileBlocks);
     const [run, ...others] = afterRead(runs, { first, next: first + 1 });
     runs = [run, ...others];
-    sum += fetchTo(run, fileBlocks) - first;
+    sum += readAheadEnd(run, fileBlocks) - first;
   }
   assert.ok(sum * limits.blockBytes < 100 * MiB, `${sum} blocks`);
 });
 
 test('read-ahead stops at the end of the file', () => {
-  assert.is(fetchTo({ next: 5, steps: 1 }, 7), 7);
-  assert.is(fetchTo({ next: 5, steps: 9 }, 7), 7);
+  assert.is(readAheadEnd({ next: 5, steps: 1 }, 7), 7);
+  assert.is(readAheadEnd({ next: 5, steps: 9 }, 7), 7);
 });
 
 test('missing ranges are split at chunk boundaries and exclude cached blocks', () => {

@@ -9,7 +9,7 @@ export interface BlockRange {
 }
 
 /** A run of sequential reads. */
-export interface Run {
+export interface SequentialRun {
   /** The block after the last one read. */
   readonly next: number;
   /** How many reads have continued the run. */
@@ -19,20 +19,23 @@ export interface Run {
 const blocksPerUnit = limits.chunkBytesMax / limits.blockBytes;
 
 /** The runs of a file after a read. The run that contains the read comes first. */
-export function afterRead(runs: readonly Run[], read: BlockRange): readonly [Run, ...Run[]] {
+export function afterRead(
+  runs: readonly SequentialRun[],
+  read: BlockRange,
+): readonly [SequentialRun, ...SequentialRun[]] {
   // The last block may not have been read to its end.
-  const before = runs.find(({ next }) => read.first === next || read.first === next - 1);
-  const others = runs.filter((run) => run !== before).slice(0, limits.mountRunsPerFileMax - 1);
-  if (before === undefined) {
+  const previous = runs.find(({ next }) => read.first === next || read.first === next - 1);
+  const others = runs.filter((run) => run !== previous).slice(0, limits.mountRunsPerFileMax - 1);
+  if (previous === undefined) {
     // Linux requests more than one block at the start of a file that is read sequentially. Counting that as a step
     // fetches small files in one request.
     return [{ next: read.next, steps: read.first === 0 && read.next > 1 ? 1 : 0 }, ...others];
   }
-  return [read.next <= before.next ? before : { next: read.next, steps: before.steps + 1 }, ...others];
+  return [read.next <= previous.next ? previous : { next: read.next, steps: previous.steps + 1 }, ...others];
 }
 
 /** The block up to which to fetch after this read. `blocks` is the length of the file. */
-export function fetchTo({ next, steps }: Run, blocks: number): number {
+export function readAheadEnd({ next, steps }: SequentialRun, blocks: number): number {
   if (steps === 0) return next;
   if (steps === 1) return Math.min(blocks, next + limits.mountBlocksAheadFirst);
   // Fetch whole chunks: they are verified against their ids, and transfer most efficiently.
@@ -40,11 +43,14 @@ export function fetchTo({ next, steps }: Run, blocks: number): number {
 }
 
 /** The missing blocks in a range, split so that no piece exceeds a request for one chunk. */
-export function missingRanges({ first, next }: BlockRange, isHere: (block: number) => boolean): readonly BlockRange[] {
+export function missingRanges(
+  { first, next }: BlockRange,
+  isCached: (block: number) => boolean,
+): readonly BlockRange[] {
   const ranges: BlockRange[] = [];
   let begin: number | undefined;
   for (let block = first; block <= next; block += 1) {
-    const isMissing = block < next && !isHere(block);
+    const isMissing = block < next && !isCached(block);
     if (begin !== undefined && (!isMissing || block % blocksPerUnit === 0)) {
       ranges.push({ first: begin, next: block });
       begin = undefined;

@@ -5,17 +5,17 @@
 import type { LogIndex, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { ExtendedChange, FileContent, GroupedOperation } from '../../../model/operation.ts';
-import type { DoneBefore } from '../../../model/tree-lease.ts';
-import type { KnownNode, Spot } from './known-tree.ts';
-import type { Change, Turn } from './judge.ts';
+import type { WriteBackInfo } from '../../../model/tree-lease.ts';
+import type { CachedNode, Dentry } from './known-tree.ts';
+import type { LocalChange, ChangeContext } from './judge.ts';
 import { isInBuckets } from './paths.ts';
 
 export interface GroupedChange {
   operation: GroupedOperation;
-  readonly node: KnownNode;
-  readonly what: Change['what'];
+  readonly node: CachedNode;
+  readonly what: LocalChange['what'];
   /** The directories whose entries it changes. */
-  readonly directories: readonly KnownNode[];
+  readonly directories: readonly CachedNode[];
   wallMs: WallMillis;
   version: LogIndex;
 }
@@ -27,21 +27,21 @@ const manifestEntryBytes = 40;
 export class ChangeGroup {
   readonly #changes = new Set<GroupedChange>();
   /** For each node: the change that created it in this group, if any, and the changes that affect only that node. */
-  readonly #own = new Map<KnownNode, GroupedChange[]>();
+  readonly #byNode = new Map<CachedNode, GroupedChange[]>();
   /** For each node: how many changes other than its own depend on it or on its path. */
-  readonly #ties = new Map<KnownNode, number>();
+  readonly #dependents = new Map<CachedNode, number>();
   /** For each directory: the changes to it and to its entries, in order, including those that were later elided. */
-  readonly #byDirectory = new Map<KnownNode, GroupedChange[]>();
+  readonly #byDirectory = new Map<CachedNode, GroupedChange[]>();
   /** The modification time of each directory before this group. */
-  readonly #times = new Map<KnownNode, WallMillis>();
+  readonly #times = new Map<CachedNode, WallMillis>();
   /** Changes whose time a program has seen as a directory's modification time. They cannot be elided. */
   readonly #pinned = new Set<GroupedChange>();
   /**
    * For each directory: the pinned change that still determines its time. Merging it with a later change would alter
    * that time.
    */
-  readonly #shown = new Map<KnownNode, GroupedChange | undefined>();
-  readonly #spots: Pick<Spot, 'directory' | 'name'>[] = [];
+  readonly #observed = new Map<CachedNode, GroupedChange | undefined>();
+  readonly #dentries: Pick<Dentry, 'directory' | 'name'>[] = [];
   /** The command that all changes belong to, for `undo`. */
   #operationId: string | undefined;
   #contentBytes = 0;
@@ -78,42 +78,45 @@ export class ChangeGroup {
   }
 
   /** The directory entries that this group changes. */
-  get spots(): readonly Pick<Spot, 'directory' | 'name'>[] {
-    return this.#spots;
+  get dentries(): readonly Pick<Dentry, 'directory' | 'name'>[] {
+    return this.#dentries;
   }
 
-  add({ operation, node, what, spots, times }: Change, { number, version, wallMs, operationId }: Turn): void {
+  add(
+    { operation, node, what, spots, times }: LocalChange,
+    { number, version, wallMs, operationId }: ChangeContext,
+  ): void {
     this.#last = number;
-    this.#spots.push(...spots);
-    for (const { directory } of spots) this.#shown.delete(directory);
+    this.#dentries.push(...spots);
+    for (const { directory } of spots) this.#observed.delete(directory);
     for (const [directory, mtimeMs] of times) if (!this.#times.has(directory)) this.#times.set(directory, mtimeMs);
     if (this.#changes.size === 0) this.#operationId = operationId;
     else if (this.#operationId !== operationId) this.#operationId = undefined;
-    const own = this.#own.get(node);
+    const nodeChanges = this.#byNode.get(node);
     // Such a version is never elided: its chunks would count against the user until they are collected.
     if (isStored(operation)) {
       this.#largeFiles += 1;
-      this.#tie(node, 1);
+      this.#countDependent(node, 1);
     }
     if (what === 'writes') {
-      const last = own?.at(-1);
-      const joined = last === undefined || this.#isShown(last) ? undefined : join(last.operation, operation);
-      if (last !== undefined && joined !== undefined) {
+      const last = nodeChanges?.at(-1);
+      const merged = last === undefined || this.#isObserved(last) ? undefined : merge(last.operation, operation);
+      if (last !== undefined && merged !== undefined) {
         this.#count(last.operation, -1);
-        Object.assign(last, { operation: joined, wallMs, version });
-        this.#count(joined, 1);
+        Object.assign(last, { operation: merged, wallMs, version });
+        this.#count(merged, 1);
         return;
       }
     }
     const directories = spots.map(({ directory }) => directory);
-    if (own !== undefined && this.isUnmade(operation, node)) {
-      this.#leaveOut(node, own);
+    if (nodeChanges !== undefined && this.cancelsCreation(operation, node)) {
+      this.#elide(node, nodeChanges);
       return;
     }
     const change = { operation, node, what, directories, wallMs, version };
     this.#changes.add(change);
     this.#count(operation, 1);
-    for (const directory of directories) this.#tie(directory, 1);
+    for (const directory of directories) this.#countDependent(directory, 1);
     for (const directory of node.info.kind === 'directory' ? [...directories, node] : directories) {
       const earlier = this.#byDirectory.get(directory);
       if (earlier === undefined) this.#byDirectory.set(directory, [change]);
@@ -121,17 +124,18 @@ export class ChangeGroup {
     }
     // An exchange of names depends on both nodes.
     if (what === 'names')
-      for (const each of new Set([node, ...spots.map((spot) => spot.node)])) if (each !== undefined) this.#tie(each, 1);
+      for (const each of new Set([node, ...spots.map((dentry) => dentry.node)]))
+        if (each !== undefined) this.#countDependent(each, 1);
     if (what === 'names') return;
-    if (own === undefined) this.#own.set(node, [change]);
-    else own.push(change);
+    if (nodeChanges === undefined) this.#byNode.set(node, [change]);
+    else nodeChanges.push(change);
   }
 
   /**
    * If the last change removes a directory, it replaces the removals in that directory right before it, and becomes the
    * removal of a tree. That costs the trackers as much as one file does.
    */
-  joinRemovals(): void {
+  mergeRemovals(): void {
     const changes = [...this.#changes];
     const last = changes.pop();
     if (last?.operation.kind !== 'remove' || this.#operationId === undefined || !isPlainRemoval(last)) return;
@@ -142,72 +146,73 @@ export class ChangeGroup {
     }
   }
 
-  hasMade(node: KnownNode): boolean {
-    return this.#own.get(node)?.[0]?.what === 'creates';
+  hasCreated(node: CachedNode): boolean {
+    return this.#byNode.get(node)?.[0]?.what === 'creates';
   }
 
   /** Whether the operation removes a node that no other client can have seen. */
-  isUnmade({ kind }: GroupedOperation, node: KnownNode): boolean {
-    const first = this.#own.get(node)?.[0];
+  cancelsCreation({ kind }: GroupedOperation, node: CachedNode): boolean {
+    const first = this.#byNode.get(node)?.[0];
     const isUnseen = first?.what === 'creates' && !this.#pinned.has(first);
-    return kind === 'remove' && isUnseen && node.names === 0 && this.#tiesOf(node) === 0;
+    return kind === 'remove' && isUnseen && node.names === 0 && this.#dependentsOf(node) === 0;
   }
 
   /**
    * Called before a program sees a directory's modification time. Fixes it at the value that the trackers will record.
    */
-  pinTime(directory: KnownNode): void {
-    if (!this.#times.has(directory) || this.#shown.has(directory)) return;
+  pinTime(directory: CachedNode): void {
+    if (!this.#times.has(directory) || this.#observed.has(directory)) return;
     const all = this.#byDirectory.get(directory) ?? [];
     const at = all.findLastIndex((each) => this.#changes.has(each) && each.directories.includes(directory));
     const last = all[at];
-    const own = all.slice(Math.max(0, at)).filter((each) => this.#changes.has(each));
+    const nodeChanges = all.slice(Math.max(0, at)).filter((each) => this.#changes.has(each));
     if (last !== undefined) this.#pinned.add(last);
-    this.#shown.set(directory, last);
-    const mtimeMs = timesAfter(own, new Map()).get(directory) ?? this.#times.get(directory) ?? directory.info.mtimeMs;
+    this.#observed.set(directory, last);
+    const mtimeMs =
+      timesAfter(nodeChanges, new Map()).get(directory) ?? this.#times.get(directory) ?? directory.info.mtimeMs;
     if (mtimeMs !== directory.info.mtimeMs) directory.info = { ...directory.info, mtimeMs };
   }
 
   /** The modification times of directories, as the trackers will record them. */
-  times(): ReadonlyMap<KnownNode, WallMillis> {
+  times(): ReadonlyMap<CachedNode, WallMillis> {
     return timesAfter(this.#changes, new Map(this.#times));
   }
 
-  #isShown(change: GroupedChange): boolean {
-    return change.directories.some((directory) => this.#shown.get(directory) === change);
+  #isObserved(change: GroupedChange): boolean {
+    return change.directories.some((directory) => this.#observed.get(directory) === change);
   }
 
-  #leaveOut(node: KnownNode, own: readonly GroupedChange[]): void {
-    for (const each of own) {
+  #elide(node: CachedNode, nodeChanges: readonly GroupedChange[]): void {
+    for (const each of nodeChanges) {
       this.#changes.delete(each);
       this.#count(each.operation, -1);
-      for (const directory of each.directories) this.#tie(directory, -1);
+      for (const directory of each.directories) this.#countDependent(directory, -1);
     }
-    this.#own.delete(node);
+    this.#byNode.delete(node);
   }
 
-  #tiesOf(node: KnownNode): number {
-    return this.#ties.get(node) ?? 0;
+  #dependentsOf(node: CachedNode): number {
+    return this.#dependents.get(node) ?? 0;
   }
 
-  #tie(node: KnownNode, by: 1 | -1): void {
-    this.#ties.set(node, this.#tiesOf(node) + by);
+  #countDependent(node: CachedNode, delta: 1 | -1): void {
+    this.#dependents.set(node, this.#dependentsOf(node) + delta);
   }
 
-  #count(operation: GroupedOperation, by: 1 | -1): void {
-    if (operation.kind === 'publish') this.#contentBytes += by * lengthOf(operation.content);
-    this.#entryBytes += by * entryBytesOf(operation);
+  #count(operation: GroupedOperation, delta: 1 | -1): void {
+    if (operation.kind === 'publish') this.#contentBytes += delta * lengthOf(operation.content);
+    this.#entryBytes += delta * entryBytesOf(operation);
   }
 }
 
-export function doneBefore({ node, what, wallMs }: GroupedChange): DoneBefore {
+export function doneBefore({ node, what, wallMs }: GroupedChange): WriteBackInfo {
   return what === 'creates' ? { wallMs, ino: node.ino } : { wallMs };
 }
 
 function timesAfter(
   changes: Iterable<GroupedChange>,
-  times: Map<KnownNode, WallMillis>,
-): ReadonlyMap<KnownNode, WallMillis> {
+  times: Map<CachedNode, WallMillis>,
+): ReadonlyMap<CachedNode, WallMillis> {
   for (const { operation, node, what, directories, wallMs } of changes) {
     for (const directory of directories) times.set(directory, wallMs);
     if (node.info.kind !== 'directory') continue;
@@ -226,7 +231,7 @@ function isPlainRemoval({ operation, node: { info } }: GroupedChange): boolean {
 }
 
 /** Merges two operations into one with the same effect; undefined if that is not possible. */
-function join(first: GroupedOperation, next: GroupedOperation): GroupedOperation | undefined {
+function merge(first: GroupedOperation, next: GroupedOperation): GroupedOperation | undefined {
   if (first.kind === 'set-attributes' && next.kind === 'set-attributes') {
     // A directory's time cannot be set earlier in the order: its entries may have changed between the two operations.
     return next.change.mtimeMs === undefined ? { ...first, change: { ...first.change, ...next.change } } : undefined;
@@ -239,13 +244,13 @@ function join(first: GroupedOperation, next: GroupedOperation): GroupedOperation
     case 'set-extended':
       return {
         ...first,
-        extended: joinExtended(extended, [
+        extended: mergeExtended(extended, [
           next.value === undefined ? { name: next.name } : { name: next.name, value: next.value },
         ]),
       };
     case 'publish': {
       if (isStored(first)) return undefined;
-      const changes = joinExtended(extended, next.extended ?? []);
+      const changes = mergeExtended(extended, next.extended ?? []);
       return {
         ...first,
         content: next.content,
@@ -258,7 +263,7 @@ function join(first: GroupedOperation, next: GroupedOperation): GroupedOperation
   }
 }
 
-function joinExtended(first: readonly ExtendedChange[], next: readonly ExtendedChange[]): readonly ExtendedChange[] {
+function mergeExtended(first: readonly ExtendedChange[], next: readonly ExtendedChange[]): readonly ExtendedChange[] {
   return [...first.filter(({ name }) => next.every((each) => each.name !== name)), ...next];
 }
 
@@ -270,7 +275,7 @@ function lengthOf(content: FileContent): number {
   return content.kind === 'inline' ? content.bytes.length : 0;
 }
 
-function carriedBytesOf(content: FileContent): number {
+function embeddedBytesOf(content: FileContent): number {
   if (content.kind === 'chunked') return Math.ceil(content.bytes / content.chunkBytes) * manifestEntryBytes;
   return Math.min(lengthOf(content), limits.inlineBytesMax);
 }
@@ -289,7 +294,7 @@ function entryBytesOf(operation: GroupedOperation): number {
         (sum, { name, value = '' }) => sum + name.length + value.length,
         0,
       );
-      return 2 * operationBytes + 3 * operation.path.length + extended + carriedBytesOf(operation.content);
+      return 2 * operationBytes + 3 * operation.path.length + extended + embeddedBytesOf(operation.content);
     }
     default:
       return operationBytes + ('path' in operation ? 3 * operation.path.length : 0);

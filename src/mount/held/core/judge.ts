@@ -6,10 +6,17 @@ import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { exceedsUtf8 } from '../../../base/utf8.ts';
 import type { Expect, GroupedOperation, Operation, Outcome } from '../../../model/operation.ts';
-import { type KnownNode, type KnownTree, type Refused, refused, type Spot, type Unknown } from './known-tree.ts';
+import {
+  type CachedNode,
+  type TreeCache,
+  type FailedOutcome,
+  refused,
+  type Dentry,
+  type CacheMiss,
+} from './known-tree.ts';
 
 /** The sequence number and time of one change. */
-export interface Turn {
+export interface ChangeContext {
   readonly number: number;
   /** The provisional version of the changed node, until the trackers assign the real one. */
   readonly version: LogIndex;
@@ -21,64 +28,68 @@ export interface Turn {
 }
 
 /** A change to be committed to the trackers. */
-export interface Change {
+export interface LocalChange {
   readonly operation: GroupedOperation;
   /** The node that it creates, writes or moves. */
-  readonly node: KnownNode;
+  readonly node: CachedNode;
   /** `writes`: changes the attributes or content of an existing node. `names`: changes only directory entries. */
   readonly what: 'creates' | 'writes' | 'names';
   /** The directory entries that it changes. */
-  readonly spots: readonly Spot[];
+  readonly spots: readonly Dentry[];
   /** The previous modification times of their directories. */
-  readonly times: readonly (readonly [KnownNode, WallMillis])[];
+  readonly times: readonly (readonly [CachedNode, WallMillis])[];
 }
 
 /** `unknown` means that nothing was changed: fetch the missing information and retry. */
-export type Performed = Done | Refused | Unknown;
+export type LocalResult = AppliedLocally | FailedOutcome | CacheMiss;
 
-export interface Done {
+export interface AppliedLocally {
   readonly outcome: Extract<Outcome, { ok: true }>;
   /** Absent if the operation changed nothing. */
-  readonly change?: Change;
+  readonly change?: LocalChange;
 }
 
-export type Of<K extends Operation['kind']> = Extract<Operation, { kind: K }>;
+export type OperationOfKind<K extends Operation['kind']> = Extract<Operation, { kind: K }>;
 
-export type TakenSpot = Spot & { readonly node: KnownNode };
+export type PositiveDentry = Dentry & { readonly node: CachedNode };
 
-export const elsewhere = { unknown: 'remote' } as const;
+export const needsTrackers = { unknown: 'remote' } as const;
 
-export function isSpot<S extends Spot>(found: S | Refused | Unknown): found is S {
+export function isDentry<S extends Dentry>(found: S | FailedOutcome | CacheMiss): found is S {
   return !('ok' in found) && !('unknown' in found);
 }
 
-export function placeOf(tree: KnownTree, path: string): Spot | Refused | Unknown {
+export function resolveDentry(tree: TreeCache, path: string): Dentry | FailedOutcome | CacheMiss {
   const isTooDeep = path.length >= limits.directoryDepthMax && path.split('/').length > limits.directoryDepthMax;
   const isTooLong = isTooDeep || exceedsUtf8(path, limits.pathBytesMax);
   return isTooLong ? refused('path-too-long', path) : tree.find(path);
 }
 
-export function thereAt(tree: KnownTree, path: string): TakenSpot | Refused | Unknown {
-  const spot = placeOf(tree, path);
-  if (!isSpot(spot)) return spot;
-  return spot.node === undefined ? refused('not-found', path) : { ...spot, node: spot.node };
+export function resolveExisting(tree: TreeCache, path: string): PositiveDentry | FailedOutcome | CacheMiss {
+  const dentry = resolveDentry(tree, path);
+  if (!isDentry(dentry)) return dentry;
+  return dentry.node === undefined ? refused('not-found', path) : { ...dentry, node: dentry.node };
 }
 
-export function namesIn(directory: KnownNode, path: string, { name, changed }: Spot): 'none' | 'some' | Unknown {
+export function namesIn(directory: CachedNode, path: string, { name, changed }: Dentry): 'none' | 'some' | CacheMiss {
   for (const { node } of directory.entries.values()) if (node !== undefined) return 'some';
-  if (directory.standing === 'complete') return 'none';
+  if (directory.coverage === 'complete') return 'none';
   return { unknown: 'names', directory, path, name, changed: Math.max(changed, directory.changed) };
 }
 
-export function unexpected(expect: Expect | undefined, node: KnownNode | undefined, path: string): Refused | undefined {
+export function checkPrecondition(
+  expect: Expect | undefined,
+  node: CachedNode | undefined,
+  path: string,
+): FailedOutcome | undefined {
   switch (expect?.kind) {
     case undefined:
       return undefined;
     case 'absent':
       return node === undefined ? undefined : refused('exists', path);
     case 'version': {
-      const isIt = node?.info.version === expect.version && (expect.ino === undefined || expect.ino === node.ino);
-      return isIt ? undefined : refused('precondition-failed', path);
+      const matches = node?.info.version === expect.version && (expect.ino === undefined || expect.ino === node.ino);
+      return matches ? undefined : refused('precondition-failed', path);
     }
     default:
       return unreachable(expect);
@@ -86,17 +97,21 @@ export function unexpected(expect: Expect | undefined, node: KnownNode | undefin
 }
 
 /** Updates the modification times of the directories, and returns the previous times. */
-export function touch(directories: readonly KnownNode[], { wallMs, number }: Turn): Change['times'] {
+export function touch(directories: readonly CachedNode[], { wallMs, number }: ChangeContext): LocalChange['times'] {
   const times = directories.map((directory) => [directory, directory.info.mtimeMs] as const);
   for (const directory of directories) {
     directory.info = { ...directory.info, mtimeMs: wallMs };
     directory.changed = number;
-    directory.timed = number;
+    directory.mtimeChanged = number;
   }
   return times;
 }
 
-export function written(node: KnownNode, operation: GroupedOperation, { number, version }: Turn): Done {
+export function recordWrite(
+  node: CachedNode,
+  operation: GroupedOperation,
+  { number, version }: ChangeContext,
+): AppliedLocally {
   node.changed = number;
   return {
     outcome: { ok: true, index: version, ino: node.ino, version },

@@ -2,21 +2,24 @@
 
 import { compareUtf8 } from '../../../base/utf8.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
-import { isDoubtful, isShared, type KnownNode } from './known-tree.ts';
+import { isStale, hasExternalLinks, type CachedNode } from './known-tree.ts';
 
 /** Whether all entries and their attributes are cached. */
-export function isWhole({ standing, entries }: KnownNode): boolean {
-  return standing === 'complete' && ![...entries.values()].some(({ node }) => isDoubtful(node));
+export function isFullyCached({ coverage, entries }: CachedNode): boolean {
+  return coverage === 'complete' && ![...entries.values()].some(({ node }) => isStale(node));
 }
 
 /** Whether a file has hard links that the cache does not cover. Only the trackers know its current state. */
-export function hasShared({ entries }: KnownNode): boolean {
-  return [...entries.values()].some(({ node }) => node !== undefined && isShared(node));
+export function hasExternallyLinkedFile({ entries }: CachedNode): boolean {
+  return [...entries.values()].some(({ node }) => node !== undefined && hasExternalLinks(node));
 }
 
-export function* entriesOf({ entries }: KnownNode, show: (node: KnownNode) => NodeInfo): Generator<DirectoryEntry> {
+export function* entriesOf(
+  { entries }: CachedNode,
+  attributesOf: (node: CachedNode) => NodeInfo,
+): Generator<DirectoryEntry> {
   for (const name of [...entries.keys()].sort(compareUtf8)) {
     const node = entries.get(name)?.node;
-    if (node !== undefined) yield { name, node: show(node) };
+    if (node !== undefined) yield { name, node: attributesOf(node) };
   }
 }

@@ -3,11 +3,11 @@ import * as assert from 'uvu/assert';
 import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Operation } from '../../../model/operation.ts';
-import { KnownTree } from './known-tree.ts';
-import { perform } from './perform.ts';
+import { TreeCache } from './known-tree.ts';
+import { applyLocally } from './perform.ts';
 
 const time = 5 as WallMillis;
-const top: NodeInfo = {
+const root: NodeInfo = {
   ino: 9 as Ino,
   kind: 'directory',
   version: 1 as LogIndex,
@@ -21,15 +21,20 @@ const top: NodeInfo = {
 };
 
 /** Returns a fully cached tree, and a function that applies operations to it with consecutive numbers. */
-function newTree(): { readonly tree: KnownTree; readonly apply: (operation: Operation) => string } {
-  const tree = new KnownTree('/w', top);
-  tree.top.standing = 'complete';
+function newTree(): { readonly tree: TreeCache; readonly apply: (operation: Operation) => string } {
+  const tree = new TreeCache('/w', root);
+  tree.root.coverage = 'complete';
   let number = 0;
   const apply = (operation: Operation): string => {
     number += 1;
     const ino = (100 + number) as Ino;
-    const performed = perform(tree, operation, { number, version: (1 + number / 100) as LogIndex, wallMs: time, ino });
-    return 'ok' in performed ? performed.code : 'unknown' in performed ? performed.unknown : 'done';
+    const result = applyLocally(tree, operation, {
+      number,
+      version: (1 + number / 100) as LogIndex,
+      wallMs: time,
+      ino,
+    });
+    return 'ok' in result ? result.code : 'unknown' in result ? result.unknown : 'done';
   };
   return { tree, apply };
 }
@@ -37,7 +42,7 @@ function newTree(): { readonly tree: KnownTree; readonly apply: (operation: Oper
 const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' });
 const rmdir = (path: string): Operation => ({ kind: 'remove', path, what: 'empty-directory' });
 
-function isKnown(tree: KnownTree, path: string): boolean {
+function isCached(tree: TreeCache, path: string): boolean {
   return !('unknown' in tree.find(path));
 }
 
@@ -45,13 +50,13 @@ test('eviction drops flushed entries and keeps unflushed entries', () => {
   const { tree, apply } = newTree();
   for (const path of ['/w/a', '/w/a/b', '/w/c', '/w/c/d', '/w/c/d/e', '/w/f']) assert.is(apply(mkdir(path)), 'done');
   assert.is(apply(rmdir('/w/f')), 'done');
-  tree.forgetTold(4);
+  tree.evictCommitted(4);
   assert.equal(
-    ['/w/a', '/w/c', '/w/c/d', '/w/c/d/e', '/w/f'].map((path) => isKnown(tree, path)),
+    ['/w/a', '/w/c', '/w/c/d', '/w/c/d/e', '/w/f'].map((path) => isCached(tree, path)),
     [false, true, true, true, true],
   );
   assert.is(apply(mkdir('/w/c/new')), 'name', 'the name must be looked up at the trackers');
-  tree.forgetTold(7);
+  tree.evictCommitted(7);
   assert.is(tree.names, 0);
 });
 
@@ -59,10 +64,10 @@ test('an invalidated name is looked up again, even in a fully cached directory',
   for (const what of ['name', 'node'] as const) {
     const { tree, apply } = newTree();
     assert.is(apply(mkdir('/w/d')), 'done');
-    assert.ok(isKnown(tree, '/w/d/f'));
-    tree.doubt('/w/d/f', what);
-    assert.not(isKnown(tree, '/w/d/f'));
-    assert.ok(isKnown(tree, '/w/d'));
+    assert.ok(isCached(tree, '/w/d/f'));
+    tree.invalidate('/w/d/f', what);
+    assert.not(isCached(tree, '/w/d/f'));
+    assert.ok(isCached(tree, '/w/d'));
   }
 });
 
@@ -78,8 +83,8 @@ test('new entries in a set-gid directory inherit its group, and subdirectories a
 test('a directory whose attributes the trackers have changed is looked up again', () => {
   const { tree, apply } = newTree();
   assert.is(apply(mkdir('/w/d')), 'done');
-  tree.doubt('/w/d', 'node');
-  assert.not(isKnown(tree, '/w/d'));
+  tree.invalidate('/w/d', 'node');
+  assert.not(isCached(tree, '/w/d'));
 });
 
 test.run();

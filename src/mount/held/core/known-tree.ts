@@ -14,81 +14,81 @@ import { parentOf } from './paths.ts';
 import type { User } from '../../../model/permission.ts';
 
 /** A small file is in memory. The chunks of a large one are stored. */
-export type HeldBody = Uint8Array | StoredVersion;
+export type PendingBody = Uint8Array | StoredVersion;
 
-export interface KnownNode {
+export interface CachedNode {
   readonly ino: Ino;
   info: NodeInfo;
   /** The number of cached entries that refer to the node. */
   names: number;
   /** The content of a file with an uncommitted write. */
-  body: HeldBody | undefined;
+  body: PendingBody | undefined;
   /** The number of the last change to the node. */
   changed: number;
   /** For a directory: the number of the last change to its modification time. */
-  timed: number;
+  mtimeChanged: number;
   /** For a directory: its cached entries. */
-  readonly entries: Map<string, KnownEntry>;
+  readonly entries: Map<string, CachedEntry>;
   /**
    * In a `complete` directory, a name that is not cached does not exist. The attributes of a `partial` file must
    * be fetched again.
    */
-  standing: 'partial' | 'complete';
+  coverage: 'partial' | 'complete';
   /** How many names have been looked up individually at the trackers. */
-  asked: number;
+  lookups: number;
 }
 
-export interface KnownEntry {
+export interface CachedEntry {
   /** Undefined for a negative entry: the name does not exist. */
-  readonly node: KnownNode | undefined;
+  readonly node: CachedNode | undefined;
   /** The number of the change that set this entry; 0 if it came from the trackers. */
   readonly changed: number;
 }
 
 /** A name in a directory, and the node that it refers to, if any. */
-export interface Spot {
-  readonly directory: KnownNode;
+export interface Dentry {
+  readonly directory: CachedNode;
   readonly name: string;
-  readonly node: KnownNode | undefined;
+  readonly node: CachedNode | undefined;
   /**
    * The last change to any component of the path. Once it is committed, the trackers resolve the path to the same node.
    */
   readonly changed: number;
 }
 
-export type Refused = Extract<Outcome, { ok: false }>;
+export type FailedOutcome = Extract<Outcome, { ok: false }>;
 
 /**
  * What must be fetched before the tree can respond: one name, all names of a directory, or an inode number.
  * `remote`: only the trackers can handle the request.
  */
-export type Unknown =
+export type CacheMiss =
   | {
       readonly unknown: 'name' | 'names';
-      readonly directory: KnownNode;
+      readonly directory: CachedNode;
       readonly path: string;
       readonly name: string;
       readonly changed: number;
     }
   | { readonly unknown: 'number' | 'remote' };
 
-export class KnownTree {
-  readonly top: KnownNode;
+export class TreeCache {
+  readonly root: CachedNode;
   readonly path: string;
   readonly user: User | undefined;
-  readonly #byIno = new Map<Ino, KnownNode>();
+  readonly #byIno = new Map<Ino, CachedNode>();
   #names = 0;
-  #state = 1;
+  #generation = 1;
   /** Cached, because creating a file resolves its path about six times. */
   #lastSplit: { readonly path: string; readonly names: readonly string[] } = { path: '', names: [] };
 
   /** `user` is the user of the mount's key; absent for root, and for a mount without a key. */
-  constructor(path: string, top: NodeInfo, user?: User) {
+  constructor(path: string, root: NodeInfo, user?: User) {
     this.user = user;
     this.path = path;
-    this.top = newNode(top, 'partial');
-    this.top.names = 1;
-    this.#byIno.set(top.ino, this.top);
+    this.root = newNode(root, 'partial');
+    this.root.names = 1;
+    this.#byIno.set(root.ino, this.root);
   }
 
   /** The number of cached entries. */
@@ -97,25 +97,25 @@ export class KnownTree {
   }
 
   /** A generation number. When it changes, responses to earlier requests may be stale. */
-  get state(): number {
-    return this.#state;
+  get generation(): number {
+    return this.#generation;
   }
 
-  ofIno(ino: Ino): KnownNode | undefined {
+  byIno(ino: Ino): CachedNode | undefined {
     return this.#byIno.get(ino);
   }
 
   /** Resolves a path below the root. */
-  find(path: string): Spot | Refused | Unknown {
+  find(path: string): Dentry | FailedOutcome | CacheMiss {
     const names = this.#namesTo(path);
     const last = names.at(-1);
     assert(last !== undefined, 'the path is below the root of the tree');
-    let directory = this.top;
+    let directory = this.root;
     let changed = 0;
     for (let depth = 0; depth < names.length - 1; depth += 1) {
       const name = names[depth] as string;
       const entry = directory.entries.get(name);
-      if (entry === undefined && directory.standing === 'partial')
+      if (entry === undefined && directory.coverage === 'partial')
         return { unknown: 'name', directory, path: this.#pathTo(names, depth), name, changed };
       if (entry?.node === undefined) return refused('not-found', path);
       const { node } = entry;
@@ -126,16 +126,16 @@ export class KnownTree {
       directory = node;
     }
     const entry = directory.entries.get(last);
-    const isKnown = entry === undefined ? directory.standing === 'complete' : !isDoubtful(entry.node);
+    const isCached = entry === undefined ? directory.coverage === 'complete' : !isStale(entry.node);
     changed = Math.max(changed, entry?.changed ?? 0);
-    if (!isKnown)
+    if (!isCached)
       return { unknown: 'name', directory, path: this.#pathTo(names, names.length - 1), name: last, changed };
     return { directory, name: last, node: entry?.node, changed };
   }
 
   /** The root, if no directory between it and the file has its own storage class; otherwise the file's directory. */
   classDirectoryOf(path: string): string {
-    let directory: KnownNode | undefined = this.top;
+    let directory: CachedNode | undefined = this.root;
     for (const name of this.#namesTo(path).slice(0, -1)) {
       directory = directory.entries.get(name)?.node;
       if (directory === undefined || directory.info.storageClass !== undefined) return parentOf(path);
@@ -144,77 +144,84 @@ export class KnownTree {
   }
 
   /** Caches the trackers' response for a name. A valid cached entry is newer, and is kept. */
-  learn(directory: KnownNode, name: string, info: NodeInfo | undefined): void {
+  fill(directory: CachedNode, name: string, info: NodeInfo | undefined): void {
     const entry = directory.entries.get(name);
-    if (entry !== undefined && !isDoubtful(entry.node)) return;
-    const known = info === undefined ? undefined : this.#byIno.get(info.ino);
+    if (entry !== undefined && !isStale(entry.node)) return;
+    const cached = info === undefined ? undefined : this.#byIno.get(info.ino);
     // For a file with hard links elsewhere, the trackers' attributes are authoritative, especially the link count.
-    if (known !== undefined && info !== undefined && (isDoubtful(known) || isShared(known))) {
-      known.info = info;
-      known.standing = 'complete';
+    if (cached !== undefined && info !== undefined && (isStale(cached) || hasExternalLinks(cached))) {
+      cached.info = info;
+      cached.coverage = 'complete';
     }
     const node =
-      info === undefined ? undefined : (known ?? this.make(info, info.kind === 'directory' ? 'partial' : 'complete'));
+      info === undefined
+        ? undefined
+        : (cached ?? this.createNode(info, info.kind === 'directory' ? 'partial' : 'complete'));
     this.put(directory, name, node, entry?.changed ?? 0);
   }
 
   /** Creates a node that has no name yet. */
-  make(info: NodeInfo, standing: KnownNode['standing']): KnownNode {
-    const node = newNode(info, standing);
+  createNode(info: NodeInfo, coverage: CachedNode['coverage']): CachedNode {
+    const node = newNode(info, coverage);
     this.#byIno.set(info.ino, node);
     return node;
   }
 
-  put(directory: KnownNode, name: string, node: KnownNode | undefined, changed: number): void {
+  put(directory: CachedNode, name: string, node: CachedNode | undefined, changed: number): void {
     const before = directory.entries.get(name);
     if (before === undefined) this.#names += 1;
     directory.entries.set(name, { node, changed });
     if (before?.node === node) return;
     if (node !== undefined) node.names += 1;
-    if (before?.node !== undefined) this.#loseName(before.node, changed);
+    if (before?.node !== undefined) this.#unlink(before.node, changed);
   }
 
   /** Exchanges the nodes of two names. */
-  swap(left: Spot, right: Spot, changed: number): void {
+  swap(left: Dentry, right: Dentry, changed: number): void {
     left.directory.entries.set(left.name, { node: right.node, changed });
     right.directory.entries.set(right.name, { node: left.node, changed });
   }
 
   /** Called when a directory has moved: a response in flight may describe a different node than its path has now. */
-  moved(): void {
-    this.#state += 1;
+  onDirectoryMoved(): void {
+    this.#generation += 1;
   }
 
   /**
    * Invalidates what was changed outside this cache: the node at the path (`node`), or its directory entry (`name`).
    */
-  doubt(path: string, what: 'node' | 'name'): void {
-    this.#state += 1;
-    const spot = path === this.path ? undefined : this.find(path);
-    if (spot === undefined || !('directory' in spot)) return;
-    const { directory, name } = spot;
+  invalidate(path: string, what: 'node' | 'name'): void {
+    this.#generation += 1;
+    const dentry = path === this.path ? undefined : this.find(path);
+    if (dentry === undefined || !('directory' in dentry)) return;
+    const { directory, name } = dentry;
     const node = directory.entries.get(name)?.node;
-    if (node !== undefined && node.info.kind !== 'directory') node.standing = 'partial';
+    if (node !== undefined && node.info.kind !== 'directory') node.coverage = 'partial';
     // A name that did not exist may have been created. A directory gets new attributes only from another lookup.
-    if (what === 'node' && isDoubtful(node)) return;
-    directory.standing = 'partial';
+    if (what === 'node' && isStale(node)) return;
+    directory.coverage = 'partial';
     this.#drop(directory, name);
   }
 
   /** Drops a negative entry once it is committed, if its directory is cached completely. */
-  settle(directory: KnownNode, name: string, told: number): void {
+  dropNegativeEntry(directory: CachedNode, name: string, lastCommitted: number): void {
     const entry = directory.entries.get(name);
-    if (entry === undefined || entry.node !== undefined || entry.changed > told || directory.standing === 'partial')
+    if (
+      entry === undefined ||
+      entry.node !== undefined ||
+      entry.changed > lastCommitted ||
+      directory.coverage === 'partial'
+    )
       return;
     this.#drop(directory, name);
   }
 
   /** Evicts everything that can be fetched from the trackers again. */
-  forgetTold(told: number): void {
-    this.#state += 1;
-    this.#forgetIn(this.top, told);
+  evictCommitted(lastCommitted: number): void {
+    this.#generation += 1;
+    this.#evictIn(this.root, lastCommitted);
     for (const node of this.#byIno.values()) {
-      if (node.names === 0 && node.changed <= told) this.#byIno.delete(node.ino);
+      if (node.names === 0 && node.changed <= lastCommitted) this.#byIno.delete(node.ino);
     }
   }
 
@@ -236,66 +243,66 @@ export class KnownTree {
   }
 
   /** Returns true if all of the directory's entries were evicted. */
-  #forgetIn(directory: KnownNode, told: number): boolean {
-    directory.standing = 'partial';
+  #evictIn(directory: CachedNode, lastCommitted: number): boolean {
+    directory.coverage = 'partial';
     for (const [name, { node, changed }] of directory.entries) {
-      const isTold = changed <= told && (node === undefined || node.changed <= told);
-      const isEmpty = node === undefined || node.info.kind !== 'directory' || this.#forgetIn(node, told);
-      if (isTold && isEmpty) this.#drop(directory, name);
+      const isCommitted = changed <= lastCommitted && (node === undefined || node.changed <= lastCommitted);
+      const isEmpty = node === undefined || node.info.kind !== 'directory' || this.#evictIn(node, lastCommitted);
+      if (isCommitted && isEmpty) this.#drop(directory, name);
     }
     return directory.entries.size === 0;
   }
 
-  #drop(directory: KnownNode, name: string): void {
+  #drop(directory: CachedNode, name: string): void {
     const entry = directory.entries.get(name);
     if (entry === undefined) return;
     directory.entries.delete(name);
     this.#names -= 1;
     if (entry.node === undefined) return;
     entry.node.names -= 1;
-    if (entry.node.names === 0) this.#leave(entry.node);
+    if (entry.node.names === 0) this.#evictNode(entry.node);
   }
 
-  #loseName(node: KnownNode, changed: number): void {
+  #unlink(node: CachedNode, changed: number): void {
     node.names -= 1;
     node.changed = changed;
-    if (node.names === 0 && node.info.links === 0) this.#leave(node);
+    if (node.names === 0 && node.info.links === 0) this.#evictNode(node);
   }
 
-  #leave(node: KnownNode): void {
+  #evictNode(node: CachedNode): void {
     this.#byIno.delete(node.ino);
     for (const name of [...node.entries.keys()]) this.#drop(node, name);
   }
 }
 
 /** Whether the file may have hard links outside the tree, through which other clients can change it. */
-export function isShared({ info, names }: KnownNode): boolean {
+export function hasExternalLinks({ info, names }: CachedNode): boolean {
   return info.kind !== 'directory' && info.links > names;
 }
 
 /** Whether the file was changed at the trackers and has not been fetched since. */
-export function isDoubtful(node: KnownNode | undefined): boolean {
-  return node !== undefined && node.info.kind !== 'directory' && node.standing === 'partial';
+export function isStale(node: CachedNode | undefined): boolean {
+  return node !== undefined && node.info.kind !== 'directory' && node.coverage === 'partial';
 }
 
-export function refused(code: ErrorCodeName, path: string): Refused {
+export function refused(code: ErrorCodeName, path: string): FailedOutcome {
   return { ok: false, code, details: { path } };
 }
 
-export function toError({ code, details }: Refused): OffshoreError {
+export function toError({ code, details }: FailedOutcome): OffshoreError {
   return new OffshoreError(code, details);
 }
 
-function newNode(info: NodeInfo, standing: KnownNode['standing']): KnownNode {
+function newNode(info: NodeInfo, coverage: CachedNode['coverage']): CachedNode {
   return {
     ino: info.ino,
     info,
     names: 0,
     body: undefined,
     changed: 0,
-    timed: 0,
+    mtimeChanged: 0,
     entries: new Map(),
-    standing,
-    asked: 0,
+    coverage,
+    lookups: 0,
   };
 }

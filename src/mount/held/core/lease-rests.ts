@@ -3,41 +3,44 @@
 
 import { limits } from '../../../base/limits.ts';
 import { LruCache } from '../../../base/lru-cache.ts';
-import { commonTop, isWithin } from './paths.ts';
+import { commonAncestor, isWithin } from './paths.ts';
 
-interface Rest {
+interface BackoffPeriod {
   readonly untilMs: number;
   readonly lengthMs: number;
 }
 
 /** `refused`: another client held the lease. `recalled`: another client accessed the tree. */
-export type RestCause = 'refused' | 'recalled';
+export type BackoffCause = 'refused' | 'recalled';
 
-const firstMs: Readonly<Record<RestCause, number>> = {
+const initialDelayMs: Readonly<Record<BackoffCause, number>> = {
   refused: limits.mountLeaseRestMs,
   recalled: limits.mountRecallRestMs,
 };
 
-export class LeaseRests {
-  readonly #rests = new LruCache<string, Rest>(limits.mountLeaseRestsMax);
+export class LeaseBackoff {
+  readonly #backoffs = new LruCache<string, BackoffPeriod>(limits.mountLeaseRestsMax);
 
-  note(top: string, cause: RestCause, nowMs: number): void {
-    const before = this.#rests.get(top);
+  record(root: string, cause: BackoffCause, nowMs: number): void {
+    const previous = this.#backoffs.get(root);
     // The backoff resets after a further period without conflict, at least as long as the last delay.
-    const isAgain = before !== undefined && nowMs < before.untilMs + Math.max(before.lengthMs, limits.mountLeaseIdleMs);
-    const lengthMs = Math.min(limits.mountLeaseRestMsMax, isAgain ? 2 * before.lengthMs : firstMs[cause]);
-    this.#rests.set(top, { untilMs: nowMs + lengthMs, lengthMs });
+    const isRepeated =
+      previous !== undefined && nowMs < previous.untilMs + Math.max(previous.lengthMs, limits.mountLeaseIdleMs);
+    const lengthMs = Math.min(limits.mountLeaseRestMsMax, isRepeated ? 2 * previous.lengthMs : initialDelayMs[cause]);
+    this.#backoffs.set(root, { untilMs: nowMs + lengthMs, lengthMs });
   }
 
   /**
    * The directories to request a lease on, best first: a common ancestor with a tree that is already leased, then
    * `directory` itself.
    */
-  wishes(directory: string, held: readonly string[], nowMs: number): readonly string[] {
-    const tops = held.map((top) => commonTop(top, directory)).sort((left, right) => right.length - left.length);
-    const wishes = [...new Set([...tops.slice(0, 1), directory])];
-    return wishes.filter((wish) =>
-      this.#rests.entries().every(([top, { untilMs }]) => untilMs <= nowMs || !isWithin(top, wish)),
+  candidates(directory: string, leased: readonly string[], nowMs: number): readonly string[] {
+    const ancestors = leased
+      .map((root) => commonAncestor(root, directory))
+      .sort((left, right) => right.length - left.length);
+    const candidates = [...new Set([...ancestors.slice(0, 1), directory])];
+    return candidates.filter((candidate) =>
+      this.#backoffs.entries().every(([root, { untilMs }]) => untilMs <= nowMs || !isWithin(root, candidate)),
     );
   }
 }

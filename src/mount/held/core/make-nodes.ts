@@ -6,51 +6,79 @@ import { encodeUtf8 } from '../../../base/utf8.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
 import { setGidBit } from '../../core/set-ids.ts';
-import { type Done, elsewhere, isSpot, type Of, type Performed, placeOf, touch, type Turn } from './judge.ts';
-import { type KnownNode, type KnownTree, refused, type Spot, type Unknown } from './known-tree.ts';
+import {
+  type AppliedLocally,
+  needsTrackers,
+  isDentry,
+  type OperationOfKind,
+  type LocalResult,
+  resolveDentry,
+  touch,
+  type ChangeContext,
+} from './judge.ts';
+import { type CachedNode, type TreeCache, refused, type Dentry, type CacheMiss } from './known-tree.ts';
 
-export interface NewNode {
+export interface NewCachedNode {
   readonly operation: GroupedOperation;
   readonly info: Omit<NodeInfo, 'ino' | 'version' | 'links' | 'ctimeMs' | 'mtimeMs'> &
     Partial<Pick<NodeInfo, 'mtimeMs'>>;
 }
 
-export function makeDirectory(tree: KnownTree, operation: Of<'make-directory'>, turn: Turn): Performed {
-  if (operation.parents === 'make') return elsewhere;
-  const spot = placeOf(tree, operation.path);
-  if (!isSpot(spot)) return spot;
-  if (spot.node !== undefined) return refused('exists', operation.path);
-  const mode = operation.mode | (spot.directory.info.mode & setGidBit);
-  return makeNode(
+export function createDirectory(
+  tree: TreeCache,
+  operation: OperationOfKind<'make-directory'>,
+  context: ChangeContext,
+): LocalResult {
+  if (operation.parents === 'make') return needsTrackers;
+  const dentry = resolveDentry(tree, operation.path);
+  if (!isDentry(dentry)) return dentry;
+  if (dentry.node !== undefined) return refused('exists', operation.path);
+  const mode = operation.mode | (dentry.directory.info.mode & setGidBit);
+  return createNode(
     tree,
-    spot,
-    { operation, info: { kind: 'directory', bytes: 0, mode, ...ownerIn(tree, spot.directory) } },
-    turn,
+    dentry,
+    { operation, info: { kind: 'directory', bytes: 0, mode, ...ownerIn(tree, dentry.directory) } },
+    context,
   );
 }
 
-export function makeSymlink(tree: KnownTree, operation: Of<'symlink'>, turn: Turn): Performed {
+export function createSymlink(
+  tree: TreeCache,
+  operation: OperationOfKind<'symlink'>,
+  context: ChangeContext,
+): LocalResult {
   const { path, target } = operation;
   const bytes = encodeUtf8(target).length;
   if (bytes > limits.pathBytesMax) return refused('path-too-long', path);
-  const spot = placeOf(tree, path);
-  if (!isSpot(spot)) return spot;
-  if (spot.node !== undefined) return refused('exists', path);
-  const info = { kind: 'symlink', bytes, target, mode: 0o777, ...ownerIn(tree, spot.directory) } as const;
-  return makeNode(tree, spot, { operation, info }, turn);
+  const dentry = resolveDentry(tree, path);
+  if (!isDentry(dentry)) return dentry;
+  if (dentry.node !== undefined) return refused('exists', path);
+  const info = { kind: 'symlink', bytes, target, mode: 0o777, ...ownerIn(tree, dentry.directory) } as const;
+  return createNode(tree, dentry, { operation, info }, context);
 }
 
-export function makeNode(tree: KnownTree, spot: Spot, { operation, info }: NewNode, turn: Turn): Done | Unknown {
-  const { ino, version, wallMs, number } = turn;
+export function createNode(
+  tree: TreeCache,
+  dentry: Dentry,
+  { operation, info }: NewCachedNode,
+  context: ChangeContext,
+): AppliedLocally | CacheMiss {
+  const { ino, version, wallMs, number } = context;
   if (ino === undefined) return { unknown: 'number' };
-  const node = tree.make({ ino, version, links: 1, ctimeMs: wallMs, mtimeMs: wallMs, ...info }, 'complete');
+  const node = tree.createNode({ ino, version, links: 1, ctimeMs: wallMs, mtimeMs: wallMs, ...info }, 'complete');
   node.changed = number;
-  tree.put(spot.directory, spot.name, node, number);
-  const change = { operation, node, what: 'creates', spots: [spot], times: touch([spot.directory], turn) } as const;
+  tree.put(dentry.directory, dentry.name, node, number);
+  const change = {
+    operation,
+    node,
+    what: 'creates',
+    spots: [dentry],
+    times: touch([dentry.directory], context),
+  } as const;
   return { outcome: { ok: true, index: version, ino, version }, change };
 }
 
 /** A node created in a set-gid directory inherits the directory's group. */
-export function ownerIn({ user }: KnownTree, { info }: KnownNode): Pick<NodeInfo, 'uid' | 'gid'> {
+export function ownerIn({ user }: TreeCache, { info }: CachedNode): Pick<NodeInfo, 'uid' | 'gid'> {
   return { uid: user?.uid ?? 0, gid: (info.mode & setGidBit) === 0 ? (user?.gid ?? 0) : info.gid };
 }

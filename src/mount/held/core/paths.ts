@@ -10,15 +10,18 @@ export function parentOf(path: string): string {
 }
 
 /** Whether `path` equals `ancestor` or is below it. */
-export function isWithin(path: string, top: string): boolean {
-  return top === '/' || (path.startsWith(top) && (path.length === top.length || path[top.length] === '/'));
+export function isWithin(path: string, ancestor: string): boolean {
+  return (
+    ancestor === '/' ||
+    (path.startsWith(ancestor) && (path.length === ancestor.length || path[ancestor.length] === '/'))
+  );
 }
 
 /** The deepest common ancestor of two paths. */
-export function commonTop(left: string, right: string): string {
-  let top = left;
-  while (!isWithin(right, top)) top = parentOf(top);
-  return top;
+export function commonAncestor(left: string, right: string): string {
+  let ancestor = left;
+  while (!isWithin(right, ancestor)) ancestor = parentOf(ancestor);
+  return ancestor;
 }
 
 /** The paths that an operation affects. */

@@ -3,110 +3,123 @@
 import { limits } from '../../../base/limits.ts';
 import type { Operation } from '../../../model/operation.ts';
 import {
-  type Change,
-  elsewhere,
-  isSpot,
+  type LocalChange,
+  needsTrackers,
+  isDentry,
   namesIn,
-  type Of,
-  type Performed,
-  placeOf,
-  type TakenSpot,
-  thereAt,
+  type OperationOfKind,
+  type LocalResult,
+  resolveDentry,
+  type PositiveDentry,
+  resolveExisting,
   touch,
-  type Turn,
-  unexpected,
+  type ChangeContext,
+  checkPrecondition,
 } from './judge.ts';
 import {
-  isShared,
-  type KnownNode,
-  type KnownTree,
-  type Refused,
+  hasExternalLinks,
+  type CachedNode,
+  type TreeCache,
+  type FailedOutcome,
   refused,
-  type Spot,
-  type Unknown,
+  type Dentry,
+  type CacheMiss,
 } from './known-tree.ts';
-import { makeDirectory, makeSymlink } from './make-nodes.ts';
-import { type HeldContent, publish, setAttributes, setExtended } from './write-nodes.ts';
-import { isPlainlyAllowed } from './plainly-allowed.ts';
+import { createDirectory, createSymlink } from './make-nodes.ts';
+import { type PendingContent, publish, setAttributes, setExtended } from './write-nodes.ts';
+import { isAllowedLocally } from './plainly-allowed.ts';
 
-export function perform(tree: KnownTree, operation: Operation, turn: Turn, content?: HeldContent): Performed {
+export function applyLocally(
+  tree: TreeCache,
+  operation: Operation,
+  context: ChangeContext,
+  content?: PendingContent,
+): LocalResult {
   // A mount never sends operations that follow symbolic links.
-  if ('follow' in operation && operation.follow !== 'never') return elsewhere;
-  if (tree.user !== undefined && !isPlainlyAllowed(tree, operation, tree.user)) return elsewhere;
+  if ('follow' in operation && operation.follow !== 'never') return needsTrackers;
+  if (tree.user !== undefined && !isAllowedLocally(tree, operation, tree.user)) return needsTrackers;
   switch (operation.kind) {
     case 'make-directory':
-      return makeDirectory(tree, operation, turn);
+      return createDirectory(tree, operation, context);
     case 'symlink':
-      return makeSymlink(tree, operation, turn);
+      return createSymlink(tree, operation, context);
     case 'publish':
-      return content === undefined ? elsewhere : publish(tree, operation, turn, content);
+      return content === undefined ? needsTrackers : publish(tree, operation, context, content);
     case 'remove':
-      return remove(tree, operation, turn);
+      return remove(tree, operation, context);
     case 'rename':
-      return rename(tree, operation, turn);
+      return rename(tree, operation, context);
     case 'link':
-      return link(tree, operation, turn);
+      return link(tree, operation, context);
     case 'set-attributes':
-      return setAttributes(tree, operation, turn);
+      return setAttributes(tree, operation, context);
     case 'set-extended':
-      return setExtended(tree, operation, turn);
+      return setExtended(tree, operation, context);
     default:
-      return elsewhere;
+      return needsTrackers;
   }
 }
 
-function remove(tree: KnownTree, { path, what, expect }: Of<'remove'>, turn: Turn): Performed {
-  if (what === 'tree') return elsewhere;
-  const spot = thereAt(tree, path);
-  if (!isSpot(spot)) return spot;
-  const { node } = spot;
-  const refusal = unexpected(expect, node, path);
+function remove(
+  tree: TreeCache,
+  { path, what, expect }: OperationOfKind<'remove'>,
+  context: ChangeContext,
+): LocalResult {
+  if (what === 'tree') return needsTrackers;
+  const dentry = resolveExisting(tree, path);
+  if (!isDentry(dentry)) return dentry;
+  const { node } = dentry;
+  const refusal = checkPrecondition(expect, node, path);
   if (refusal !== undefined) return refusal;
   const { kind } = node.info;
   if (what === 'file' && kind === 'directory') return refused('is-a-directory', path);
   if (what === 'empty-directory' && kind !== 'directory') return refused('not-a-directory', path);
-  const names = what === 'file' ? 'none' : namesIn(node, path, spot);
+  const names = what === 'file' ? 'none' : namesIn(node, path, dentry);
   if (names !== 'none') return names === 'some' ? refused('not-empty', path) : names;
-  lose(tree, spot, turn);
-  const change = { operation: { kind: 'remove', path, what }, ...moved(node, [spot], turn) } as const;
-  return { outcome: { ok: true, index: turn.version, ino: node.ino, removed: 1 }, change };
+  unlink(tree, dentry, context);
+  const change = { operation: { kind: 'remove', path, what }, ...recordNameChange(node, [dentry], context) } as const;
+  return { outcome: { ok: true, index: context.version, ino: node.ino, removed: 1 }, change };
 }
 
-function rename(tree: KnownTree, { from, to, replace, expect }: Of<'rename'>, turn: Turn): Performed {
-  const source = thereAt(tree, from);
-  if (!isSpot(source)) return source;
+function rename(
+  tree: TreeCache,
+  { from, to, replace, expect }: OperationOfKind<'rename'>,
+  context: ChangeContext,
+): LocalResult {
+  const source = resolveExisting(tree, from);
+  if (!isDentry(source)) return source;
   const { node } = source;
-  const target = placeOf(tree, to);
-  const refusal = unexpected(expect, node, from) ?? (isSpot(target) ? undefined : target);
-  if (refusal !== undefined || !isSpot(target)) return refusal ?? elsewhere;
-  const outcome = { ok: true, index: turn.version, ino: node.ino } as const;
+  const target = resolveDentry(tree, to);
+  const refusal = checkPrecondition(expect, node, from) ?? (isDentry(target) ? undefined : target);
+  if (refusal !== undefined || !isDentry(target)) return refusal ?? needsTrackers;
+  const outcome = { ok: true, index: context.version, ino: node.ino } as const;
   if (target.node === node) return { outcome };
-  const why = whyNotTo({ source, target, from, to }, replace);
-  if (why !== undefined) return why;
+  const problem = checkRenameTarget({ source, target, from, to }, replace);
+  if (problem !== undefined) return problem;
   if (replace === 'exchange') {
-    tree.swap(source, target, turn.number);
+    tree.swap(source, target, context.number);
   } else {
-    if (target.node !== undefined) lose(tree, target, turn);
-    tree.put(target.directory, target.name, node, turn.number);
-    tree.put(source.directory, source.name, undefined, turn.number);
+    if (target.node !== undefined) unlink(tree, target, context);
+    tree.put(target.directory, target.name, node, context.number);
+    tree.put(source.directory, source.name, undefined, context.number);
   }
-  if (node.info.kind === 'directory' || target.node?.info.kind === 'directory') tree.moved();
+  if (node.info.kind === 'directory' || target.node?.info.kind === 'directory') tree.onDirectoryMoved();
   return {
     outcome,
-    change: { operation: { kind: 'rename', from, to, replace }, ...moved(node, [source, target], turn) },
+    change: { operation: { kind: 'rename', from, to, replace }, ...recordNameChange(node, [source, target], context) },
   };
 }
 
 /** Checks in the same order as the trackers, so that the same mistake gets the same error. */
-function whyNotTo(
+function checkRenameTarget(
   {
     source,
     target,
     from,
     to,
-  }: { readonly source: TakenSpot; readonly target: Spot; readonly from: string; readonly to: string },
-  replace: Of<'rename'>['replace'],
-): Refused | Unknown | undefined {
+  }: { readonly source: PositiveDentry; readonly target: Dentry; readonly from: string; readonly to: string },
+  replace: OperationOfKind<'rename'>['replace'],
+): FailedOutcome | CacheMiss | undefined {
   const isInside = to.startsWith(`${from}/`) && source.node.info.kind === 'directory';
   const { node } = target;
   if (replace === 'exchange') {
@@ -126,37 +139,44 @@ function whyNotTo(
   return names === 'some' ? refused('not-empty', to) : names;
 }
 
-function link(tree: KnownTree, { from, to, replace }: Of<'link'>, turn: Turn): Performed {
-  const source = thereAt(tree, from);
-  if (!isSpot(source)) return source;
+function link(tree: TreeCache, { from, to, replace }: OperationOfKind<'link'>, context: ChangeContext): LocalResult {
+  const source = resolveExisting(tree, from);
+  if (!isDentry(source)) return source;
   const { node } = source;
   if (node.info.kind === 'directory') return refused('is-a-directory', from);
-  const target = placeOf(tree, to);
-  if (!isSpot(target)) return target;
-  if (target.node !== undefined) return replace === 'never' ? refused('exists', to) : elsewhere;
-  if (isShared(node)) return elsewhere;
+  const target = resolveDentry(tree, to);
+  if (!isDentry(target)) return target;
+  if (target.node !== undefined) return replace === 'never' ? refused('exists', to) : needsTrackers;
+  if (hasExternalLinks(node)) return needsTrackers;
   if (node.info.links >= limits.namesMax) return refused('names-full', from);
   node.info = { ...node.info, links: node.info.links + 1 };
-  tree.put(target.directory, target.name, node, turn.number);
-  const change = { operation: { kind: 'link', from, to, replace }, ...moved(node, [target], turn) } as const;
-  return { outcome: { ok: true, index: turn.version, ino: node.ino }, change };
+  tree.put(target.directory, target.name, node, context.number);
+  const change = {
+    operation: { kind: 'link', from, to, replace },
+    ...recordNameChange(node, [target], context),
+  } as const;
+  return { outcome: { ok: true, index: context.version, ino: node.ino }, change };
 }
 
 /** Unlinks a name. The node may have other names. */
-function lose(tree: KnownTree, { directory, name, node }: Spot, { number }: Turn): void {
+function unlink(tree: TreeCache, { directory, name, node }: Dentry, { number }: ChangeContext): void {
   if (node !== undefined) node.info = { ...node.info, links: node.info.links - 1 };
   tree.put(directory, name, undefined, number);
 }
 
-function moved(node: KnownNode, spots: readonly Spot[], turn: Turn): Omit<Change, 'operation'> {
-  node.changed = turn.number;
+function recordNameChange(
+  node: CachedNode,
+  spots: readonly Dentry[],
+  context: ChangeContext,
+): Omit<LocalChange, 'operation'> {
+  node.changed = context.number;
   return {
     node,
     what: 'names',
     spots,
     times: touch(
       spots.map(({ directory }) => directory),
-      turn,
+      context,
     ),
   };
 }

@@ -3,27 +3,27 @@
 // denied after it was acknowledged.
 
 import type { Operation } from '../../../model/operation.ts';
-import { mayChange, modeGiven, owns, permits, type User } from '../../../model/permission.ts';
+import { mayChange, permittedMode, owns, permits, type User } from '../../../model/permission.ts';
 import { reservedPrefix } from '../../../model/s3.ts';
-import { isSpot, placeOf } from './judge.ts';
-import type { KnownTree, Spot } from './known-tree.ts';
+import { isDentry, resolveDentry } from './judge.ts';
+import type { TreeCache, Dentry } from './known-tree.ts';
 
 /** Also true if the path is not cached yet: the operation itself then reports what must be fetched. */
-export function isPlainlyAllowed(tree: KnownTree, operation: Operation, user: User): boolean {
+export function isAllowedLocally(tree: TreeCache, operation: Operation, user: User): boolean {
   const paths = 'from' in operation ? [operation.from, operation.to] : 'path' in operation ? [operation.path] : [];
   if (paths.some((path) => path.includes(`/${reservedPrefix}`))) return false;
-  const spots = paths.map((path) => placeOf(tree, path));
-  if (!spots.every(isSpot)) return true;
+  const dentries = paths.map((path) => resolveDentry(tree, path));
+  if (!dentries.every(isDentry)) return true;
   if (
-    spots.some(
+    dentries.some(
       ({ directory, node }) => !permits(user, directory.info, 'x') || (node !== undefined && !owns(user, node.info)),
     )
   )
     return false;
-  if (spots.some(({ node }) => node?.info.quota !== undefined)) return false;
-  const [first] = spots;
+  if (dentries.some(({ node }) => node?.info.quota !== undefined)) return false;
+  const [first] = dentries;
   const node = first?.node?.info;
-  const mayName = ({ directory }: Spot): boolean => permits(user, directory.info, 'wx');
+  const mayChangeEntry = ({ directory }: Dentry): boolean => permits(user, directory.info, 'wx');
   switch (operation.kind) {
     case 'set-attributes': {
       const { mode, gid } = operation.change;
@@ -31,7 +31,7 @@ export function isPlainlyAllowed(tree: KnownTree, operation: Operation, user: Us
         node === undefined ||
         (mayChange(user, node, operation.change, 0) &&
           (gid ?? node.gid) === node.gid &&
-          (mode === undefined || modeGiven(user, mode, node.gid) === mode))
+          (mode === undefined || permittedMode(user, mode, node.gid) === mode))
       );
     }
     case 'set-extended':
@@ -41,12 +41,13 @@ export function isPlainlyAllowed(tree: KnownTree, operation: Operation, user: Us
         (operation.name.startsWith('user.') && permits(user, node, 'w'))
       );
     case 'publish':
-      return (node !== undefined && permits(user, node, 'w')) || spots.every(mayName);
+      return (node !== undefined && permits(user, node, 'w')) || dentries.every(mayChangeEntry);
     case 'rename':
-      return spots.every(
-        (spot) => mayName(spot) && (spot.node?.info.kind !== 'directory' || permits(user, spot.node.info, 'w')),
+      return dentries.every(
+        (dentry) =>
+          mayChangeEntry(dentry) && (dentry.node?.info.kind !== 'directory' || permits(user, dentry.node.info, 'w')),
       );
     default:
-      return spots.every(mayName);
+      return dentries.every(mayChangeEntry);
   }
 }

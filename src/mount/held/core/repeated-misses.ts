@@ -9,9 +9,9 @@ export class RepeatedMisses {
   #lastMs = 0;
 
   /** True only once in a series, so that a refused lease is not requested again. */
-  note(path: string, nowMs: number): boolean {
-    const goesOn = path === this.#path && nowMs - this.#lastMs <= limits.mountMissesApartMsMax;
-    this.#count = goesOn ? this.#count + 1 : 1;
+  record(path: string, nowMs: number): boolean {
+    const isRepeat = path === this.#path && nowMs - this.#lastMs <= limits.mountMissesApartMsMax;
+    this.#count = isRepeat ? this.#count + 1 : 1;
     this.#path = path;
     this.#lastMs = nowMs;
     return this.#count === limits.mountMissesForLease;

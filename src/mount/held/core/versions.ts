@@ -7,14 +7,14 @@ import type { Operation } from '../../../model/operation.ts';
 
 const step = 2 ** -20;
 
-export class Versions {
+export class ProvisionalVersions {
   #last = 0;
   /** The log index at which each provisional version was committed. */
-  readonly #told = new Map<LogIndex, LogIndex>();
+  readonly #committed = new Map<LogIndex, LogIndex>();
   /** The base version of each open draft. These are never evicted from `#committed`. */
   readonly #bases = new Map<object, LogIndex>();
 
-  heard(index: LogIndex): void {
+  observe(index: LogIndex): void {
     this.#last = Math.max(this.#last, Math.floor(index));
   }
 
@@ -25,17 +25,17 @@ export class Versions {
     return this.#last as LogIndex;
   }
 
-  told(version: LogIndex, index: LogIndex): void {
-    this.#told.set(version, index);
-    if (this.#told.size <= 2 * limits.mountUntoldMax + this.#bases.size) return;
+  recordCommit(version: LogIndex, index: LogIndex): void {
+    this.#committed.set(version, index);
+    if (this.#committed.size <= 2 * limits.mountUntoldMax + this.#bases.size) return;
     const bases = new Set(this.#bases.values());
-    for (const oldest of [...this.#told.keys()].slice(0, -limits.mountUntoldMax)) {
-      if (!bases.has(oldest)) this.#told.delete(oldest);
+    for (const oldest of [...this.#committed.keys()].slice(0, -limits.mountUntoldMax)) {
+      if (!bases.has(oldest)) this.#committed.delete(oldest);
     }
   }
 
   /** `version` is undefined if the draft is closed or has no base. */
-  noteBase(draft: object, version: LogIndex | undefined): void {
+  setBase(draft: object, version: LogIndex | undefined): void {
     if (version === undefined) this.#bases.delete(draft);
     else this.#bases.set(draft, version);
   }
@@ -44,27 +44,27 @@ export class Versions {
    * The version as the trackers know it. For an evicted or lost version, the result is not the node's version at the
    * trackers.
    */
-  realOf(version: LogIndex): LogIndex {
-    return this.maybeRealOf(version) ?? (Math.floor(version) as LogIndex);
+  committedOf(version: LogIndex): LogIndex {
+    return this.maybeCommittedOf(version) ?? (Math.floor(version) as LogIndex);
   }
 
   /** Undefined if the version is not committed yet, or was evicted or lost. */
-  maybeRealOf(version: LogIndex): LogIndex | undefined {
-    return Number.isInteger(version) ? version : this.#told.get(version);
+  maybeCommittedOf(version: LogIndex): LogIndex | undefined {
+    return Number.isInteger(version) ? version : this.#committed.get(version);
   }
 
   /** Rewrites an operation's expected version for sending to the trackers. */
-  real(operation: Operation): Operation {
-    return expecting(operation, (version) => this.realOf(version));
+  forTrackers(operation: Operation): Operation {
+    return mapExpectedVersion(operation, (version) => this.committedOf(version));
   }
 
   /** Rewrites an operation's expected version for local validation: that version may have been committed since. */
-  known(operation: Operation): Operation {
-    return expecting(operation, (version) => this.#told.get(version) ?? version);
+  forCache(operation: Operation): Operation {
+    return mapExpectedVersion(operation, (version) => this.#committed.get(version) ?? version);
   }
 }
 
-function expecting(operation: Operation, versionOf: (version: LogIndex) => LogIndex): Operation {
+function mapExpectedVersion(operation: Operation, versionOf: (version: LogIndex) => LogIndex): Operation {
   if (!('expect' in operation) || operation.expect?.kind !== 'version') return operation;
   return { ...operation, expect: { ...operation.expect, version: versionOf(operation.expect.version) } };
 }

@@ -1,7 +1,7 @@
 // Detects a program that lists the subdirectories of a directory in order, as `rm -r` does, and predicts the next ones.
 
 import { limits } from '../../../base/limits.ts';
-import type { KnownNode } from './known-tree.ts';
+import type { CachedNode } from './known-tree.ts';
 
 interface Sibling {
   readonly name: string;
@@ -10,11 +10,11 @@ interface Sibling {
   isExpected: boolean;
 }
 
-export class WalkAhead {
-  readonly #siblings = new WeakMap<KnownNode, Sibling>();
+export class WalkPredictor {
+  readonly #siblings = new WeakMap<CachedNode, Sibling>();
 
   /** `names`: the subdirectories of `directory`, in the order of a listing. */
-  learn(directory: KnownNode, names: readonly string[]): void {
+  recordListing(directory: CachedNode, names: readonly string[]): void {
     let next: Sibling | undefined;
     for (const name of names.toReversed()) {
       const node = directory.entries.get(name)?.node;
@@ -25,7 +25,7 @@ export class WalkAhead {
   }
 
   /** Called when a program lists this directory. Returns the names of the siblings that are worth prefetching. */
-  visit(directory: KnownNode): readonly string[] {
+  visit(directory: CachedNode): readonly string[] {
     const sibling = this.#siblings.get(directory);
     if (sibling?.next === undefined) return [];
     sibling.next.isExpected = true;

@@ -6,12 +6,12 @@ import { limits } from '../../../base/limits.ts';
 import { LruCache } from '../../../base/lru-cache.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 
-export class WholeStores {
+export class RewriteBudget {
   /** The bytes stored for each file. */
   readonly #stored = new LruCache<Ino, number>(limits.mountWholeStoresKept);
 
   /** A version of this length was stored whole. */
-  note(ino: Ino, bytes: number): void {
+  record(ino: Ino, bytes: number): void {
     if (bytes <= limits.mountHeldEditBytesMax) return;
     const total = (this.#stored.peek(ino) ?? 0) + bytes;
     this.#stored.set(ino, total);

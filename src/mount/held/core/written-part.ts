@@ -1,12 +1,12 @@
 // Tracks the ranges written since a file was last published, so that they can be reapplied to another client's version.
 
-export interface ByteSpan {
+export interface DirtySpan {
   readonly start: number;
   readonly end: number;
 }
 
-export interface WrittenPart {
-  readonly spans: readonly ByteSpan[];
+export interface DirtyRanges {
+  readonly spans: readonly DirtySpan[];
   /** The smallest size that the file was truncated to. Nothing beyond it comes from the previous version. */
   readonly cutTo?: number | undefined;
   /** The size set by the last resize. The file must be at least this long. */
@@ -15,25 +15,25 @@ export interface WrittenPart {
   readonly at: 'nowhere' | 'end' | 'offsets';
 }
 
-export const nothingWritten: WrittenPart = { spans: [], bytesMin: 0, at: 'nowhere' };
+export const noDirtyRanges: DirtyRanges = { spans: [], bytesMin: 0, at: 'nowhere' };
 
 /** Beyond this count, the spans are merged into one that includes the gaps. */
 const spansMax = 256;
 
-export function afterWrite(before: WrittenPart, span: ByteSpan, at: number | 'end'): WrittenPart {
+export function afterWrite(before: DirtyRanges, span: DirtySpan, at: number | 'end'): DirtyRanges {
   const last = before.spans.at(-1);
-  const isNext = last !== undefined && span.start >= last.start && span.start <= last.end;
-  const spans = before.spans.slice(0, isNext ? -1 : undefined);
-  spans.push(isNext ? { start: last.start, end: Math.max(last.end, span.end) } : span);
+  const isContiguous = last !== undefined && span.start >= last.start && span.start <= last.end;
+  const spans = before.spans.slice(0, isContiguous ? -1 : undefined);
+  spans.push(isContiguous ? { start: last.start, end: Math.max(last.end, span.end) } : span);
   return {
     cutTo: before.cutTo,
     bytesMin: before.bytesMin,
-    spans: spans.length > spansMax ? [joined(spans)] : spans,
+    spans: spans.length > spansMax ? [enclosingSpan(spans)] : spans,
     at: at === 'end' && before.at !== 'offsets' ? 'end' : 'offsets',
   };
 }
 
-export function afterResize(before: WrittenPart, from: number, to: number): WrittenPart {
+export function afterResize(before: DirtyRanges, from: number, to: number): DirtyRanges {
   if (to >= from) return { ...before, bytesMin: to, at: 'offsets' };
   const spans = before.spans
     .filter(({ start }) => start < to)
@@ -41,6 +41,6 @@ export function afterResize(before: WrittenPart, from: number, to: number): Writ
   return { spans, cutTo: Math.min(before.cutTo ?? to, to), bytesMin: to, at: 'offsets' };
 }
 
-function joined(spans: readonly ByteSpan[]): ByteSpan {
+function enclosingSpan(spans: readonly DirtySpan[]): DirtySpan {
   return { start: Math.min(...spans.map(({ start }) => start)), end: Math.max(...spans.map(({ end }) => end)) };
 }

@@ -4,7 +4,7 @@
 import { emptyBytes } from '../../../base/bytes.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import type { HeldTree, JournalStream } from '../../../client/held-tree.ts';
+import type { TreeLeaseHandle, JournalWriter } from '../../../client/held-tree.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
 import { patchBetween } from '../../../model/patch.ts';
 import { groupRecord } from '../../../protocol/journal-record.ts';
@@ -12,12 +12,12 @@ import { type ChangeGroup, doneBefore, type GroupedChange } from '../core/change
 import { isInBuckets, pathsOf } from '../core/paths.ts';
 
 export interface GroupJournalDeps {
-  readonly lease: Pick<HeldTree, 'hasJournal' | 'journalStream'>;
+  readonly lease: Pick<TreeLeaseHandle, 'hasJournal' | 'journalStream'>;
   readonly abandoned: AbortSignal;
 }
 
 /** A change as recorded in the journal. */
-interface Copy {
+interface JournalCopy {
   readonly id: number;
   readonly operation: GroupedOperation;
 }
@@ -25,11 +25,11 @@ interface Copy {
 export class GroupJournal {
   readonly #group: ChangeGroup;
   readonly #deps: GroupJournalDeps;
-  readonly #copies = new Map<GroupedChange, Copy>();
+  readonly #journaled = new Map<GroupedChange, JournalCopy>();
   #nextId = 0;
   #synced = 0;
   /** Set once the journal may have records. */
-  #stream: JournalStream | undefined;
+  #stream: JournalWriter | undefined;
   #hasFailed = false;
   #appending: Promise<void> | undefined;
 
@@ -58,14 +58,14 @@ export class GroupJournal {
   }
 
   has(change: GroupedChange): boolean {
-    return this.#copies.has(change);
+    return this.#journaled.has(change);
   }
 
   /** The changes that differ from the journal, and those that only the journal still has. */
   unsynced(changes: ReadonlySet<GroupedChange>): GroupedChange[] {
     return [
-      ...[...this.#copies.keys()].filter((change) => !changes.has(change)),
-      ...[...changes].filter((change) => this.#copies.get(change)?.operation !== change.operation),
+      ...[...this.#journaled.keys()].filter((change) => !changes.has(change)),
+      ...[...changes].filter((change) => this.#journaled.get(change)?.operation !== change.operation),
     ];
   }
 
@@ -81,7 +81,7 @@ export class GroupJournal {
   /** The group was committed, which has removed its records. */
   supersede(): void {
     this.#stream = undefined;
-    this.#copies.clear();
+    this.#journaled.clear();
   }
 
   /** For a group whose changes have cancelled each other, so that no commit removes its records. */
@@ -93,7 +93,7 @@ export class GroupJournal {
   async #append(): Promise<boolean> {
     const { changes, last } = this.#group;
     const edits = this.unsynced(changes).map((change) => {
-      const before = this.#copies.get(change);
+      const before = this.#journaled.get(change);
       const operation = changes.has(change) ? change.operation : undefined;
       return { change, id: before?.id ?? this.#nextId++, operation, before: contentOf(before?.operation) };
     });
@@ -118,8 +118,8 @@ export class GroupJournal {
       return false;
     }
     for (const { change, id, operation } of edits) {
-      if (operation === undefined) this.#copies.delete(change);
-      else this.#copies.set(change, { id, operation });
+      if (operation === undefined) this.#journaled.delete(change);
+      else this.#journaled.set(change, { id, operation });
     }
     this.#synced = last;
     return true;

@@ -15,19 +15,19 @@ import type { PatchStep } from '../../../model/patch.ts';
 import { journalFileBytesMax } from '../../../model/tree-lease.ts';
 import { fileRecord } from '../../../protocol/journal-record.ts';
 import { isInBuckets } from '../core/paths.ts';
-import type { Versions } from '../core/versions.ts';
-import type { ByteSpan } from '../core/written-part.ts';
-import type { DraftHome } from '../held-draft.ts';
+import type { ProvisionalVersions } from '../core/versions.ts';
+import type { DirtySpan } from '../core/written-part.ts';
+import type { DraftBackend } from '../held-draft.ts';
 import type { LeasedTree } from '../leased-tree.ts';
 import type { MountDraft, MountPublishOptions, SyncRequest } from '../mount-draft.ts';
-import type { OwnTrees } from '../own-trees.ts';
+import type { LeaseManager } from '../own-trees.ts';
 
 export interface JournaledDraftDeps {
-  readonly trees: OwnTrees;
-  readonly versions: Versions;
+  readonly trees: LeaseManager;
+  readonly versions: ProvisionalVersions;
   readonly signal: AbortSignal;
   /** Publishes a version as a change of the leased tree, if there is one. */
-  readonly publishHere: DraftHome['publish'];
+  readonly publishHere: DraftBackend['publish'];
   /** Called when unsynced writes were lost with the lease. */
   readonly lost: () => void;
 }
@@ -53,8 +53,8 @@ export class JournaledDraft implements MountDraft {
     this.#draft = draft;
     this.#ino = ino;
     this.#deps = deps;
-    this.#noteBase();
-    if (from.kind === 'nothing') this.#remember({ kind: 'resize', bytes: 0 });
+    this.#updateBase();
+    if (from.kind === 'nothing') this.#recordStep({ kind: 'resize', bytes: 0 });
   }
 
   get bytes(): number {
@@ -69,25 +69,25 @@ export class JournaledDraft implements MountDraft {
     return this.#tree !== undefined;
   }
 
-  read(range: ByteSpan): Promise<Uint8Array> {
+  read(range: DirtySpan): Promise<Uint8Array> {
     return this.#draft.read(range);
   }
 
   write(at: number | 'end', bytes: Uint8Array): Promise<void> {
-    if (bytes.length > 0) this.#remember({ kind: 'write', offset: at === 'end' ? this.bytes : at, bytes });
-    return this.#untilFailure(this.#writeWithinQuota(at, bytes));
+    if (bytes.length > 0) this.#recordStep({ kind: 'write', offset: at === 'end' ? this.bytes : at, bytes });
+    return this.#invalidateOnFailure(this.#writeWithinQuota(at, bytes));
   }
 
   writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
     const offset = at === 'end' ? this.bytes : at;
     if (this.#draft.writeAtOnce?.(at, bytes) !== true) return false;
-    this.#remember({ kind: 'write', offset, bytes });
+    this.#recordStep({ kind: 'write', offset, bytes });
     return true;
   }
 
   resize(bytes: number): Promise<void> {
-    this.#remember({ kind: 'resize', bytes });
-    return this.#untilFailure(this.#draft.resize(bytes));
+    this.#recordStep({ kind: 'resize', bytes });
+    return this.#invalidateOnFailure(this.#draft.resize(bytes));
   }
 
   async journal({ path, mtimeMs, owner }: SyncRequest): Promise<boolean> {
@@ -95,17 +95,17 @@ export class JournaledDraft implements MountDraft {
     const [base, steps, ino] = [this.#base, this.#unsynced?.steps, this.#ino];
     if (steps?.length === 0) return this.hasRecords;
     // Commit the tree's other changes while the chunks are uploaded. The same `fsync` reports their failure later.
-    if (steps === undefined) trees.over(path)?.settle(signal).catch(ignoreOffshoreError);
+    if (steps === undefined) trees.covering(path)?.flush(signal).catch(ignoreOffshoreError);
     if (steps === undefined || base === undefined || isInBuckets(path)) return false;
     if (this.bytes > journalFileBytesMax(base.chunkBytes)) return false;
-    const tree = this.#tree ?? (await trees.toChange([path]));
+    const tree = this.#tree ?? (await trees.acquireFor([path]));
     if (tree?.files.isUsable !== true) return false;
-    const node = await tree.committed(path, signal).catch((error: unknown) => {
+    const node = await tree.flushAndStat(path, signal).catch((error: unknown) => {
       if (!isOffshoreError(error, 'not-found')) throw error;
     });
     // Nothing may be awaited between these checks and the append.
-    const version = versions.maybeRealOf(base.version);
-    if (node?.ino !== ino || node.links > 1 || node.version !== version || tree.standing !== 'held') return false;
+    const version = versions.maybeCommittedOf(base.version);
+    if (node?.ino !== ino || node.links > 1 || node.version !== version || tree.state !== 'held') return false;
     if (trees.claimed([path]) !== undefined || tree.files.has(ino) !== this.hasRecords) return false;
     this.#tree = tree;
     this.#unsynced = undefined;
@@ -124,11 +124,11 @@ export class JournaledDraft implements MountDraft {
 
   async publish(path: string, options: MountPublishOptions): Promise<Receipt> {
     const publishing = async (): Promise<Receipt> =>
-      (await this.#maybePublishHere(path, options)) ?? this.#publishAtTrackers(path, options);
-    const receipt = await this.#untilFailure(publishing());
+      (await this.#maybePublishLocally(path, options)) ?? this.#publishAtTrackers(path, options);
+    const receipt = await this.#invalidateOnFailure(publishing());
     this.#tree?.files.remove(this.#ino);
     this.#tree = undefined;
-    this.#noteBase();
+    this.#updateBase();
     this.#unsynced = { steps: [], bytes: 0 };
     this.#steps = 0;
     this.#stepsSynced = 0;
@@ -138,19 +138,19 @@ export class JournaledDraft implements MountDraft {
   drop(): void {
     if (this.#tree?.lost.aborted === true && this.#stepsSynced < this.#steps) this.#deps.lost();
     this.#tree?.files.abandon(this.#ino);
-    this.#deps.versions.noteBase(this, undefined);
+    this.#deps.versions.setBase(this, undefined);
     this.#draft.drop();
   }
 
-  #noteBase(): void {
+  #updateBase(): void {
     this.#base = this.#draft.base;
-    this.#deps.versions.noteBase(this, this.#base?.version);
+    this.#deps.versions.setBase(this, this.#base?.version);
   }
 
   /** Waits only until the chunks are durable. The version is committed in its order, like that of a small file. */
-  async #maybePublishHere(path: string, { doneMs, ...options }: MountPublishOptions): Promise<Receipt | undefined> {
+  async #maybePublishLocally(path: string, { doneMs, ...options }: MountPublishOptions): Promise<Receipt | undefined> {
     const { trees, publishHere } = this.#deps;
-    if (this.hasRecords || isInBuckets(path) || trees.over(path)?.standing !== 'held') return undefined;
+    if (this.hasRecords || isInBuckets(path) || trees.covering(path)?.state !== 'held') return undefined;
     const queue: QueueVersion = async (body, expect) => {
       const content = { body, contentId: body.content.contentId, ino: this.#ino, doneMs };
       const receipt = await publishHere(path, content, { ...options, expect });
@@ -164,17 +164,17 @@ export class JournaledDraft implements MountDraft {
     // Upload the chunks while earlier changes are being committed.
     const storing = this.#draft.store?.();
     const settled = storing?.catch(() => undefined);
-    const publishing = trees.claiming([path], 'node', async () => {
+    const publishing = trees.withClaim([path], 'node', async () => {
       await storing;
       // Any publish supersedes the records of the file, including the records of another draft.
-      if (!this.hasRecords) await trees.over(path)?.files.flushOne(this.#ino);
+      if (!this.hasRecords) await trees.covering(path)?.files.flushOne(this.#ino);
       // A base that was lost must match no version, because its chunks may have been collected.
       const { base } = this.#draft;
-      if (base !== undefined) this.#draft.renumber?.(versions.maybeRealOf(base.version) ?? noVersion);
+      if (base !== undefined) this.#draft.renumber?.(versions.maybeCommittedOf(base.version) ?? noVersion);
       return this.#draft.publish(path, { ...options, ...(await this.#fence(path)) });
     });
     const receipt = await publishing.finally(() => settled);
-    versions.heard(receipt.index);
+    versions.observe(receipt.index);
     return receipt;
   }
 
@@ -184,7 +184,7 @@ export class JournaledDraft implements MountDraft {
       await this.#draft.write(at, bytes);
     } catch (error) {
       if (!isOffshoreError(error, 'quota-exceeded')) throw error;
-      await this.#deps.trees.settleGroups();
+      await this.#deps.trees.flushGroups();
       await this.#draft.write(at, bytes);
     }
   }
@@ -192,12 +192,12 @@ export class JournaledDraft implements MountDraft {
   /** A replay changes the version, so a publish that expects this one cannot apply the records a second time. */
   async #fence(path: string): Promise<Pick<DraftPublishOptions, 'expect'>> {
     if (this.#tree === undefined) return {};
-    const node = await this.#tree.committed(path, this.#deps.signal);
+    const node = await this.#tree.flushAndStat(path, this.#deps.signal);
     if (node?.ino !== this.#ino) throw new OffshoreError(node === undefined ? 'lease-lost' : 'changed', { path });
     return { expect: { kind: 'version', ino: node.ino, version: node.version } };
   }
 
-  #remember(step: PatchStep): void {
+  #recordStep(step: PatchStep): void {
     const unsynced = this.#unsynced;
     this.#steps += 1;
     if (unsynced === undefined) return;
@@ -209,7 +209,7 @@ export class JournaledDraft implements MountDraft {
   }
 
   /** After a failure the draft may differ from its steps, and the next `fsync` must find out whether it can be stored. */
-  #untilFailure<T>(work: Promise<T>): Promise<T> {
+  #invalidateOnFailure<T>(work: Promise<T>): Promise<T> {
     return work.catch((error: unknown) => {
       this.#unsynced = undefined;
       throw error;

@@ -15,7 +15,7 @@ async function forfeitsAfter(code: ErrorCodeName, ms: number): Promise<boolean> 
   const files = new SyncedFiles({ lease, clock, lost: new AbortController().signal, settle: done });
   const owner = { isRemoved: false, publishSynced: () => Promise.reject(new OffshoreError(code)), discardSynced: done };
   await files.append({ path: '/d/f', ino: 5, version: 1 } as JournaledFile, new Uint8Array(1), owner);
-  for (let passed = 0; passed < ms; passed += limits.mountTellMsMax) {
+  for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += limits.mountTellMsMax) {
     await clock.advance(limits.mountTellMsMax);
     await settle();
   }

@@ -8,12 +8,12 @@ import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import type { HeldTree, JournalStream } from '../../../client/held-tree.ts';
+import type { TreeLeaseHandle, JournalWriter } from '../../../client/held-tree.ts';
 import type { JournaledFile } from '../../../model/tree-lease.ts';
 import type { DraftOwner } from '../mount-draft.ts';
 
 export interface SyncedFilesDeps {
-  readonly lease: Pick<HeldTree, 'hasJournal' | 'journalStream' | 'forfeit'>;
+  readonly lease: Pick<TreeLeaseHandle, 'hasJournal' | 'journalStream' | 'forfeit'>;
   readonly clock: Clock;
   readonly lost: AbortSignal;
   /** Commits the other changes of the tree. */
@@ -22,7 +22,7 @@ export interface SyncedFilesDeps {
 
 interface SyncedFile {
   readonly owner: DraftOwner;
-  readonly stream: JournalStream;
+  readonly stream: JournalWriter;
   /** Flushes that wait for it. */
   readonly waiters: Set<() => void>;
   cancelTimer: CancelTimer;
@@ -120,13 +120,13 @@ export class SyncedFiles {
         if (!isOffshoreError(error)) throw error;
         if (file === undefined || this.#files.get(ino) !== file) return;
         file.cancelTimer = this.#flushLater(ino);
-        if (draftFaults.includes(error.code)) this.#maybeGiveUp(file, error);
+        if (draftFaults.includes(error.code)) this.#maybeForfeit(file, error);
       });
     });
   }
 
   /** The leader needs only the records. Retrying forever would block every program in the tree. */
-  #maybeGiveUp(file: SyncedFile, error: OffshoreError): void {
+  #maybeForfeit(file: SyncedFile, error: OffshoreError): void {
     const nowMs = this.#deps.clock.monotonicMs();
     file.brokenMs ??= nowMs;
     if (nowMs - file.brokenMs >= limits.requestTimeoutMs) this.forfeit(error);

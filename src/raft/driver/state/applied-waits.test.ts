@@ -10,9 +10,9 @@ const never = new AbortController().signal;
 test('a wait resolves once an entry beyond its index has been applied', async () => {
   const waits = new AppliedWaits();
   const ended: string[] = [];
-  await waits.beyond(at(4), at(5), never);
-  const five = waits.beyond(at(5), at(5), never).then(() => ended.push('five'));
-  const seven = waits.beyond(at(7), at(5), never).then(() => ended.push('seven'));
+  await waits.waitBeyond(at(4), at(5), never);
+  const five = waits.waitBeyond(at(5), at(5), never).then(() => ended.push('five'));
+  const seven = waits.waitBeyond(at(7), at(5), never).then(() => ended.push('seven'));
   waits.applied(at(5));
   await Promise.resolve();
   assert.equal(ended, []);
@@ -27,7 +27,7 @@ test('a wait resolves once an entry beyond its index has been applied', async ()
 test('a wait is rejected when its signal aborts or the tracker stops', async () => {
   const waits = new AppliedWaits();
   const stop = new AbortController();
-  const codes = [waits.beyond(at(5), at(5), stop.signal), waits.beyond(at(5), at(5), never)].map((wait) =>
+  const codes = [waits.waitBeyond(at(5), at(5), stop.signal), waits.waitBeyond(at(5), at(5), never)].map((wait) =>
     wait.then(
       () => 'applied',
       (error: OffshoreError) => error.code,

@@ -6,39 +6,39 @@ import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { Waiting } from '../waiting.ts';
 
-interface Wait {
-  readonly beyond: LogIndex;
+interface Waiter {
+  readonly afterIndex: LogIndex;
   readonly waiting: Waiting<void>;
 }
 
 export class AppliedWaits {
-  #waits: readonly Wait[] = [];
+  #waiters: readonly Waiter[] = [];
 
   get size(): number {
-    return this.#waits.length;
+    return this.#waiters.length;
   }
 
   /** Resolves once an entry after `index` is applied. `applied` is the last applied index. */
-  beyond(index: LogIndex, applied: LogIndex, signal: AbortSignal): Promise<void> {
+  waitBeyond(index: LogIndex, applied: LogIndex, signal: AbortSignal): Promise<void> {
     mustNotBeAborted(signal);
     if (applied > index) return Promise.resolve();
-    this.#waits = this.#waits.filter(({ waiting }) => waiting.state === 'waiting');
-    if (this.#waits.length >= limits.appliedWaitersMax)
-      throw new OffshoreError('overloaded', { waiters: this.#waits.length });
+    this.#waiters = this.#waiters.filter(({ waiting }) => waiting.state === 'waiting');
+    if (this.#waiters.length >= limits.appliedWaitersMax)
+      throw new OffshoreError('overloaded', { waiters: this.#waiters.length });
     const waiting = new Waiting<void>(signal, () => toAbortError(signal));
-    this.#waits = [...this.#waits, { beyond: index, waiting }];
+    this.#waiters = [...this.#waiters, { afterIndex: index, waiting }];
     return waiting.promise;
   }
 
   applied(index: LogIndex): void {
-    if (this.#waits.length === 0) return;
-    const due = this.#waits.filter(({ beyond }) => index > beyond);
-    this.#waits = this.#waits.filter(({ beyond }) => index <= beyond);
+    if (this.#waiters.length === 0) return;
+    const due = this.#waiters.filter(({ afterIndex }) => index > afterIndex);
+    this.#waiters = this.#waiters.filter(({ afterIndex }) => index <= afterIndex);
     for (const { waiting } of due) waiting.resolve();
   }
 
   close(error: OffshoreError): void {
-    for (const { waiting } of this.#waits) waiting.reject(error);
-    this.#waits = [];
+    for (const { waiting } of this.#waiters) waiting.reject(error);
+    this.#waiters = [];
   }
 }

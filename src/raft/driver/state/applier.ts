@@ -67,7 +67,7 @@ export class Applier<Result, Note> {
 
   /** Entries that a leader has sent to its followers. The state may evaluate them meanwhile, once their write has begun. */
   anticipate(entries: readonly Entry[]): void {
-    if (entries.length === 0 || entries.length > limits.anticipatedEntriesMax) return;
+    if (entries.length === 0 || entries.length > limits.speculativeEntriesMax) return;
     if (entries.some(({ type, index }) => type !== 'normal' || index === 1)) return;
     const group = entries.map(({ index, term, data }) => ({ index: index as LogIndex, term: term as Term, data }));
     this.#cancelAnticipation?.();

@@ -4,20 +4,20 @@ import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { limits } from '../../../base/limits.ts';
 import { makeMessage } from '../../core/message.ts';
 import type { Entry, Message } from '../../core/types.ts';
-import { HeldCommits } from './held-commits.ts';
+import { DeferredCommits } from './held-commits.ts';
 
 /** `sent` lists the messages sent to the only follower, as text. */
 function setUp() {
   const clock = new ManualClock();
   const sent: string[] = [];
   const send = (messages: readonly Message[]) => sent.push(...messages.map(({ type, commit }) => `${type} ${commit}`));
-  const held = new HeldCommits({ clock, send });
-  const pass = (message: Message) => send(held.pass([message]));
+  const commits = new DeferredCommits({ clock, send });
+  const filter = (message: Message) => send(commits.filter([message]));
   const append = (commit: number, index?: number, type: Entry['type'] = 'normal') => {
     const entries = index === undefined ? [] : [{ index, term: 1, type, data: Uint8Array.of(1) }];
-    pass(makeMessage('MsgApp', { to: 2, commit, entries }));
+    filter(makeMessage('MsgApp', { to: 2, commit, entries }));
   };
-  return { clock, sent, pass, append };
+  return { clock, sent, pass: filter, append };
 }
 
 test('a new commit index is piggybacked on the next entry, or sent alone after a short delay', async () => {
@@ -27,15 +27,15 @@ test('a new commit index is piggybacked on the next entry, or sent alone after a
   append(5, 6);
   append(6);
   assert.equal(sent.splice(0), ['MsgApp 4', 'MsgApp 5']);
-  await clock.advance(limits.heldCommitMs);
+  await clock.advance(limits.deferredCommitMs);
   assert.equal([sent, clock.pending], [['MsgApp 6'], 0]);
 });
 
 test("a follower's read does not wait for the commit index", () => {
-  const { sent, pass, append } = setUp();
+  const { sent, pass: filter, append } = setUp();
   append(4, 5);
   append(5);
-  pass(makeMessage('MsgReadIndexResp', { to: 2 }));
+  filter(makeMessage('MsgReadIndexResp', { to: 2 }));
   assert.equal(sent.slice(1), ['MsgApp 5', 'MsgReadIndexResp 0']);
 });
 

@@ -6,42 +6,42 @@ import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Message } from '../../core/types.ts';
 
-export interface HeldCommitsDeps {
+export interface DeferredCommitsDeps {
   readonly clock: Clock;
   readonly send: (messages: readonly Message[]) => void;
 }
 
-export class HeldCommits {
-  readonly #deps: HeldCommitsDeps;
+export class DeferredCommits {
+  readonly #deps: DeferredCommitsDeps;
   /** Both maps are keyed by follower. */
-  readonly #held = new Map<number, Message>();
+  readonly #deferred = new Map<number, Message>();
   readonly #announced = new Map<number, number>();
   #cancelFlush: CancelTimer | undefined;
   /** Followers must be notified immediately when a membership change, or the first entry of a term, is committed. */
   #urgentIndex = 0;
 
-  constructor(deps: HeldCommitsDeps) {
+  constructor(deps: DeferredCommitsDeps) {
     this.#deps = deps;
   }
 
   /** Returns the messages that must be sent now. */
-  pass(messages: readonly Message[]): readonly Message[] {
-    const leaving: Message[] = [];
+  filter(messages: readonly Message[]): readonly Message[] {
+    const outgoing: Message[] = [];
     for (const message of messages) {
-      const held = this.#held.get(message.to);
-      this.#held.delete(message.to);
-      if (held !== undefined && message.type !== 'MsgApp') leaving.push(held);
-      if (message.type === 'MsgApp' && this.#mayWait(message)) this.#hold(message);
-      else leaving.push(message);
+      const deferred = this.#deferred.get(message.to);
+      this.#deferred.delete(message.to);
+      if (deferred !== undefined && message.type !== 'MsgApp') outgoing.push(deferred);
+      if (message.type === 'MsgApp' && this.#canDefer(message)) this.#defer(message);
+      else outgoing.push(message);
     }
-    return leaving;
+    return outgoing;
   }
 
   close(): void {
     this.#cancelFlush?.();
   }
 
-  #mayWait({ to, entries, commit }: Message): boolean {
+  #canDefer({ to, entries, commit }: Message): boolean {
     const urgent = entries.findLast(({ type, data }) => type !== 'normal' || data.length === 0);
     this.#urgentIndex = Math.max(this.#urgentIndex, urgent?.index ?? 0);
     const announced = this.#announced.get(to) ?? -1;
@@ -49,15 +49,15 @@ export class HeldCommits {
     return entries.length === 0 && announced >= this.#urgentIndex && commit > announced;
   }
 
-  #hold(message: Message): void {
-    this.#held.set(message.to, message);
-    this.#cancelFlush ??= this.#deps.clock.schedule(limits.heldCommitMs, () => this.#flush());
+  #defer(message: Message): void {
+    this.#deferred.set(message.to, message);
+    this.#cancelFlush ??= this.#deps.clock.schedule(limits.deferredCommitMs, () => this.#flush());
   }
 
   #flush(): void {
-    const messages = [...this.#held.values()];
+    const messages = [...this.#deferred.values()];
     this.#cancelFlush = undefined;
-    this.#held.clear();
+    this.#deferred.clear();
     if (messages.length > 0) this.#deps.send(messages);
   }
 }

@@ -11,21 +11,21 @@ const names = (messages: readonly Message[]) => messages.map(({ type, to }) => `
 
 test('a delayed read heartbeat first flushes the entries deferred for its follower', async () => {
   const clock = new ManualClock();
-  const late: Message[] = [];
+  const deferred: Message[] = [];
   const confState = () => ({ voters: [1, 2, 3] }) as unknown as ConfState;
-  const outbox = new Outbox({ clock, confState, send: (messages) => void late.push(...messages) });
-  const pass = (messages: Message[], heartbeats: 'all' | 'majority' = 'all', readStates: object[] = []) =>
-    names(outbox.pass({ messages, readStates } as unknown as Ready, heartbeats));
-  pass(append(9));
-  outbox.heard({ type: 'MsgAppResp', from: 2, index: 10, term: 1, reject: false } as Message);
-  outbox.heard({ type: 'MsgHeartbeatResp', from: 2 } as Message);
-  pass([], 'all', [{}]);
-  assert.equal(pass(append(10)), ['MsgApp>2']);
-  assert.equal(pass(toBoth({ type: 'MsgHeartbeat' }), 'majority'), ['MsgHeartbeat>2']);
+  const outbox = new Outbox({ clock, confState, send: (messages) => void deferred.push(...messages) });
+  const filter = (messages: Message[], heartbeats: 'all' | 'majority' = 'all', readStates: object[] = []) =>
+    names(outbox.filter({ messages, readStates } as unknown as Ready, heartbeats));
+  filter(append(9));
+  outbox.onReceived({ type: 'MsgAppResp', from: 2, index: 10, term: 1, reject: false } as Message);
+  outbox.onReceived({ type: 'MsgHeartbeatResp', from: 2 } as Message);
+  filter([], 'all', [{}]);
+  assert.equal(filter(append(10)), ['MsgApp>2']);
+  assert.equal(filter(toBoth({ type: 'MsgHeartbeat' }), 'majority'), ['MsgHeartbeat>2']);
 
-  await clock.advance(limits.spareHeartbeatMs);
+  await clock.advance(limits.deferredHeartbeatMs);
 
-  assert.equal(names(late), ['MsgApp>3', 'MsgHeartbeat>3']);
+  assert.equal(names(deferred), ['MsgApp>3', 'MsgHeartbeat>3']);
 });
 
 test.run();

@@ -1,40 +1,45 @@
 // Decides which of a turn's messages to peers are sent now, and sends the others later if they are still needed.
 
 import { localAppendThread, localApplyThread, type Message, type Ready } from '../../core/types.ts';
-import { HeldCommits } from './held-commits.ts';
-import { SpareAppends, type SpareAppendsDeps } from './spare-appends.ts';
-import { SpareHeartbeats } from './spare-heartbeats.ts';
+import { DeferredCommits } from './held-commits.ts';
+import { DeferredAppends, type DeferredAppendsDeps } from './spare-appends.ts';
+import { DeferredHeartbeats } from './spare-heartbeats.ts';
 
 export class Outbox {
-  readonly #appends: SpareAppends;
-  readonly #held: HeldCommits;
-  readonly #spare: SpareHeartbeats;
+  readonly #appends: DeferredAppends;
+  readonly #commits: DeferredCommits;
+  readonly #heartbeats: DeferredHeartbeats;
 
-  constructor(deps: SpareAppendsDeps) {
-    this.#appends = new SpareAppends(deps);
-    const late = { clock: deps.clock, send: (messages: readonly Message[]) => deps.send(this.#appends.pass(messages)) };
-    this.#held = new HeldCommits(late);
-    this.#spare = new SpareHeartbeats(late);
+  constructor(deps: DeferredAppendsDeps) {
+    this.#appends = new DeferredAppends(deps);
+    const deferredDeps = {
+      clock: deps.clock,
+      send: (messages: readonly Message[]) => deps.send(this.#appends.filter(messages)),
+    };
+    this.#commits = new DeferredCommits(deferredDeps);
+    this.#heartbeats = new DeferredHeartbeats(deferredDeps);
   }
 
   /**
    * Returns the messages that must be sent now. A tick's heartbeats must reach all followers; a read's heartbeats only
    * a majority.
    */
-  pass({ messages, readStates }: Ready, heartbeats: 'all' | 'majority'): readonly Message[] {
-    if (readStates.length > 0) this.#spare.confirmed();
+  filter({ messages, readStates }: Ready, heartbeats: 'all' | 'majority'): readonly Message[] {
+    if (readStates.length > 0) this.#heartbeats.onReadConfirmed();
     const outgoing = messages.filter(({ to }) => to !== localAppendThread && to !== localApplyThread);
-    return this.#appends.pass(this.#held.pass(heartbeats === 'all' ? outgoing : this.#spare.pass(outgoing)));
+    return this.#appends.filter(
+      this.#commits.filter(heartbeats === 'all' ? outgoing : this.#heartbeats.filter(outgoing)),
+    );
   }
 
-  heard(message: Message): void {
-    this.#spare.heard(message);
-    this.#appends.heard(message);
+  onReceived(message: Message): void {
+    this.#heartbeats.onReceived(message);
+    this.#appends.onReceived(message);
   }
 
   close(): void {
     this.#appends.close();
-    this.#held.close();
-    this.#spare.close();
+    this.#commits.close();
+    this.#heartbeats.close();
   }
 }

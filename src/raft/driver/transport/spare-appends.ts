@@ -7,7 +7,7 @@ import { limits } from '../../../base/limits.ts';
 import type { ConfState, Message } from '../../core/types.ts';
 import { entryBytes } from '../log/log-blocks.ts';
 
-export interface SpareAppendsDeps {
+export interface DeferredAppendsDeps {
   readonly clock: Clock;
   readonly send: (messages: readonly Message[]) => void;
   readonly confState: () => ConfState;
@@ -17,49 +17,49 @@ export interface SpareAppendsDeps {
 interface Race {
   readonly term: number;
   readonly index: number;
-  readonly beganMs: number;
+  readonly startMs: number;
   /** The first voters that have stored it. */
   readonly winners: number[];
 }
 
-export class SpareAppends {
-  readonly #deps: SpareAppendsDeps;
+export class DeferredAppends {
+  readonly #deps: DeferredAppendsDeps;
   #race: Race | undefined;
   /** The newest entry that was sent or delayed. */
   #last = { term: 0, index: 0 };
-  #held: readonly Message[] = [];
+  #deferred: readonly Message[] = [];
   #cancelFlush: CancelTimer | undefined;
 
-  constructor(deps: SpareAppendsDeps) {
+  constructor(deps: DeferredAppendsDeps) {
     this.#deps = deps;
   }
 
   /** Returns the messages that must be sent now. Messages to one follower stay in order. */
-  pass(messages: readonly Message[]): readonly Message[] {
-    const fresh = messages.filter((message) => this.#bringsNewEntries(message));
+  filter(messages: readonly Message[]): readonly Message[] {
+    const fresh = messages.filter((message) => this.#hasNewEntries(message));
     const newest = fresh.at(-1);
-    if (newest === undefined && this.#held.length === 0) return messages;
+    if (newest === undefined && this.#deferred.length === 0) return messages;
     if (newest !== undefined) {
       const { term } = newest;
       const index = Math.max(...fresh.map(lastIndexOf));
       const nowMs = this.#deps.clock.monotonicMs();
       this.#last = { term, index };
-      if (this.#race?.term !== term || nowMs - this.#race.beganMs >= limits.spareAppendMs) {
-        this.#race = { term, index, beganMs: nowMs, winners: [] };
-        return joinAppends([...this.#takeHeld(), ...messages]);
+      if (this.#race?.term !== term || nowMs - this.#race.startMs >= limits.deferredAppendMs) {
+        this.#race = { term, index, startMs: nowMs, winners: [] };
+        return mergeAppends([...this.#takeDeferred(), ...messages]);
       }
     }
-    const urgent = new Set(messages.filter((message) => !this.#mayWait(message, fresh)).map(({ to }) => to));
-    const all = [...this.#held, ...messages];
-    this.#held = all.filter(({ to }) => !urgent.has(to));
-    if (this.#held.length > 0)
-      this.#cancelFlush ??= this.#deps.clock.schedule(limits.spareAppendMs, () =>
-        this.#deps.send(joinAppends(this.#takeHeld())),
+    const urgent = new Set(messages.filter((message) => !this.#canDefer(message, fresh)).map(({ to }) => to));
+    const all = [...this.#deferred, ...messages];
+    this.#deferred = all.filter(({ to }) => !urgent.has(to));
+    if (this.#deferred.length > 0)
+      this.#cancelFlush ??= this.#deps.clock.schedule(limits.deferredAppendMs, () =>
+        this.#deps.send(mergeAppends(this.#takeDeferred())),
       );
-    return joinAppends(all.filter(({ to }) => urgent.has(to)));
+    return mergeAppends(all.filter(({ to }) => urgent.has(to)));
   }
 
-  heard({ type, from, term, index, reject }: Message): void {
+  onReceived({ type, from, term, index, reject }: Message): void {
     const race = this.#race;
     if (type !== 'MsgAppResp' || reject || term !== race?.term || index < race.index) return;
     const isWinner = this.#deps.confState().voters.includes(from) && !this.#isDecided(race);
@@ -67,7 +67,7 @@ export class SpareAppends {
   }
 
   close(): void {
-    this.#takeHeld();
+    this.#takeDeferred();
   }
 
   /** The winners and the leader are a majority. */
@@ -76,50 +76,50 @@ export class SpareAppends {
   }
 
   /** False for a follower that is catching up. */
-  #bringsNewEntries(message: Message): boolean {
+  #hasNewEntries(message: Message): boolean {
     const { type, entries, term } = message;
     return (
       type === 'MsgApp' && entries.length > 0 && (term !== this.#last.term || lastIndexOf(message) > this.#last.index)
     );
   }
 
-  #mayWait(message: Message, fresh: readonly Message[]): boolean {
+  #canDefer(message: Message, fresh: readonly Message[]): boolean {
     const { type, to, entries } = message;
     const race = this.#race;
     if (type !== 'MsgApp' || race === undefined || !this.#isDecided(race) || race.winners.includes(to)) return false;
-    if (entries.length === 0) return this.#held.some((each) => each.to === to);
+    if (entries.length === 0) return this.#deferred.some((each) => each.to === to);
     return fresh.includes(message) && entries.every((entry) => entry.type === 'normal');
   }
 
-  #takeHeld(): readonly Message[] {
-    const held = this.#held;
-    this.#held = [];
+  #takeDeferred(): readonly Message[] {
+    const deferred = this.#deferred;
+    this.#deferred = [];
     this.#cancelFlush?.();
     this.#cancelFlush = undefined;
-    return held;
+    return deferred;
   }
 }
 
 /** Merges consecutive appends to one follower into one message, which costs it one step and one response. */
-function joinAppends(messages: readonly Message[]): readonly Message[] {
-  const joined: Message[] = [];
+function mergeAppends(messages: readonly Message[]): readonly Message[] {
+  const merged: Message[] = [];
   /** The last message to each follower. */
   const latest = new Map<number, { readonly at: number; readonly bytes: number }>();
   for (const message of messages) {
     const bytes = message.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
-    const before = latest.get(message.to);
-    const first = before && joined[before.at];
+    const previous = latest.get(message.to);
+    const first = previous && merged[previous.at];
     if (
-      before !== undefined &&
+      previous !== undefined &&
       first !== undefined &&
       continues(message, first) &&
-      before.bytes + bytes <= limits.messageBytesMax
+      previous.bytes + bytes <= limits.messageBytesMax
     ) {
-      joined[before.at] = { ...first, commit: message.commit, entries: [...first.entries, ...message.entries] };
-      latest.set(message.to, { at: before.at, bytes: before.bytes + bytes });
-    } else latest.set(message.to, { at: joined.push(message) - 1, bytes });
+      merged[previous.at] = { ...first, commit: message.commit, entries: [...first.entries, ...message.entries] };
+      latest.set(message.to, { at: previous.at, bytes: previous.bytes + bytes });
+    } else latest.set(message.to, { at: merged.push(message) - 1, bytes });
   }
-  return joined;
+  return merged;
 }
 
 function continues(next: Message, first: Message): boolean {

@@ -6,39 +6,39 @@ import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Message } from '../../core/types.ts';
 
-export interface SpareHeartbeatsDeps {
+export interface DeferredHeartbeatsDeps {
   readonly clock: Clock;
   readonly send: (messages: readonly Message[]) => void;
 }
 
-export class SpareHeartbeats {
-  readonly #deps: SpareHeartbeatsDeps;
-  #quick: readonly number[] = [];
+export class DeferredHeartbeats {
+  readonly #deps: DeferredHeartbeatsDeps;
+  #fastFollowers: readonly number[] = [];
   /** Followers that have responded since the last read began. */
-  #heard: number[] = [];
+  #responded: number[] = [];
   #cancelSend: CancelTimer | undefined;
 
-  constructor(deps: SpareHeartbeatsDeps) {
+  constructor(deps: DeferredHeartbeatsDeps) {
     this.#deps = deps;
   }
 
   /** Called for a turn in which a read began. Returns the messages that must be sent now. */
-  pass(messages: readonly Message[]): readonly Message[] {
+  filter(messages: readonly Message[]): readonly Message[] {
     this.close();
-    this.#heard = [];
-    const spare = messages.filter(({ type, to }) => type === 'MsgHeartbeat' && !this.#quick.includes(to));
-    if (this.#quick.length === 0 || spare.length === 0) return messages;
-    this.#cancelSend = this.#deps.clock.schedule(limits.spareHeartbeatMs, () => this.#deps.send(spare));
-    return messages.filter((message) => !spare.includes(message));
+    this.#responded = [];
+    const deferred = messages.filter(({ type, to }) => type === 'MsgHeartbeat' && !this.#fastFollowers.includes(to));
+    if (this.#fastFollowers.length === 0 || deferred.length === 0) return messages;
+    this.#cancelSend = this.#deps.clock.schedule(limits.deferredHeartbeatMs, () => this.#deps.send(deferred));
+    return messages.filter((message) => !deferred.includes(message));
   }
 
-  heard({ type, from }: Message): void {
-    if (type === 'MsgHeartbeatResp' && !this.#heard.includes(from)) this.#heard.push(from);
+  onReceived({ type, from }: Message): void {
+    if (type === 'MsgHeartbeatResp' && !this.#responded.includes(from)) this.#responded.push(from);
   }
 
-  confirmed(): void {
+  onReadConfirmed(): void {
     this.close();
-    this.#quick = [...this.#heard];
+    this.#fastFollowers = [...this.#responded];
   }
 
   close(): void {

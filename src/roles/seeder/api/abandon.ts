@@ -24,9 +24,9 @@ export function mountAbandonApi(app: Hono, deps: AbandonApiDeps): void {
     const names = chunks.map((chunk) => ({ classCode, chunk }));
     for (const name of names) if (!unnamed.isLive(name)) abandoned.abandon(name);
     // The last chunks of an interrupted upload may still be queued for the disk.
-    await orAborted(unnamed.written(names), signal);
-    const own = names.flatMap((name) => unnamed.exclusive(senderOf(c), name) ?? []);
-    await collector.reportAbandoned(own, signal);
+    await orAborted(unnamed.waitForWrites(names), signal);
+    const exclusiveChunks = names.flatMap((name) => unnamed.findExclusive(senderOf(c), name) ?? []);
+    await collector.reportAbandoned(exclusiveChunks, signal);
     return answerJson(c, {});
   });
 }

@@ -23,7 +23,7 @@ import type { WriteRequest } from '../coordinator.ts';
 import { shardIn } from '../layout-view.ts';
 import type { Station } from '../station.ts';
 import { bodyFor, mustBeBody } from '../stored-body.ts';
-import type { Sender } from '../unnamed-chunks.ts';
+import type { Uploader } from '../unnamed-chunks.ts';
 
 export interface ChunkApiDeps {
   /** Throws `starting` until the store is open. */
@@ -54,7 +54,7 @@ async function putChunk(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Pr
   const name = parseName(c);
   const [request, shard] = [parseWriteRequest(c, name.classCode), parseShard(c, name.classCode)];
   const bytes = await readBody(c, limits.chunkBytesMax, signal, 'pooled');
-  const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.giveBack(bytes) }, shard };
+  const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.release(bytes) }, shard };
   if (bytes.length === 0) throw new OffshoreError('bad-request', { field: 'body', problem: 'must not be empty' });
   const midstates = parseMidstates(c.req.header(headerNames.midstates));
   const [stored] = await writeFor([{ chunk: name.chunk, bytes, midstates }], to, c, deps, signal);
@@ -65,7 +65,7 @@ async function storePack(c: Context, deps: ChunkApiDeps, signal: AbortSignal): P
   mustMayWrite(c);
   const request = parseWriteRequest(c, parseClass(c.req.query('class')));
   const body = await readBody(c, limits.packBytesMax + limits.packChunksMax * 48, signal, 'pooled');
-  const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.giveBack(body) }, shard: undefined };
+  const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.release(body) }, shard: undefined };
   const midstates = parsePackMidstates(c.req.header(headerNames.midstates));
   const packed = parsePack(body).map(({ chunk, bytes }, place) => ({ chunk, bytes, midstates: midstates.get(place) }));
   return answerJson(c, { stored: await writeFor(packed, to, c, deps, signal) });
@@ -85,7 +85,7 @@ export function mustMayWrite(c: Context): void {
 }
 
 /** The user whose share the request counts against. */
-export function senderOf(c: Context): Sender {
+export function senderOf(c: Context): Uploader {
   const { user, parties } = frameOf(c).caller;
   return parties.includes('root') ? undefined : user;
 }
@@ -96,7 +96,7 @@ async function writeFor(packed: readonly SentBody[], to: WriteTo, c: Context, de
   const sender = senderOf(c);
   if (relayOf(c) === 'none' && sender === undefined) return write(packed, to, c, deps, signal);
   const { unnamed, abandoned, layout, stamps } = deps.station();
-  if (sender !== undefined) await stamps.mustBelieve(to.request.stamp, signal);
+  if (sender !== undefined) await stamps.validate(to.request.stamp, signal);
   const current = await layout.atLeast(known, signal);
   const storageClass = fromClassCode(code);
   const sent = packed.map(({ chunk, bytes }) => {
@@ -176,7 +176,7 @@ async function getChunk(c: Context, deps: ChunkApiDeps): Promise<Response> {
     const whole = unchecked ?? await store.read(key);
     const response = await answer(c, { status: 200, headers, body: [whole] });
     // On other ways than frames the response may still refer to it.
-    if (socketOf(c).framed !== undefined) chunkBuffers.giveBack(whole);
+    if (socketOf(c).framed !== undefined) chunkBuffers.release(whole);
     return response;
   }
   const { store } = deps.station();
@@ -235,7 +235,7 @@ async function touchChunks(c: Context, deps: ChunkApiDeps, signal: AbortSignal):
   const code = parseClass(request.storageClass);
   const known = parseIndex(c, headerNames.layout);
   const { coordinator, store, unnamed, abandoned, stamps } = deps.station();
-  if (senderOf(c) !== undefined) await stamps.mustBelieve(request.stamp, signal);
+  if (senderOf(c) !== undefined) await stamps.validate(request.stamp, signal);
   const keys: ChunkKey[] = [];
   for (const chunk of request.chunks) {
     const name = { classCode: code, chunk };
@@ -243,7 +243,7 @@ async function touchChunks(c: Context, deps: ChunkApiDeps, signal: AbortSignal):
     keys.push({ ...name, shard: await coordinator.shardHere(name, known, signal) });
   }
   for (const key of keys) {
-    unnamed.share(key);
+    unnamed.markShared(key);
     abandoned.rescue(key);
   }
   const held = await store.touch(keys, request.stamp);

@@ -10,7 +10,7 @@ import { noMetrics } from '../../../observe/metrics.ts';
 import { encodeJson } from '../../../protocol/json-body.ts';
 import { type HeldAnswer, heldAnswer } from '../../../protocol/seeder-api.ts';
 import type { Answer } from '../../../protocol/send.ts';
-import { fits } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/fits.ts';
 import { MemoryChunkStore } from '../../../../test/doubles/storage/memory-chunk-store.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { ManualClock, settle } from '../../../../test/support/manual-clock.ts';
@@ -31,7 +31,7 @@ function desk(gate?: Gate) {
   const ask = async (method: 'GET' | 'POST', path: string, body?: object): Promise<HeldAnswer> => {
     const answer = await send(method, path, body);
     const value: unknown = JSON.parse(decodeUtf8(concatBytes(answer.body)) ?? '');
-    if (!fits(value, heldAnswer)) throw new Error(`${answer.status} ${JSON.stringify(value)}`);
+    if (!matchesSchema(value, heldAnswer)) throw new Error(`${answer.status} ${JSON.stringify(value)}`);
     return value;
   };
   return { clock, store, send, ask };
@@ -97,7 +97,7 @@ test('a copy of the first release is listed as verified when that release checke
 
 test('one user has a seeder read chunks for one request at a time, and the request of another does not wait for them', async () => {
   let user = 'bob';
-  const { store, ask } = desk({ isClosed: () => false, identify: () => ({ parties: [], user }) });
+  const { store, ask } = desk({ isClosed: () => false, authenticate: () => ({ parties: [], user }) });
   const body = bodyOf('read again and again');
   await store.put([toStore(body, 3)]);
   const reads: (() => void)[] = [];

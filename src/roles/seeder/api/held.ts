@@ -11,7 +11,7 @@ import type { HeldPart } from '../../../model/held-part.ts';
 import { findHeldRequest, type HeldAnswer, heldQuery } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import { answerJson, mount, readJson, readQuery } from '../../http/exchange.ts';
-import type { Sender } from '../unnamed-chunks.ts';
+import type { Uploader } from '../unnamed-chunks.ts';
 import { parseClass, senderOf } from './chunks.ts';
 
 export interface HeldApiDeps {
@@ -22,7 +22,7 @@ export interface HeldApiDeps {
 
 export function mountHeldApi(app: Hono, deps: HeldApiDeps): void {
   mount(app, 'held', (c, signal) => held(c, deps, signal));
-  const turns = new Map<Sender, Mutex>();
+  const turns = new Map<Uploader, Mutex>();
   mount(app, 'findHeld', (c, signal) => findHeld(c, { ...deps, turns }, signal));
 }
 
@@ -41,7 +41,7 @@ async function held(c: Context, deps: HeldApiDeps, signal: AbortSignal): Promise
   return answerJson(c, { ...(await toAnswer(shown, query.verify, deps, signal)), ...(next === undefined ? {} : { next }) } satisfies HeldAnswer);
 }
 
-async function findHeld(c: Context, deps: HeldApiDeps & { readonly turns: Map<Sender, Mutex> }, signal: AbortSignal): Promise<Response> {
+async function findHeld(c: Context, deps: HeldApiDeps & { readonly turns: Map<Uploader, Mutex> }, signal: AbortSignal): Promise<Response> {
   const { storageClass, chunks, verify } = await readJson(c, findHeldRequest, limits.jsonBodyBytesMax, signal);
   const code = parseClass(storageClass);
   const { store } = deps.station();

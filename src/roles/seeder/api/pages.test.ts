@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../../base/errors.ts';
 import { encodePages, encodePagesRequest, type PagesRequest } from '../../../protocol/page-frame.ts';
-import type { Knock } from '../../http/gate.ts';
+import type { Credentials } from '../../http/gate.ts';
 import { type PagesDeps, servePages } from './pages.ts';
 
 test('a connection serves no pages once its ticket has expired', async () => {
@@ -35,7 +35,7 @@ test('a connection serves no pages once its ticket has expired', async () => {
     station: () => station,
     metrics: { count: () => undefined },
   };
-  const credentials = { connection: { prove: () => undefined } } as Knock;
+  const credentials = { connection: { prove: () => undefined } } as Credentials;
   servePages(socket as unknown as Socket, credentials, deps as unknown as PagesDeps);
   const requestPages = async () => {
     socket.push(encodePagesRequest({ classCode: 3, chunk: 'ab'.repeat(32), start: 0, end: 1 } as PagesRequest));

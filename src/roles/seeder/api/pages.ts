@@ -11,7 +11,7 @@ import { servePageFrames } from '../../../platform/calls/page-connection.ts';
 import { pagesProtocol } from '../../../protocol/page-frame.ts';
 import { routes } from '../../../protocol/routes.ts';
 import { mount } from '../../http/exchange.ts';
-import { admit, type Gate, type Knock } from '../../http/gate.ts';
+import { authorizeRoute, type Gate, type Credentials } from '../../http/gate.ts';
 import type { Station } from '../station.ts';
 
 export interface PagesDeps {
@@ -29,11 +29,11 @@ export function mountPagesApi(app: Hono): void {
 }
 
 /** Takes over a socket whose upgrade the gate has admitted. */
-export function servePages(socket: Socket, knock: Knock, deps: PagesDeps): void {
+export function servePages(socket: Socket, credentials: Credentials, deps: PagesDeps): void {
   const { gate, metrics, log } = deps;
   servePageFrames(socket, {
     read: async (request) => {
-      await admit(gate, 'readPages', knock);
+      await authorizeRoute(gate, 'readPages', credentials);
       const station = deps.station();
       if (!station.isOpen()) return emptyBytes;
       const key = { classCode: request.classCode, chunk: request.chunk, shard: 0 };

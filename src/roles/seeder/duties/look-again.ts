@@ -42,7 +42,7 @@ export class SecondLook {
 
   doubt(doubted: DoubtedChunk, user = ''): void {
     const own = this.#doubted.get(user) ?? new Map<string, DoubtedChunk>();
-    if (own.size >= limits.doubtsMax || (own.size === 0 && this.#doubted.size >= limits.doubtersMax)) return;
+    if (own.size >= limits.doubtsMax || (own.size === 0 && this.#doubted.size >= limits.doubtReportersMax)) return;
     this.#doubted.set(user, own.set(`${doubted.classCode}/${doubted.chunk}`, doubted));
     this.#doubts += 1;
   }

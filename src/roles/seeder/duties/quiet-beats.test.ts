@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { limits } from '../../../base/limits.ts';
-import { QuietBeats } from './quiet-beats.ts';
+import { QuietHeartbeats } from './quiet-beats.ts';
 
 /** Starts a long-poll heartbeat, `idleMs` after the last heartbeat that reported a change. */
 async function holdAfter(idleMs: number) {
@@ -14,11 +14,11 @@ async function holdAfter(idleMs: number) {
       signal.addEventListener('abort', () => reject(signal.reason));
     });
   const heartbeat = { round, news: () => state.news, isQuiet: true } as never;
-  const beats = new QuietBeats({ heartbeat, clock, onCheck: () => undefined });
-  await beats.beat(new AbortController().signal);
+  const beats = new QuietHeartbeats({ heartbeat, clock, onCheck: () => undefined });
+  await beats.send(new AbortController().signal);
   await clock.advance(idleMs);
   state.isHeld = true;
-  void beats.beat(new AbortController().signal).then(() => (state.isHeld = false));
+  void beats.send(new AbortController().signal).then(() => (state.isHeld = false));
   const msUntilEnd = async () => {
     let ms = 0;
     for (; state.isHeld && ms < 60_000; ms += 500) await clock.advance(500);

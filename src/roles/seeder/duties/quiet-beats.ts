@@ -8,62 +8,62 @@ import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Heartbeat } from './heartbeat.ts';
 
-export interface QuietBeatsDeps {
+export interface QuietHeartbeatsDeps {
   readonly heartbeat: Pick<Heartbeat, 'round' | 'news' | 'isQuiet'>;
   readonly clock: Clock;
   /** Called at each check during a held heartbeat. */
   readonly onCheck: () => void;
 }
 
-export class QuietBeats {
-  readonly #deps: QuietBeatsDeps;
+export class QuietHeartbeats {
+  readonly #deps: QuietHeartbeatsDeps;
   /** The content and time of the last heartbeat. */
-  #sent: { readonly news: string; readonly atMs: number } | undefined;
+  #sent: { readonly fingerprint: string; readonly atMs: number } | undefined;
   /** The time of the last heartbeat that was not held. */
-  #busyMs = 0;
+  #lastActiveMs = 0;
   /** Reschedules the next check. Set only during a held heartbeat with infrequent checks. */
-  #checkIn: ((ms: number) => void) | undefined;
+  #scheduleCheck: ((ms: number) => void) | undefined;
 
-  constructor(deps: QuietBeatsDeps) {
+  constructor(deps: QuietHeartbeatsDeps) {
     this.#deps = deps;
   }
 
   /** Sends one heartbeat. Returns the newest layout version, or undefined if the wait was cancelled. */
-  async beat(signal: AbortSignal): Promise<LogIndex | undefined> {
+  async send(signal: AbortSignal): Promise<LogIndex | undefined> {
     const { heartbeat, clock, onCheck } = this.#deps;
-    const before = this.#sent;
-    const sent = { news: heartbeat.news(), atMs: clock.monotonicMs() };
+    const previous = this.#sent;
+    const sent = { fingerprint: heartbeat.news(), atMs: clock.monotonicMs() };
     this.#sent = sent;
-    if (!heartbeat.isQuiet || before?.news !== sent.news) {
-      this.#busyMs = sent.atMs;
+    if (!heartbeat.isQuiet || previous?.fingerprint !== sent.fingerprint) {
+      this.#lastActiveMs = sent.atMs;
       return heartbeat.round(signal);
     }
-    const held = new AbortController();
-    const off = onAbort(signal, () => held.abort(signal.reason));
+    const longPoll = new AbortController();
+    const unsubscribe = onAbort(signal, () => longPoll.abort(signal.reason));
     const periodMs =
-      sent.atMs - this.#busyMs < limits.idleSeederAfterMs ? limits.heartbeatMs : limits.idleSeederCheckMs;
+      sent.atMs - this.#lastActiveMs < limits.idleSeederAfterMs ? limits.heartbeatMs : limits.idleSeederCheckMs;
     let cancel: CancelTimer | undefined;
-    const checkIn = (ms: number): void => {
+    const scheduleCheck = (ms: number): void => {
       cancel?.();
       cancel = clock.schedule(ms, check);
     };
     const check = (): void => {
-      checkIn(periodMs);
+      scheduleCheck(periodMs);
       onCheck();
-      if (this.#sent !== sent || heartbeat.news() !== sent.news) held.abort(notNeeded);
+      if (this.#sent !== sent || heartbeat.news() !== sent.fingerprint) longPoll.abort(notNeeded);
     };
-    if (periodMs > limits.heartbeatMs) this.#checkIn = checkIn;
-    checkIn(periodMs);
+    if (periodMs > limits.heartbeatMs) this.#scheduleCheck = scheduleCheck;
+    scheduleCheck(periodMs);
     try {
-      const beats = Math.max(1, Math.round((sent.atMs - before.atMs) / limits.heartbeatMs));
-      return await heartbeat.round(held.signal, { beats });
+      const beats = Math.max(1, Math.round((sent.atMs - previous.atMs) / limits.heartbeatMs));
+      return await heartbeat.round(longPoll.signal, { beats });
     } catch (error) {
-      if (held.signal.aborted && !signal.aborted) return undefined;
+      if (longPoll.signal.aborted && !signal.aborted) return undefined;
       throw error;
     } finally {
-      this.#checkIn = undefined;
+      this.#scheduleCheck = undefined;
       cancel?.();
-      off();
+      unsubscribe();
     }
   }
 
@@ -72,7 +72,7 @@ export class QuietBeats {
    * heartbeat is not held.
    */
   interrupt(): void {
-    if (this.#sent !== undefined) this.#checkIn?.(limits.heartbeatMs);
+    if (this.#sent !== undefined) this.#scheduleCheck?.(limits.heartbeatMs);
     this.#sent = undefined;
   }
 }

@@ -22,7 +22,7 @@ export interface UnhashedVerifierDeps {
 export class UnhashedVerifier {
   readonly #deps: UnhashedVerifierDeps;
   /** The last chunk checked in each class, so that the next round resumes there after a failure. */
-  readonly #places = new Map<ClassCode, ChunkId | 'done'>();
+  readonly #cursors = new Map<ClassCode, ChunkId | 'done'>();
 
   constructor(deps: UnhashedVerifierDeps) {
     this.#deps = deps;
@@ -31,9 +31,9 @@ export class UnhashedVerifier {
   async round(signal: AbortSignal): Promise<void> {
     const { store, layout } = this.#deps;
     for (const { classCode } of layout.current()?.classes ?? []) {
-      for (let place = this.#places.get(classCode); place !== 'done'; place = this.#places.get(classCode)) {
+      for (let cursor = this.#cursors.get(classCode); cursor !== 'done'; cursor = this.#cursors.get(classCode)) {
         if (store.condition() === 'closed') return;
-        this.#places.set(classCode, await this.#step(classCode, place, signal));
+        this.#cursors.set(classCode, await this.#step(classCode, cursor, signal));
       }
     }
   }
@@ -55,8 +55,8 @@ export class UnhashedVerifier {
   async #paced<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const endStep = this.#deps.pace.beginStep();
     const result = await work();
-    const restMs = endStep();
-    if (restMs > 0) await sleep(restMs, this.#deps.clock, signal);
+    const pauseMs = endStep();
+    if (pauseMs > 0) await sleep(pauseMs, this.#deps.clock, signal);
     signal.throwIfAborted();
     return result;
   }

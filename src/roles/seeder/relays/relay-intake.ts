@@ -16,7 +16,7 @@ import type { HttpNode } from '../../../platform/http-connection.ts';
 import { parseNodeUrl } from '../../../platform/http-send.ts';
 import { RelayReceiver, type RelayReceiverOptions } from '../../../platform/relays/relay-receiver.ts';
 import { toProblemAnswer } from '../../../protocol/problem.ts';
-import type { RelayAnswer, RelayHead } from '../../../protocol/relay-frame.ts';
+import type { RelayResponse, RelayHead } from '../../../protocol/relay-frame.ts';
 import { storeRelayed } from '../api/chunks.ts';
 import type { Station } from '../station.ts';
 import type { Dialer } from '../../access/dialer.ts';
@@ -107,18 +107,18 @@ export class RelayIntake {
     await Promise.all([...this.#receivers].map((each) => each.close()));
   }
 
-  async #store(head: RelayHead, body: Uint8Array): Promise<Omit<RelayAnswer, 'request'>> {
+  async #store(head: RelayHead, body: Uint8Array): Promise<Omit<RelayResponse, 'request'>> {
     const { metrics } = this.#deps;
     metrics.count('offshore_body_bytes_total', { direction: 'in' }, body.length);
-    const answer = await this.#tryToStore(head, body);
-    metrics.count('offshore_requests_total', { route: 'relays', status: answer.status });
-    return answer;
+    const response = await this.#tryToStore(head, body);
+    metrics.count('offshore_requests_total', { route: 'relays', status: response.status });
+    return response;
   }
 
   async #tryToStore(
     { key, known, stamp, reach, blockCrcs, midstates }: RelayHead,
     body: Uint8Array,
-  ): Promise<Omit<RelayAnswer, 'request'>> {
+  ): Promise<Omit<RelayResponse, 'request'>> {
     const { log } = this.#deps;
     try {
       const station = this.#deps.station();
@@ -131,15 +131,15 @@ export class RelayIntake {
       return { status: 201, body: emptyBytes };
     } catch (error) {
       if (isOffshoreError(error, 'chunk-corrupt')) log.warn('chunk.corrupt', error.details);
-      if (isOffshoreError(error)) return refusal(error);
+      if (isOffshoreError(error)) return errorResponse(error);
       log.error(error instanceof AssertionError ? 'bug' : 'request.failed', errorFields(error));
       if (error instanceof AssertionError) this.#fail(error);
-      return refusal(new OffshoreError('internal'));
+      return errorResponse(new OffshoreError('internal'));
     }
   }
 }
 
-function refusal(error: OffshoreError): Omit<RelayAnswer, 'request'> {
+function errorResponse(error: OffshoreError): Omit<RelayResponse, 'request'> {
   const { status, body } = toProblemAnswer(error);
   return { status, body: concatBytes(body) };
 }

@@ -26,7 +26,7 @@ import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
 import { startHttpServer } from '../../../platform/http-server.ts';
 import { nodeClock } from '../../../platform/node-clock.ts';
-import { RelayLines } from '../../../platform/relays/relay-lines.ts';
+import { RelaySenders } from '../../../platform/relays/relay-lines.ts';
 import { relayHeadBytes } from '../../../protocol/relay-frame.ts';
 import type { ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import { RelayIntake, type RelayIntakeDeps } from './relay-intake.ts';
@@ -92,7 +92,7 @@ class FaultProxy {
 interface Fixture {
   readonly world: SeederWorld;
   readonly proxy: FaultProxy;
-  readonly lines: RelayLines;
+  readonly senders: RelaySenders;
   readonly one: WorldSeeder;
   readonly two: WorldSeeder<ChunkStore>;
   /** Stores a chunk through the coordinator and returns the seeders that hold it. */
@@ -120,11 +120,11 @@ async function withFixture(
 ): Promise<void> {
   const world = new SeederWorld(layoutOf({ version: 10, now, classCode: code }));
   const { clock } = world;
-  const lines = new RelayLines({ clock });
+  const senders = new RelaySenders({ clock });
   const proxy = new FaultProxy();
   const app = { fetch: () => new Response(null, { status: 404 }) };
   const server = await startHttpServer(
-    { host: '127.0.0.1', port: 0, app, onUpgrade: (request, socket, head) => lines.accept(request, socket, head) },
+    { host: '127.0.0.1', port: 0, app, onUpgrade: (request, socket, head) => senders.accept(request, socket, head) },
     { clock: nodeClock },
   );
   const url = await proxy.open(server.port);
@@ -150,7 +150,7 @@ async function withFixture(
         ({ ...two, isOpen: () => true, pace: { serve: (work: () => Promise<unknown>) => work() } }) as never,
     },
   );
-  const one = world.seeder(1, { relays: lines });
+  const one = world.seeder(1, { relays: senders });
   const two = world.seeder(2, {
     store: await new StoreDisk().open({ segmentBytes: 2 * MiB }),
     invited: (text) => intake.invited(text),
@@ -172,11 +172,11 @@ async function withFixture(
     await clock.advance(limits.relayInvitationMs);
     dialled += 1;
     await store(bodyOf(dialled, 10));
-    await until('seeder 2 dials', () => lines.to('http://s2') !== undefined);
+    await until('seeder 2 dials', () => senders.to('http://s2') !== undefined);
   };
   try {
     await reconnect();
-    await use({ world, proxy, lines, one, two, store, byHttp, freed: () => freed, reconnect });
+    await use({ world, proxy, senders, one, two, store, byHttp, freed: () => freed, reconnect });
   } finally {
     await intake.close();
     await proxy.close();
@@ -207,11 +207,11 @@ test('midstates are sent over HTTP and in frames, but omitted from frames if the
     received.push(sent && Uint8Array.from(sent));
     return hash(bytes);
   };
-  await withFixture(async ({ two, proxy, lines, store, byHttp, reconnect }) => {
+  await withFixture(async ({ two, proxy, senders, store, byHttp, reconnect }) => {
     await store(bodyOf(2));
     proxy.hidesMidstates = true;
-    lines.to('http://s2')?.close();
-    await until('the connection has ended', () => lines.to('http://s2') === undefined);
+    senders.to('http://s2')?.close();
+    await until('the connection has ended', () => senders.to('http://s2') === undefined);
     await reconnect();
     await store(bodyOf(3));
 
@@ -268,11 +268,11 @@ test('a relay falls back to HTTP if the connection is cut anywhere in a frame', 
 });
 
 test('a corrupt header closes the connection, and the relay falls back to HTTP', async () => {
-  await withFixture(async ({ proxy, lines, store, reconnect }) => {
+  await withFixture(async ({ proxy, senders, store, reconnect }) => {
     for (const after of [0, 4, 6, 9, 17, 40, 200, relayHeadBytes - 1]) {
       proxy.fault = { kind: 'flip', after };
       assert.equal([...(await store(bodyOf(after + 2)))].sort(), ['s1', 's2'], `a bit of byte ${after}`);
-      assert.is(lines.to('http://s2'), undefined);
+      assert.is(senders.to('http://s2'), undefined);
       await reconnect();
     }
   });
@@ -302,14 +302,14 @@ test('a stalled frame releases its buffer, and the relay falls back to HTTP', ()
 
 test('a hung seeder does not delay the others, and its connection times out', () =>
   withFixture(
-    async ({ world, lines, two, store }) => {
+    async ({ world, senders, two, store }) => {
       let resume: (() => void) | undefined;
       two.store.put = () => new Promise((resolve) => (resume = resolve));
       assert.equal([...(await store(bodyOf(2)))].sort(), ['s1', 's3']);
       await until('the seeder hangs', () => resume !== undefined);
-      assert.ok(lines.to('http://s2') !== undefined);
+      assert.ok(senders.to('http://s2') !== undefined);
       await world.clock.advance(limits.requestTimeoutMs);
-      await until('the connection is closed', () => lines.to('http://s2') === undefined);
+      await until('the connection is closed', () => senders.to('http://s2') === undefined);
       resume?.();
     },
     undefined,
@@ -381,7 +381,7 @@ test('a connection is not reused after its seeder id has passed to another seede
   }));
 
 test('a relay connection without a valid invitation is rejected', () =>
-  withFixture(async ({ world, lines }) => {
+  withFixture(async ({ world, senders }) => {
     const [{ url } = { url: '' }] = world.layout.seeders;
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
     const token = '0'.repeat(32);
@@ -391,7 +391,7 @@ test('a relay connection without a valid invitation is rejected', () =>
     const response = await new Promise<string>((resolve) => socket.once('data', (bytes) => resolve(bytes.toString())));
     assert.match(response, /^HTTP\/1\.1 403 /);
     socket.destroy();
-    assert.ok(lines.to('http://s2') !== undefined, 'the seeder that was invited keeps its own');
+    assert.ok(senders.to('http://s2') !== undefined, 'the seeder that was invited keeps its own');
   }));
 
 test.run();

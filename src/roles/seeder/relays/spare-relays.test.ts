@@ -42,7 +42,7 @@ test('the fastest seeder gets each chunk immediately, and the other gets them la
   const bodies = ['a', 'b', 'c'].map((text) => bodyOf(text));
   for (const body of bodies) assert.equal((await write(body))[0]?.seeders, ['s1', 's3']);
   assert.is(requestsToTwo(), 0);
-  await world.clock.advance(limits.spareRelayMs);
+  await world.clock.advance(limits.deferredRelayMs);
   await world.settle();
   assert.is(requestsToTwo(), 1);
   assert.equal(
@@ -56,22 +56,22 @@ test('each deferred copy keeps its own stamp', async () => {
   const [early, late] = [bodyOf('early'), bodyOf('late')];
   await write(early, 11);
   await write(late, 14);
-  await world.clock.advance(limits.spareRelayMs);
+  await world.clock.advance(limits.deferredRelayMs);
   await world.settle();
   assert.equal([two.store.lookup(keyOf(early))?.stamp, two.store.lookup(keyOf(late))?.stamp], [11, 14]);
 });
 
 test('a full pack is sent immediately', async () => {
   const { write, requestsToTwo } = await busyWorld();
-  for (let count = 0; count < limits.spareRelaysMax; count += 1) await write(bodyOf(`chunk ${count}`));
+  for (let count = 0; count < limits.deferredRelaysMax; count += 1) await write(bodyOf(`chunk ${count}`));
   assert.is(requestsToTwo(), 1);
 });
 
 test('a large chunk, or a small chunk after a pause, is sent to all seeders immediately', async () => {
   const { world, write, requestsToTwo } = await busyWorld();
-  await write(bodyOf('x'.repeat(limits.spareRelayBytesMax + 1)));
+  await write(bodyOf('x'.repeat(limits.deferredRelayBytesMax + 1)));
   assert.is(requestsToTwo(), 1);
-  await world.clock.advance(limits.spareRelayMs);
+  await world.clock.advance(limits.deferredRelayMs);
   await write(bodyOf('after a pause'));
   assert.is(requestsToTwo(), 2);
 });
@@ -82,7 +82,7 @@ test('if the fastest seeder hangs, the write falls back to the other seeder, whi
   const delayed = watch(write(bodyOf('delayed')));
   await world.settle();
   assert.is(delayed.state(), 'pending');
-  await world.clock.advance(limits.spareRelayLateMs);
+  await world.clock.advance(limits.relayHedgeMs);
   await world.settle();
   assert.equal(delayed.value()?.[0]?.seeders, ['s1', 's2']);
   assert.equal((await write(bodyOf('next')))[0]?.seeders, ['s1', 's2']);
@@ -101,7 +101,7 @@ test('a deferred copy is dropped if its chunk is condemned', async () => {
   await write(kept);
   const event = { liveness: 'condemned', classCode: copies3, chunk: gone.chunk, bytes: 4, index: index(20) } as const;
   await one.store.follow({ after: one.store.cursor(), index: index(20), events: [event] });
-  await world.clock.advance(limits.spareRelayMs);
+  await world.clock.advance(limits.deferredRelayMs);
   await world.settle();
   assert.equal([two.store.lookup(keyOf(gone)), two.store.lookup(keyOf(kept))?.stamp], [undefined, 12]);
 });
@@ -114,7 +114,7 @@ test('a deferred copy is dropped if its upload is abandoned, unless another uplo
     one.abandoned.abandon(keyOf(body));
   }
   one.abandoned.rescue(keyOf(shared));
-  await world.clock.advance(limits.spareRelayMs);
+  await world.clock.advance(limits.deferredRelayMs);
   await world.settle();
   assert.equal([two.store.lookup(keyOf(refused)), two.store.lookup(keyOf(shared))?.stamp], [undefined, 12]);
 });
@@ -126,7 +126,7 @@ test("a deferred copy is sent even if the coordinator's own index fails", async 
   one.store.lookup = () => {
     throw new OffshoreError('state-damaged');
   };
-  await world.clock.advance(limits.spareRelayMs);
+  await world.clock.advance(limits.deferredRelayMs);
   await world.settle();
   assert.is(two.store.lookup(keyOf(body))?.stamp, 12);
 });

@@ -7,7 +7,7 @@ import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import type { SeederId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 
-export class SpareRelays<Relay> {
+export class DeferredRelays<Relay> {
   readonly #clock: Clock;
   readonly #packs = new Map<string, { readonly relays: Relay[]; readonly flush: () => void }>();
   #lastWriteMs = Number.NEGATIVE_INFINITY;
@@ -22,9 +22,9 @@ export class SpareRelays<Relay> {
   /** Called for each small write. After a pause, and periodically, a write goes to all seeders to find the fastest. */
   plan(): 'all' | 'needed' {
     const nowMs = this.#clock.monotonicMs();
-    const follows = nowMs - this.#lastWriteMs < limits.spareRelayMs;
+    const follows = nowMs - this.#lastWriteMs < limits.deferredRelayMs;
     this.#lastWriteMs = nowMs;
-    if (follows && nowMs - this.#lastRaceMs < limits.spareRelayRaceMs) return 'needed';
+    if (follows && nowMs - this.#lastRaceMs < limits.relayProbeIntervalMs) return 'needed';
     this.#beginRace();
     return 'all';
   }
@@ -37,12 +37,12 @@ export class SpareRelays<Relay> {
   }
 
   /**
-   * Starts a timer for the seeders that were tried first. Unless it is cancelled, `askRest` lets the others race them.
+   * Starts a timer for the seeders that were tried first. Unless it is cancelled, `sendToOthers` lets the others race them.
    */
-  whenLate(askRest: () => void): CancelTimer {
-    return this.#clock.schedule(limits.spareRelayLateMs, () => {
+  whenLate(sendToOthers: () => void): CancelTimer {
+    return this.#clock.schedule(limits.relayHedgeMs, () => {
       this.#beginRace();
-      askRest();
+      sendToOthers();
     });
   }
 
@@ -54,7 +54,7 @@ export class SpareRelays<Relay> {
   /** Relays with the same `name` can share a request. The first relay's `send` receives them all. */
   hold(name: string, relay: Relay, send: (relays: readonly Relay[]) => void): void {
     const pack = this.#packs.get(name) ?? this.#open(name, send);
-    if (pack.relays.push(relay) >= limits.spareRelaysMax) pack.flush();
+    if (pack.relays.push(relay) >= limits.deferredRelaysMax) pack.flush();
   }
 
   #beginRace(): void {
@@ -72,7 +72,7 @@ export class SpareRelays<Relay> {
       this.#packs.delete(name);
       send(relays);
     };
-    const cancel = this.#clock.schedule(limits.spareRelayMs, flush);
+    const cancel = this.#clock.schedule(limits.deferredRelayMs, flush);
     this.#packs.set(name, { relays, flush });
     return { relays, flush };
   }

@@ -6,7 +6,7 @@ import { limits } from '../../../base/limits.ts';
 import { firstUid } from '../../../model/access.ts';
 import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
 import type { UserChangeAnswer, UserChangeRequest } from '../../../protocol/access-api.ts';
-import { peopleFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import { accountsFact, userTable } from '../../../storage/meta/core/access/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
@@ -14,10 +14,10 @@ import { lookUp } from '../../../storage/meta/core/leases/tree-reach.ts';
 import { frameOf } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
-import { change, type DeskDeps, mustActorOf, readRows } from './desk.ts';
+import { proposeAccessChange, type AccessRouteDeps, mustActorOf, readRows } from './desk.ts';
 import type { FileOwners } from './file-owners.ts';
 
-export interface AddUserDeps extends DeskDeps {
+export interface AddUserDeps extends AccessRouteDeps {
   readonly recalls: Pick<TreeRecalls, 'change'>;
   readonly owners: Pick<FileOwners, 'ids'>;
   readonly drawSecret: () => string;
@@ -25,7 +25,7 @@ export interface AddUserDeps extends DeskDeps {
 
 type NewUser = Omit<Extract<UserChangeRequest, { readonly kind: 'add' }>, 'kind'>;
 
-const homes = '/home';
+const homesPath = '/home';
 
 export async function addUser(
   c: Context,
@@ -34,23 +34,24 @@ export async function addUser(
   signal: AbortSignal,
 ): Promise<UserChangeAnswer> {
   mustLead(deps.raft);
-  const path = `${homes}/${user.name}`;
+  const path = `${homesPath}/${user.name}`;
   const owners = await deps.owners.ids();
   const { adopted, free, canReserve } = await readRows(deps, signal, (view) => ({
     adopted: user.uid === undefined ? orphanedOwner(view, path) : undefined,
     free: freeIds(view, owners),
     canReserve: (view.get(foundedFact, 'only')?.level ?? 0) >= 5,
   }));
-  if (free !== undefined && canReserve) await change(c, deps, { kind: 'reserve-ids', freeFrom: free.from }, signal);
+  if (free !== undefined && canReserve)
+    await proposeAccessChange(c, deps, { kind: 'reserve-ids', freeFrom: free.from }, signal);
   const uid = user.uid ?? adopted ?? (canReserve ? undefined : free?.first);
-  await change(c, deps, { kind: 'add-user', ...user, ...(uid === undefined ? {} : { uid }) }, signal);
-  const given = await readRows(deps, signal, (view) => view.get(userTable, user.name)?.uid ?? 0);
-  await makeHome(c, { path, uid: given }, deps, signal);
+  await proposeAccessChange(c, deps, { kind: 'add-user', ...user, ...(uid === undefined ? {} : { uid }) }, signal);
+  const assignedUid = await readRows(deps, signal, (view) => view.get(userTable, user.name)?.uid ?? 0);
+  await createHome(c, { path, uid: assignedUid }, deps, signal);
   if (adopted !== undefined)
     return {
       note: `${path} already exists. ${user.name} was given its owner's uid, ${adopted}, and now owns all files with that uid.`,
     };
-  if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid === given)) return {};
+  if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid === assignedUid)) return {};
   return {
     warning: `${user.name} has no home directory: ${path} cannot be created, or is not a directory owned by ${user.name}. Inspect it, then move it aside or run: chown -R ${user.name} ${path}`,
   };
@@ -61,9 +62,9 @@ export async function addUser(
  * have created the directory.
  */
 function orphanedOwner(rows: Rows, path: string): number | undefined {
-  const [parent, uid] = [directoryAt(rows, homes), directoryAt(rows, path)?.uid];
+  const [parent, uid] = [directoryAt(rows, homesPath), directoryAt(rows, path)?.uid];
   if (parent?.uid !== 0 || (parent.mode & 0o022) !== 0 || uid === undefined || uid < firstUid) return undefined;
-  return rows.get(peopleFact, 'only')?.groups.some(({ id }) => id === uid) === true ? undefined : uid;
+  return rows.get(accountsFact, 'only')?.groups.some(({ id }) => id === uid) === true ? undefined : uid;
 }
 
 /**
@@ -74,31 +75,31 @@ function freeIds(
   rows: Rows,
   owners: ReadonlySet<number>,
 ): { readonly from: number; readonly first: number } | undefined {
-  const { groups = [], freeFrom = firstUid } = rows.get(peopleFact, 'only') ?? {};
-  const known = new Set(groups.map(({ id }) => id));
+  const { groups = [], freeFrom = firstUid } = rows.get(accountsFact, 'only') ?? {};
+  const usedIds = new Set(groups.map(({ id }) => id));
   let from = freeFrom;
-  for (const id of [...owners].filter((each) => !known.has(each)).sort((left, right) => left - right))
+  for (const id of [...owners].filter((each) => !usedIds.has(each)).sort((left, right) => left - right))
     if (id >= from && id <= from + limits.usersAndGroupsMax) from = id + 1;
   let first = from;
-  while (known.has(first)) first += 1;
+  while (usedIds.has(first)) first += 1;
   return from === freeFrom ? undefined : { from, first };
 }
 
 function directoryAt(rows: Rows, path: string): { readonly uid: number; readonly mode: number } | undefined {
-  const found = lookUp(rows, { path, follow: path === homes ? 'final-symlink' : 'never' });
+  const found = lookUp(rows, { path, follow: path === homesPath ? 'final-symlink' : 'never' });
   return found?.kind === 'entry' && found.dirent.kind === 'directory'
     ? rows.get(inodeTable, found.dirent.ino)
     : undefined;
 }
 
-async function makeHome(
+async function createHome(
   c: Context,
   { path, uid }: { readonly path: string; readonly uid: number },
   deps: AddUserDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const operations: readonly GroupedOperation[] = [
-    { kind: 'make-directory', path: homes, mode: 0o755, parents: 'make' },
+    { kind: 'make-directory', path: homesPath, mode: 0o755, parents: 'make' },
     { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist' },
     { kind: 'set-attributes', path, change: { uid, gid: uid }, follow: 'never' },
   ];

@@ -3,32 +3,32 @@
 
 import type { Context } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
-import type { GuestRole } from '../../../model/access-strings.ts';
+import type { InviteeRole } from '../../../model/access-strings.ts';
 import type { Logger } from '../../../observe/log.ts';
-import type { Connection } from '../../../platform/tls/both-protocols.ts';
+import type { ConnectionInfo } from '../../../platform/tls/both-protocols.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import type { Admission } from '../../../storage/meta/core/access/change.ts';
 import { invitationsFact } from '../../../storage/meta/core/access/records.ts';
 import { knockOf } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
-import type { Custodian } from './custodian.ts';
+import type { SecretManager } from './custodian.ts';
 
-export interface GuestDeps {
+export interface AdmissionDeps {
   readonly raft: TrackerRaft;
-  readonly custodian: Pick<Custodian, 'mustSecret'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret'>;
   readonly log: Logger;
 }
 
-export interface Guest {
-  readonly role: GuestRole;
+export interface Invitee {
+  readonly role: InviteeRole;
   readonly name: string;
   readonly token: string;
   /** The guest is already registered, and is retrying after a lost response. */
-  readonly isRepeated: boolean;
+  readonly isRetry: boolean;
 }
 
-export function mustBeTls(c: Context): Connection {
+export function mustBeTls(c: Context): ConnectionInfo {
   const { connection } = knockOf(c);
   if (connection.protocol !== 'tls')
     throw new OffshoreError('permission-denied', { hint: 'TLS is required to use an invitation.' });
@@ -36,12 +36,15 @@ export function mustBeTls(c: Context): Connection {
 }
 
 /** Throws `invitation-refused`. Applying the entry validates the admission again and consumes it. */
-export function admissionOf({ role, name, token, isRepeated }: Guest, { raft, custodian }: GuestDeps): Admission {
+export function validateInvitation(
+  { role, name, token, isRetry }: Invitee,
+  { raft, secretManager }: AdmissionDeps,
+): Admission {
   mustLead(raft);
-  const secret = custodian.mustSecret();
+  const secret = secretManager.mustSecret();
   const hash = hashOfSecret(token);
   const { open = [], spent = [] } = metaMachine(raft).rows.get(invitationsFact, 'only') ?? {};
-  if (isRepeated || open.some((each) => each.hash === hash && each.role === role && each.name === name))
+  if (isRetry || open.some((each) => each.hash === hash && each.role === role && each.name === name))
     return { kind: 'invitation', hash };
   if (!spent.includes(hash) && secret.hasInvited({ role, name }, token))
     return { kind: 'made-from-secret', hash, number: secret.authority.number };

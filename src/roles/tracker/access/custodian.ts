@@ -8,7 +8,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import { type Asker, type ChunkTransport, isLoopbackUrl } from '../../../model/access.ts';
+import { type Requester, type ChunkTransport, isLoopbackUrl } from '../../../model/access.ts';
 import type { Member } from '../../../raft/driver/members/members.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import { sendWithin } from '../../../rpc/send-within.ts';
@@ -23,10 +23,10 @@ import type { Proposer } from '../proposer.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 import { levelOf, seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
-import { changeAll } from './desk.ts';
+import { proposeAccessChanges } from './desk.ts';
 import type { S3Secrets } from './s3-secrets.ts';
 
-export interface CustodianDeps extends TrackerViewDeps {
+export interface SecretManagerDeps extends TrackerViewDeps {
   readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
   readonly s3Secrets: S3Secrets;
   readonly drawSecret: () => string;
@@ -36,23 +36,23 @@ export interface CustodianDeps extends TrackerViewDeps {
 
 const accessLevel = 4;
 
-export class Custodian implements Duty {
+export class SecretManager implements Duty {
   readonly name = 'keys';
   readonly restMs = limits.foundRestMs;
   readonly wokenBy = [foundedFact, accessFact, nodesFact];
   /** Where this tracker would read its first secret; undefined when it has one. */
   readonly secretFile?: string | undefined;
   readonly #chunks: ChunkTransport;
-  readonly #deps: CustodianDeps;
-  readonly #alone = new Mutex({ waitersMax: limits.changeWaitersMax });
+  readonly #deps: SecretManagerDeps;
+  readonly #mutex = new Mutex({ waitersMax: limits.changeWaitersMax });
   /** Where and when the sweep for expired and revoked links resumes. */
   #sweep: { readonly after?: string; readonly atMs: number } = { atMs: 0 };
   /** The format level and the revocations that the last sweep began with. */
-  #swept = '';
+  #lastSweepCause = '';
   #keysRemoved = 0;
 
   /** `chunks`: the initial transport setting, used when the cluster gets its first secret. */
-  constructor({ chunks, data }: { readonly chunks: ChunkTransport; readonly data: string }, deps: CustodianDeps) {
+  constructor({ chunks, data }: { readonly chunks: ChunkTransport; readonly data: string }, deps: SecretManagerDeps) {
     this.secretFile = deps.identity?.secrets.newest === undefined ? resolve(data, 'secrets/1') : undefined;
     this.#chunks = chunks;
     this.#deps = deps;
@@ -61,9 +61,9 @@ export class Custodian implements Duty {
   async round(_: unknown, signal: AbortSignal): Promise<number | undefined> {
     const secret = this.#deps.identity?.secrets.newest;
     if (secret === undefined || this.#rows().get(foundedFact, 'only') === undefined) return undefined;
-    if (this.#fact() === undefined) return (await this.#begin(secret, signal)) ? this.restMs : limits.heartbeatMs;
-    await this.tidy(signal);
-    return this.#forgetLinks(signal);
+    if (this.#fact() === undefined) return (await this.#initialize(secret, signal)) ? this.restMs : limits.heartbeatMs;
+    await this.reconcile(signal);
+    return this.#sweepLinks(signal);
   }
 
   /** The key's links stop counting against its user at the next round. */
@@ -71,13 +71,13 @@ export class Custodian implements Duty {
     this.#keysRemoved += 1;
   }
 
-  hasBegun(): boolean {
+  isInitialized(): boolean {
     return this.#fact() !== undefined;
   }
 
   /** Reconciles the list of nodes and the secret with the Raft membership. */
-  tidy(signal: AbortSignal): Promise<void> {
-    return this.#alone.run(signal, async () => {
+  reconcile(signal: AbortSignal): Promise<void> {
+    return this.#mutex.run(signal, async () => {
       const { raft, identity } = this.#deps;
       const members = new Set<string>(raft.status().members.map(({ incarnation }) => incarnation));
       for (const { role, state, incarnation } of this.#rows().get(nodesFact, 'only') ?? []) {
@@ -91,7 +91,8 @@ export class Custodian implements Duty {
       const newest = identity?.secrets.newest;
       if (fact === undefined || newest === undefined) return;
       // Trackers restored from a backup may have a later secret than the backup records.
-      if (newest.authority.number > fact.authority.number) await this.#name(newest, { fact, why: 'planned' }, signal);
+      if (newest.authority.number > fact.authority.number)
+        await this.#commitRotation(newest, { fact, why: 'planned' }, signal);
       else if (fact.secret === 'exposed') await this.#rotate({ fact, why: 'planned' }, signal);
     });
   }
@@ -105,10 +106,10 @@ export class Custodian implements Duty {
       replaces,
       why,
       by,
-    }: { readonly replaces: number; readonly why: 'planned' | 'stolen'; readonly by: Asker | undefined },
+    }: { readonly replaces: number; readonly why: 'planned' | 'stolen'; readonly by: Requester | undefined },
     signal: AbortSignal,
   ): Promise<ClusterSecret> {
-    return this.#alone.run(signal, async () => {
+    return this.#mutex.run(signal, async () => {
       const fact = this.#fact();
       if (fact === undefined) throw new OffshoreError('no-secret');
       // After a theft, an earlier rotation is not enough, because it revoked no keys.
@@ -121,12 +122,12 @@ export class Custodian implements Duty {
   /** Encrypts the secret of an S3 key. The first call generates the encryption key. */
   sealS3Secret(id: string, secret: string, signal: AbortSignal): Promise<string> {
     const { s3Secrets, drawSecret } = this.#deps;
-    return this.#alone.run(signal, async () => {
-      const first =
+    return this.#mutex.run(signal, async () => {
+      const keyChange =
         s3Secrets.sealed(this.#rows(), id, secret) === undefined
-          ? s3Secrets.keptUnder(this.#rows(), this.mustSecret(), drawSecret())
+          ? s3Secrets.wrapKey(this.#rows(), this.mustSecret(), drawSecret())
           : undefined;
-      if (first !== undefined) await this.#propose(first, signal);
+      if (keyChange !== undefined) await this.#propose(keyChange, signal);
       const sealed = s3Secrets.sealed(this.#rows(), id, secret);
       if (sealed === undefined) throw new OffshoreError('starting', { reason: 'the secret has just changed' });
       return sealed;
@@ -145,15 +146,15 @@ export class Custodian implements Duty {
   }
 
   /** False while a tracker lacks the secret, or runs an older program. */
-  async #begin(secret: ClusterSecret, signal: AbortSignal): Promise<boolean> {
+  async #initialize(secret: ClusterSecret, signal: AbortSignal): Promise<boolean> {
     const { raft, proposer, identity } = this.#deps;
     const { authority } = secret;
     const access = identity?.node.isClosed === true ? 'closed' : 'open';
-    const seen = await seeTrackers(this.#deps, signal);
+    const trackers = await seeTrackers(this.#deps, signal);
     // The initial trackers of a closed cluster have already proved to each other that they have the secret.
     const isReady =
       access === 'closed' ||
-      seen.every(
+      trackers.every(
         (each) =>
           (each.member.id === raft.status().id || each.self?.authority === authority.key) &&
           (levelOf(each) ?? 0) >= accessLevel,
@@ -161,44 +162,45 @@ export class Custodian implements Duty {
     if (!isReady) return false;
     if (metaMachine(raft).level() < accessLevel)
       await proposer.one({ kind: 'raise-level', level: accessLevel }, signal, 'frees');
-    const chunks = seen.every(({ member }) => isLoopbackUrl(member.url)) ? this.#chunks : 'tls';
+    const chunks = trackers.every(({ member }) => isLoopbackUrl(member.url)) ? this.#chunks : 'tls';
     await this.#propose({ kind: 'begin', access, chunks, authority, firstKey: firstKeyOf(secret) }, signal);
     return true;
   }
 
-  async #rotate(wish: Rotation, signal: AbortSignal): Promise<ClusterSecret> {
+  async #rotate(rotation: Rotation, signal: AbortSignal): Promise<ClusterSecret> {
     const { raft, identity } = this.#deps;
     const old = this.mustSecret();
     const number = old.authority.number + 1;
     // Reuses the secret of a failed attempt, unless it may be compromised.
-    const tried =
-      wish.why === 'planned' && wish.fact.secret !== 'exposed'
+    const candidate =
+      rotation.why === 'planned' && rotation.fact.secret !== 'exposed'
         ? identity?.secrets.all.find(({ authority }) => authority.number === number)
         : undefined;
-    const next = tried ?? ClusterSecret.draw(number);
-    identity?.secrets.keep(next);
+    const next = candidate ?? ClusterSecret.generate(number);
+    identity?.secrets.addCandidate(next);
     const { members, voters, id } = raft.status();
-    const have = await Promise.all(
+    const acknowledged = await Promise.all(
       members.map(
-        async (member) => (member.id === id || (await this.#hand(member, signal))) && voters.includes(member.id),
+        async (member) =>
+          (member.id === id || (await this.#requestFetch(member, signal))) && voters.includes(member.id),
       ),
     );
-    if (have.filter(Boolean).length <= voters.length / 2)
+    if (acknowledged.filter(Boolean).length <= voters.length / 2)
       throw new OffshoreError(
         'no-leader',
         {},
         { message: 'The new secret could not be stored on a majority of the trackers' },
       );
-    await this.#name(
+    await this.#commitRotation(
       next,
-      { ...wish, ...(wish.why === 'planned' ? { endorsement: old.endorse(next).toString('base64') } : {}) },
+      { ...rotation, ...(rotation.why === 'planned' ? { endorsement: old.endorse(next).toString('base64') } : {}) },
       signal,
     );
     return next;
   }
 
   /** S3 keys survive the rotation only if the old secret endorses the new one. */
-  async #name(
+  async #commitRotation(
     next: ClusterSecret,
     { fact, by, ...rest }: Rotation & { readonly endorsement?: string },
     signal: AbortSignal,
@@ -211,12 +213,16 @@ export class Custodian implements Duty {
       firstKey: firstKeyOf(next),
       ...rest,
     };
-    const kept = rest.endorsement === undefined ? undefined : s3Secrets.keptUnder(this.#rows(), next);
-    await changeAll(proposer, { by, changes: kept === undefined ? [change] : [change, kept] }, signal);
+    const resealedKey = rest.endorsement === undefined ? undefined : s3Secrets.wrapKey(this.#rows(), next);
+    await proposeAccessChanges(
+      proposer,
+      { by, changes: resealedKey === undefined ? [change] : [change, resealedKey] },
+      signal,
+    );
   }
 
   /** The tracker fetches the secret itself, so that only a listed key can obtain it. */
-  async #hand({ url }: Member, signal: AbortSignal): Promise<boolean> {
+  async #requestFetch({ url }: Member, signal: AbortSignal): Promise<boolean> {
     const message = { to: url, method: 'POST', path: pathTo('fetchSecrets'), headers: {}, body: [] } as const;
     return sendWithin(message, limits.trackerReadMs, this.#deps, signal).then(
       ({ status }) => status === 200,
@@ -224,11 +230,11 @@ export class Custodian implements Duty {
     );
   }
 
-  async #forgetLinks(signal: AbortSignal): Promise<number | undefined> {
+  async #sweepLinks(signal: AbortSignal): Promise<number | undefined> {
     const { raft, proposer, clock } = this.#deps;
     const cause = [this.#rows().get(foundedFact, 'only')?.level, this.#fact()?.linksFrom, this.#keysRemoved].join();
-    if (clock.monotonicMs() < this.#sweep.atMs && cause === this.#swept) return undefined;
-    if (this.#sweep.after === undefined) this.#swept = cause;
+    if (clock.monotonicMs() < this.#sweep.atMs && cause === this.#lastSweepCause) return undefined;
+    if (this.#sweep.after === undefined) this.#lastSweepCause = cause;
     const now = { age: proposer.clusterAge(), wallMs: clock.wallMs() as WallMillis };
     const { ids, next } = await readLocal(raft, (queries) =>
       queries.pinned((view) => linksToSweep(view, this.#sweep.after, now)),
@@ -254,7 +260,7 @@ export class Custodian implements Duty {
 interface Rotation {
   readonly fact: AccessFact;
   readonly why: 'planned' | 'stolen';
-  readonly by?: Asker | undefined;
+  readonly by?: Requester | undefined;
 }
 
 function firstKeyOf(secret: ClusterSecret): HashedKey {

@@ -5,7 +5,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import type { Actor, Moment, Asker } from '../../../model/access.ts';
+import type { Actor, LeaderTime, Requester } from '../../../model/access.ts';
 import { UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
@@ -14,31 +14,31 @@ import { frameOf } from '../../http/exchange.ts';
 import type { Proposer } from '../proposer.ts';
 import { metaMachine, readState, type TrackerRaft } from '../tracker-raft.ts';
 
-export interface DeskDeps {
+export interface AccessRouteDeps {
   readonly raft: TrackerRaft;
   readonly proposer: Pick<Proposer, 'one' | 'clusterAge'>;
   readonly clock: Clock;
 }
 
 /** Proposes a change for the caller. Access can be revoked even when the disk is full. */
-export async function change(
+export async function proposeAccessChange(
   c: Context,
   { proposer }: { readonly proposer: Pick<Proposer, 'one'> },
-  wanted: AccessChange,
+  accessChange: AccessChange,
   signal: AbortSignal,
 ): Promise<void> {
   const { by } = frameOf(c).caller;
   await proposer.one(
-    { kind: 'access', ...(by === undefined ? {} : { by }), change: wanted },
+    { kind: 'access', ...(by === undefined ? {} : { by }), change: accessChange },
     signal,
-    wanted.kind === 'add-link' ? 'ordinary' : 'frees',
+    accessChange.kind === 'add-link' ? 'ordinary' : 'frees',
   );
 }
 
 /** Proposes the changes in one log entry. Throws if any of them is refused. */
-export async function changeAll(
+export async function proposeAccessChanges(
   proposer: Pick<Proposer, 'propose'>,
-  { by, changes }: { readonly by: Asker | undefined; readonly changes: readonly AccessChange[] },
+  { by, changes }: { readonly by: Requester | undefined; readonly changes: readonly AccessChange[] },
   signal: AbortSignal,
 ): Promise<void> {
   const commands = changes.map(
@@ -52,18 +52,23 @@ export async function changeAll(
  * Writes the audit record before an administrator's command runs, so that none runs unrecorded. Unauthenticated callers
  * get no audit record.
  */
-export async function noteDeed(
+export async function auditCommand(
   c: Context,
   deps: { readonly proposer: Pick<Proposer, 'one'> },
-  what: string,
+  description: string,
   signal: AbortSignal,
 ): Promise<void> {
   if (frameOf(c).caller.by !== undefined)
-    await change(c, deps, { kind: 'deed', what: [...what].slice(0, limits.deedTextMax).join('') }, signal);
+    await proposeAccessChange(
+      c,
+      deps,
+      { kind: 'deed', what: [...description].slice(0, limits.auditTextMax).join('') },
+      signal,
+    );
 }
 
 export async function readRows<Value>(
-  { raft }: Pick<DeskDeps, 'raft'>,
+  { raft }: Pick<AccessRouteDeps, 'raft'>,
   signal: AbortSignal,
   read: (view: PinnedView) => Value | Promise<Value>,
 ): Promise<Value> {
@@ -71,13 +76,13 @@ export async function readRows<Value>(
 }
 
 /** The namespace as the caller may see it. */
-export function seenBy(c: Context, queries: MetaQueries): UserQueries {
+export function queriesForCaller(c: Context, queries: MetaQueries): UserQueries {
   const { caller, wallMs } = frameOf(c);
   return new UserQueries(queries, { by: caller.by, wallMs: wallMs() as WallMillis });
 }
 
 /** A follower knows only the cluster age of its newest entry. */
-export function nowOf({ raft, proposer, clock }: DeskDeps): Moment {
+export function nowOf({ raft, proposer, clock }: AccessRouteDeps): LeaderTime {
   const age = raft.leadership() === undefined ? metaMachine(raft).clusterAge() : proposer.clusterAge();
   return { age, wallMs: Math.max(0, Math.floor(clock.wallMs())) as WallMillis };
 }
@@ -90,7 +95,7 @@ export function mustActorOf(c: Context): Actor {
 }
 
 /** A seeder may act only on its own behalf. */
-export function mustSpeakFor(c: Context, seeder: { readonly name: string; readonly incarnation: string }): void {
+export function mustMatchSeeder(c: Context, seeder: { readonly name: string; readonly incarnation: string }): void {
   const { peer } = frameOf(c).caller;
   if (
     peer === undefined ||

@@ -4,7 +4,7 @@
 
 import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
-import type { Owned } from '../../../model/permission.ts';
+import type { OwnedNode } from '../../../model/permission.ts';
 import { u64 } from '../../../storage/meta/core/records/key.ts';
 import { changeTable } from '../../../storage/meta/core/records/records-change.ts';
 import { collectionFact } from '../../../storage/meta/core/records/records-facts.ts';
@@ -17,18 +17,18 @@ export interface FileOwnersDeps {
   readonly clock: Pick<Clock, 'monotonicMs'>;
 }
 
-interface Census {
+interface OwnerScan {
   readonly ids: Set<number>;
-  readonly takenMs: number;
+  readonly scannedMs: number;
   /** Changes up to this index are included. */
   through: number;
 }
 
 export class FileOwners {
   readonly #deps: FileOwnersDeps;
-  #census: Census | undefined;
+  #scan: OwnerScan | undefined;
   /** The scan outlives a request that times out, so that the client's retry finds it finished. */
-  #counting: Promise<Census> | undefined;
+  #scanning: Promise<OwnerScan> | undefined;
 
   constructor(deps: FileOwnersDeps) {
     this.#deps = deps;
@@ -38,31 +38,32 @@ export class FileOwners {
   async ids(): Promise<ReadonlySet<number>> {
     const { read, clock } = this.#deps;
     const pruned = await read(async (view) => view.get(collectionFact, 'only')?.prunedThrough ?? 0);
-    let census = this.#census;
+    let scan = this.#scan;
     if (
-      census === undefined ||
-      census.through < pruned ||
-      clock.monotonicMs() - census.takenMs > limits.fileOwnersKeptMs
+      scan === undefined ||
+      scan.through < pruned ||
+      clock.monotonicMs() - scan.scannedMs > limits.fileOwnersCacheMs
     ) {
-      this.#counting ??= this.#countAll().finally(() => {
-        this.#counting = undefined;
+      this.#scanning ??= this.#scanAll().finally(() => {
+        this.#scanning = undefined;
       });
-      census = await this.#counting;
-      this.#census = census;
+      scan = await this.#scanning;
+      this.#scan = scan;
     }
-    await this.#catchUp(census);
-    return census.ids;
+    await this.#catchUp(scan);
+    return scan.ids;
   }
 
-  async #countAll(): Promise<Census> {
+  async #scanAll(): Promise<OwnerScan> {
     const ids = new Set<number>();
-    const through = await this.#forEach(inodeTable, '', (inode) => note(ids, inode));
-    return { ids, through, takenMs: this.#deps.clock.monotonicMs() };
+    const through = await this.#forEach(inodeTable, '', (inode) => addOwnerIds(ids, inode));
+    return { ids, through, scannedMs: this.#deps.clock.monotonicMs() };
   }
 
-  async #catchUp(census: Census): Promise<void> {
-    census.through = await this.#forEach(changeTable, u64(census.through + 1), ({ records }, view) => {
-      for (const record of records) if (record.kind === 'inode') note(census.ids, view.get(inodeTable, record.ino));
+  async #catchUp(scan: OwnerScan): Promise<void> {
+    scan.through = await this.#forEach(changeTable, u64(scan.through + 1), ({ records }, view) => {
+      for (const record of records)
+        if (record.kind === 'inode') addOwnerIds(scan.ids, view.get(inodeTable, record.ino));
     });
   }
 
@@ -72,21 +73,21 @@ export class FileOwners {
     start: string,
     visit: (row: Row, view: PinnedView) => void,
   ): Promise<number> {
-    let began = Infinity;
+    let startIndex = Infinity;
     for (let next: string | undefined = start; next !== undefined; ) {
       const from: string = next;
       next = await this.#deps.read(async (view) => {
-        began = Math.min(began, view.index);
+        startIndex = Math.min(startIndex, view.index);
         const page = await view.scan(table, { from }, limits.listPageMax);
         for (const { row } of page) visit(row, view);
         const last = page[limits.listPageMax - 1];
         return last === undefined ? undefined : bodyBehind(last.body);
       });
     }
-    return began;
+    return startIndex;
   }
 }
 
-function note(ids: Set<number>, node: Owned | undefined): void {
+function addOwnerIds(ids: Set<number>, node: OwnedNode | undefined): void {
   if (node !== undefined) ids.add(node.uid).add(node.gid);
 }

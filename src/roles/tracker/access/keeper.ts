@@ -1,13 +1,13 @@
 // Maintains the credentials of every tracker, leader or not: loads the list of nodes from the state, registers the
 // tracker's key, fetches a missing secret, renews the certificate, and reports used keys and links to the leader.
 
-import { Rests } from '../../../async/rests.ts';
+import { ConditionWaiters } from '../../../async/rests.ts';
 import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import type { TrackerOptions } from '../../../config/core/role-options.ts';
-import { type Asker, askerName } from '../../../model/access.ts';
+import { type Requester, requesterName } from '../../../model/access.ts';
 import { healthy, type Health, unhealthy } from '../../../observe/health.ts';
 import { errorFields, type Logger } from '../../../observe/log.ts';
 import { type JoinRequest, joinAnswer, secretsAnswer } from '../../../protocol/access-api.ts';
@@ -17,9 +17,9 @@ import { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { trustOf } from '../../../storage/meta/access/lists.ts';
 import type { AccessFact } from '../../../storage/meta/core/access/records.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
-import { certify, type TrackerIdentity, withoutSecret } from './tracker-identity.ts';
+import { issueTrackerCertificate, type TrackerIdentity, missingSecretError } from './tracker-identity.ts';
 
-export interface KeeperDeps {
+export interface CredentialManagerDeps {
   readonly raft: TrackerRaft;
   readonly identity: TrackerIdentity | undefined;
   readonly fact: () => AccessFact | undefined;
@@ -30,44 +30,44 @@ export interface KeeperDeps {
   readonly fail: (error: Error) => void;
 }
 
-export class Keeper {
+export class CredentialManager {
   readonly #options: Pick<TrackerOptions, 'id' | 'advertise' | 'data'>;
-  readonly #deps: KeeperDeps;
-  readonly #rests: Rests;
-  readonly #uses = new Map<string, Asker>();
+  readonly #deps: CredentialManagerDeps;
+  readonly #sleepers: ConditionWaiters;
+  readonly #uses = new Map<string, Requester>();
   #changed = 0;
   #hasJoined = false;
 
-  constructor(options: Pick<TrackerOptions, 'id' | 'advertise' | 'data'>, deps: KeeperDeps) {
+  constructor(options: Pick<TrackerOptions, 'id' | 'advertise' | 'data'>, deps: CredentialManagerDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#rests = new Rests(deps);
+    this.#sleepers = new ConditionWaiters(deps);
   }
 
   /**
    * Called after entries are applied. It is synchronous, so that the next request is authorized against the new state.
    */
-  look(): void {
+  refresh(): void {
     const { raft, identity, fail } = this.#deps;
     const fact = this.#deps.fact();
-    if (fact === undefined || fact.changed === this.#changed || identity?.isNewcomer() === true) return;
+    if (fact === undefined || fact.changed === this.#changed || identity?.isJoining() === true) return;
     this.#changed = fact.changed;
     if (identity === undefined) {
-      if (fact.access === 'closed') fail(withoutSecret(this.#options.data, fact.authority.number));
+      if (fact.access === 'closed') fail(missingSecretError(this.#options.data, fact.authority.number));
       return;
     }
-    identity.node.list.learn(trustOf(metaMachine(raft).rows, fact));
-    this.#takeSecret(identity);
-    this.#rests.look();
+    identity.node.list.update(trustOf(metaMachine(raft).rows, fact));
+    this.#activateSecret(identity);
+    this.#sleepers.notify();
   }
 
-  noteUse(credential: Asker): void {
-    if (this.#uses.size < limits.usesWaitingMax) this.#uses.set(askerName(credential), credential);
-    this.#rests.look();
+  recordUse(credential: Requester): void {
+    if (this.#uses.size < limits.queuedUsesMax) this.#uses.set(requesterName(credential), credential);
+    this.#sleepers.notify();
   }
 
   /** Backups are read from followers, but only the leader writes audit records. */
-  async noteBackup({ id }: Asker, signal: AbortSignal): Promise<void> {
+  async auditBackup({ id }: Requester, signal: AbortSignal): Promise<void> {
     await this.#deps.trackers().ask('noteUse', { kind: 'backup', id }, empty, signal);
   }
 
@@ -81,22 +81,23 @@ export class Keeper {
 
   async run(signal: AbortSignal): Promise<void> {
     const { identity, clock, log } = this.#deps;
-    this.look();
+    this.refresh();
     if (identity === undefined) return;
     const isDue = (): boolean =>
-      this.#needsRow(identity) || (identity.node.isListed && (this.#lacksSecret(identity) || this.#uses.size > 0));
+      this.#needsRegistration(identity) ||
+      (identity.node.isListed && (this.#lacksSecret(identity) || this.#uses.size > 0));
     for (let failures = 0; !signal.aborted; ) {
       try {
         if (isDue()) await this.#step(identity, signal);
-        else await this.#rests.rest(limits.dutySafetyMs, isDue, signal);
+        else await this.#sleepers.wait(limits.dutySafetyMs, isDue, signal);
         failures = 0;
-        this.look();
+        this.refresh();
       } catch (error) {
         if (signal.aborted) return;
-        if (!isOffshoreError(error) || this.#isFinal(error.code, identity)) throw error;
+        if (!isOffshoreError(error) || this.#isFatal(error.code, identity)) throw error;
         failures += 1;
         if (failures % 20 === 5) log.warn('duty.failed', { duty: 'keys', ...errorFields(error) });
-        await sleep(limits.keeperRestMs * Math.min(failures, 8), clock, signal).catch(() => undefined);
+        await sleep(limits.trackerKeyRetryMs * Math.min(failures, 8), clock, signal).catch(() => undefined);
       }
     }
   }
@@ -108,18 +109,19 @@ export class Keeper {
     const { secrets } = await from.read('secrets', {}, secretsAnswer, signal, 'lead');
     for (const { number, secret: text } of secrets) {
       const secret = ClusterSecret.parse(number, text);
-      if (secret !== undefined && number >= identity.node.list.trust.authority.number) identity.secrets.keep(secret);
+      if (secret !== undefined && number >= identity.node.list.trust.authority.number)
+        identity.secrets.addCandidate(secret);
     }
-    this.#takeSecret(identity);
+    this.#activateSecret(identity);
   }
 
   async #step(identity: TrackerIdentity, signal: AbortSignal): Promise<void> {
     const trackers = this.#deps.trackers();
-    if (this.#needsRow(identity)) return this.#join(identity, trackers, signal);
+    if (this.#needsRegistration(identity)) return this.#join(identity, trackers, signal);
     if (this.#lacksSecret(identity)) {
       await this.fetchSecrets(trackers, signal);
       if (this.#lacksSecret(identity))
-        throw withoutSecret(this.#options.data, identity.node.list.trust.authority.number);
+        throw missingSecretError(this.#options.data, identity.node.list.trust.authority.number);
       return;
     }
     for (const [name, { kind, id }] of this.#uses) {
@@ -140,8 +142,8 @@ export class Keeper {
       url,
       ...(token === undefined ? {} : { token }),
     };
-    node.list.learn((await trackers.ask('joinNode', request, joinAnswer, signal)).trust);
-    node.forgetInvitation();
+    node.list.update((await trackers.ask('joinNode', request, joinAnswer, signal)).trust);
+    node.deleteInvitation();
     this.#hasJoined = true;
   }
 
@@ -149,16 +151,16 @@ export class Keeper {
    * An initial tracker waits until the first secret is committed. A new address is reported once per process, because
    * below format level 5 the row keeps the old address.
    */
-  #needsRow({ node, isNewcomer }: TrackerIdentity): boolean {
+  #needsRegistration({ node, isJoining }: TrackerIdentity): boolean {
     if (!this.#hasJoined && node.hasMovedTo(this.#options.advertise)) return true;
-    return node.list.peers.withKey(node.key).standing === 'unknown' && (isNewcomer() || node.list.trust.changed > 0);
+    return node.list.peers.findByKey(node.key).standing === 'unknown' && (isJoining() || node.list.trust.changed > 0);
   }
 
   #lacksSecret({ node }: TrackerIdentity): boolean {
     return node.certified !== node.list.trust.authority.number;
   }
 
-  #isFinal(code: string, { node }: TrackerIdentity): boolean {
+  #isFatal(code: string, { node }: TrackerIdentity): boolean {
     return (
       code === 'member-removed' ||
       code === 'unsafe-change' ||
@@ -166,7 +168,7 @@ export class Keeper {
     );
   }
 
-  #takeSecret(identity: TrackerIdentity): void {
+  #activateSecret(identity: TrackerIdentity): void {
     const { node, secrets } = identity;
     const secret = secrets.of(node.list.trust.authority);
     if (secret === undefined) return;
@@ -175,10 +177,10 @@ export class Keeper {
     // A new tracker gets the secret before its state has the rotation, so its first chain lacks the endorsements.
     if (!this.#lacksSecret(identity) && node.endorsements.length >= endorsements.length) return;
     try {
-      secrets.settle(secret);
+      secrets.commit(secret);
     } catch (error) {
       this.#deps.log.warn('access.not-saved', errorFields(error));
     }
-    certify(node, secret, endorsements);
+    issueTrackerCertificate(node, secret, endorsements);
   }
 }

@@ -6,16 +6,16 @@ import { ChangeCounts } from '../../../storage/meta/core/change-counts.ts';
 import { type Key, keyHead } from '../../../storage/meta/core/records/key.ts';
 import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { MetaMachine } from '../../../storage/meta/machine.ts';
-import { KnownCallers } from './known-callers.ts';
+import { CallerCache } from './known-callers.ts';
 
 const newMachine = () => ({ changeCounts: new ChangeCounts() }) as MetaMachine;
 
 test('a cached caller expires after a second, when keys or users change, and when the state is replaced', async () => {
   const clock = new ManualClock();
-  const callers = new KnownCallers({ clock });
+  const callers = new CallerCache({ clock });
   let machine = newMachine();
-  const change = ({ number }: { number: number }) => machine.changeCounts.note(keyHead(1, number) as Key);
-  const isKnownAfter = async (step: () => unknown) => {
+  const change = ({ number }: { number: number }) => machine.changeCounts.record(keyHead(1, number) as Key);
+  const isCachedAfter = async (step: () => unknown) => {
     callers.get(machine, 'key');
     callers.set('key', { parties: ['user'] });
     await step();
@@ -25,9 +25,9 @@ test('a cached caller expires after a second, when keys or users change, and whe
   const replaceState = () => {
     machine = newMachine();
   };
-  assert.is(await isKnownAfter(() => change(inodeTable)), true);
+  assert.is(await isCachedAfter(() => change(inodeTable)), true);
   for (const step of [replaceState, () => clock.advance(1000), () => change(keyTable), () => change(userTable)])
-    assert.is(await isKnownAfter(step), false);
+    assert.is(await isCachedAfter(step), false);
 });
 
 test.run();

@@ -5,7 +5,7 @@ import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { type Actor, hasEnded, later, type Moment, type Trust } from '../../../model/access.ts';
+import { type Actor, hasExpired, timeAfter, type LeaderTime, type Trust } from '../../../model/access.ts';
 import { invitationString } from '../../../model/access-strings.ts';
 import {
   type InvitationsAnswer,
@@ -20,7 +20,7 @@ import {
   withdrawRequest,
   type InviteRequest,
 } from '../../../protocol/access-api.ts';
-import { keyName, toPem } from '../../../security/certificate.ts';
+import { keyFingerprint, toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import { dayOf, formatTicket, proofOf, type Ticket } from '../../../security/ticket.ts';
@@ -35,21 +35,21 @@ import {
 } from '../../../storage/meta/core/access/records.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { answerJson, frameOf, knockOf, mount, readJson } from '../../http/exchange.ts';
-import type { Caller } from '../../http/gate.ts';
+import type { RouteCaller } from '../../http/gate.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
-import { admissionOf, type GuestDeps, mustBeTls } from './admission.ts';
-import type { Custodian } from './custodian.ts';
-import { change, type DeskDeps, nowOf, readRows, mustActorOf } from './desk.ts';
+import { validateInvitation, type AdmissionDeps, mustBeTls } from './admission.ts';
+import type { SecretManager } from './custodian.ts';
+import { proposeAccessChange, type AccessRouteDeps, nowOf, readRows, mustActorOf } from './desk.ts';
 import type { SeederTrust } from './seeder-trust.ts';
 import { empty } from '../../../protocol/schema/values.ts';
-import { fixedEndOf } from '../../../storage/meta/core/access/people.ts';
+import { fixedExpiryOf } from '../../../storage/meta/core/access/people.ts';
 
-export interface NodesApiDeps extends DeskDeps, GuestDeps {
-  readonly custodian: Pick<Custodian, 'mustSecret' | 'tidy'>;
+export interface NodesApiDeps extends AccessRouteDeps, AdmissionDeps {
+  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'reconcile'>;
   readonly list: Pick<PeerList, 'peers'> | undefined;
   readonly drawSecret: () => string;
-  readonly seederTrust: Pick<SeederTrust, 'noteSent'>;
+  readonly seederTrust: Pick<SeederTrust, 'recordSent'>;
 }
 
 export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
@@ -65,7 +65,7 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
       by?.kind !== 'key' ||
       by.as !== undefined ||
       scopes.length > 0 ||
-      fixedEndOf(metaMachine(deps.raft).rows.get(keyTable, by.id)) !== undefined
+      fixedExpiryOf(metaMachine(deps.raft).rows.get(keyTable, by.id)) !== undefined
     )
       throw new OffshoreError('permission-denied', {
         hint: 'This operation requires a key with no --path restriction and no expiry.',
@@ -73,16 +73,16 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
     return invite(c, { role: 'user', name, lastsMs: limits.loginCodeMs }, deps, signal);
   });
   mount(app, 'joinNode', (c, signal) => join(c, deps, signal));
-  mount(app, 'pass', (c, signal) => pass(c, deps, signal));
+  mount(app, 'pass', (c, signal) => issuePass(c, deps, signal));
   mount(app, 'invitations', async (c, signal) => {
     const open = await readRows(deps, signal, (view) => view.get(invitationsFact, 'only')?.open ?? []);
     const invitations = open
-      .filter(({ ends }) => !hasEnded(ends, nowOf(deps)))
+      .filter(({ ends }) => !hasExpired(ends, nowOf(deps)))
       .map(({ role, name, ends }) => ({ role, name, endsMs: ends.wallMs }));
     return answerJson(c, { invitations } satisfies InvitationsAnswer);
   });
   mount(app, 'withdraw', async (c, signal) => {
-    await change(
+    await proposeAccessChange(
       c,
       deps,
       { kind: 'withdraw', ...(await readJson(c, withdrawRequest, limits.jsonBodyBytesMax, signal)) },
@@ -96,29 +96,34 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
     } satisfies NodesAnswer),
   );
   mount(app, 'removeNode', async (c, signal) => {
-    await change(
+    await proposeAccessChange(
       c,
       deps,
       { kind: 'remove-node', ...(await readJson(c, removeNodeRequest, limits.jsonBodyBytesMax, signal)) },
       signal,
     );
-    await deps.custodian.tidy(signal);
+    await deps.secretManager.reconcile(signal);
     return answerJson(c, {});
   });
 }
 
 async function invite(
   c: Context,
-  { role, name: typed, lastsMs }: InviteRequest,
+  { role, name: rawName, lastsMs }: InviteRequest,
   deps: NodesApiDeps,
   signal: AbortSignal,
 ): Promise<Response> {
   mustLead(deps.raft);
-  const name = role === 'user' ? typed.toLowerCase() : typed;
-  const { authority } = deps.custodian.mustSecret();
+  const name = role === 'user' ? rawName.toLowerCase() : rawName;
+  const { authority } = deps.secretManager.mustSecret();
   const token = deps.drawSecret();
-  const ends = later(nowOf(deps), lastsMs);
-  await change(c, deps, { kind: 'invite', invitation: { hash: hashOfSecret(token), role, name, ends } }, signal);
+  const ends = timeAfter(nowOf(deps), lastsMs);
+  await proposeAccessChange(
+    c,
+    deps,
+    { kind: 'invite', invitation: { hash: hashOfSecret(token), role, name, ends } },
+    signal,
+  );
   const trackers = deps.raft.status().members.map(({ name: tracker, url }) => ({ name: tracker, url }));
   return answerJson(c, {
     invitation: invitationString.format({ role, name, trackers, authority, token }),
@@ -128,32 +133,32 @@ async function invite(
 
 async function join(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
   const { certificate, address } = mustBeTls(c);
-  const { token, ...request } = await readJson(c, joinRequest, limits.guestBodyBytesMax, signal);
+  const { token, ...request } = await readJson(c, joinRequest, limits.unauthenticatedBodyBytesMax, signal);
   mustLead(deps.raft);
-  deps.custodian.mustSecret();
-  const peer = certificate === undefined ? undefined : deps.list?.peers.judge(certificate);
+  deps.secretManager.mustSecret();
+  const peer = certificate === undefined ? undefined : deps.list?.peers.authenticate(certificate);
   if (certificate === undefined || peer === undefined) throw new OffshoreError('invitation-refused');
   if (peer.standing === 'removed') throw new OffshoreError('member-removed', { name: peer.name });
   const holdsSecret = peer.standing === 'vouched' && peer.name === request.name;
   const admission = holdsSecret
     ? ({ kind: 'holds-secret', number: peer.authority.number } as const)
-    : admissionOf({ ...request, token: token ?? '', isRepeated: peer.standing === 'listed' }, deps);
-  await change(
+    : validateInvitation({ ...request, token: token ?? '', isRetry: peer.standing === 'listed' }, deps);
+  await proposeAccessChange(
     c,
     deps,
-    { kind: 'join', admission, node: { ...request, key: keyName(certificate.point), state: 'joined' } },
+    { kind: 'join', admission, node: { ...request, key: keyFingerprint(certificate.point), state: 'joined' } },
     signal,
   );
   deps.log.info('access.joined', { role: request.role, name: request.name, address });
-  return answerJson(c, { trust: presentTrust(deps) } satisfies JoinAnswer);
+  return answerJson(c, { trust: currentTrust(deps) } satisfies JoinAnswer);
 }
 
-async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
-  const { known, certified } = await readJson(c, passRequest, limits.guestBodyBytesMax, signal);
+async function issuePass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
+  const { known, certified } = await readJson(c, passRequest, limits.unauthenticatedBodyBytesMax, signal);
   mustLead(deps.raft);
   const { caller } = frameOf(c);
-  const secret = deps.custodian.mustSecret();
-  const trust = presentTrust(deps);
+  const secret = deps.secretManager.mustSecret();
+  const trust = currentTrust(deps);
   const now = nowOf(deps);
   const ticket = formatTicket(ticketFor(caller, now, deps));
   // Only users need proofs, and seeders when chunks are sent without TLS. Otherwise seeders authenticate each other by
@@ -161,19 +166,19 @@ async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
   const needsProofs = caller.peer === undefined || (caller.peer.role === 'seeder' && trust.chunks === 'local');
   const nodes = needsProofs ? trust.nodes.filter(({ role, state }) => role !== 'tracker' && state !== 'removed') : [];
   const proofs = nodes.map(({ key }) => ({ node: key, proof: proofOf(ticket, secret.ticketKey(key, dayOf(now.age))) }));
-  const own = caller.peer === undefined ? {} : { own: ownPart(c, { secret, now, certified }, deps) };
-  if (caller.peer?.role === 'seeder') deps.seederTrust.noteSent(caller.peer.name, trust.changed);
+  const own = caller.peer === undefined ? {} : { own: nodeCredentials(c, { secret, now, certified }, deps) };
+  if (caller.peer?.role === 'seeder') deps.seederTrust.recordSent(caller.peer.name, trust.changed);
   return answerJson(c, { ...(trust.changed === known ? {} : { trust }), ticket, proofs, ...own } satisfies PassAnswer);
 }
 
 /** A ticket expires no later than its key. */
-function ticketFor({ peer, actor, by, parties }: Caller, now: Moment, { raft }: NodesApiDeps): Ticket {
+function ticketFor({ peer, actor, by, parties }: RouteCaller, now: LeaderTime, { raft }: NodesApiDeps): Ticket {
   const key = by !== undefined && by.kind !== 'link' ? metaMachine(raft).rows.get(keyTable, by.id) : undefined;
-  const leftMs =
+  const remainingMs =
     key?.ends === undefined
       ? limits.ticketMs
       : Math.min(limits.ticketMs, key.ends.age - now.age, key.ends.wallMs - now.wallMs);
-  const times = { made: now.age, ends: later(now, Math.max(0, leftMs)).age };
+  const times = { made: now.age, ends: timeAfter(now, Math.max(0, remainingMs)).age };
   if (peer !== undefined) return { name: peer.name, key: peer.key, party: 'seeder', chunks: 'write', ...times };
   const user = mustExist(actor, 'a caller with a pass is a node or a user');
   const party = (['root', 'operator', 'user'] as const).find((each) => parties.includes(each)) ?? 'link';
@@ -187,13 +192,13 @@ function mayWrite({ scopes, link }: Actor): boolean {
   );
 }
 
-function ownPart(
+function nodeCredentials(
   c: Context,
   {
     secret,
     now,
     certified,
-  }: { readonly secret: ClusterSecret; readonly now: Moment; readonly certified: number | undefined },
+  }: { readonly secret: ClusterSecret; readonly now: LeaderTime; readonly certified: number | undefined },
   { raft }: NodesApiDeps,
 ): NonNullable<PassAnswer['own']> {
   const { role, name, key } = mustExist(frameOf(c).caller.peer, 'only nodes get keys');
@@ -207,15 +212,20 @@ function ownPart(
     return row !== undefined && rows.get(userTable, row.user)?.state === 'on' ? [{ id, hash: row.hash }] : [];
   });
   const { number } = secret.authority;
-  const [shown] = knockOf(c).connection.certificate?.chain ?? [];
+  const [leafCertificate] = knockOf(c).connection.certificate?.chain ?? [];
   const certificate =
-    certified === number || shown === undefined
+    certified === number || leafCertificate === undefined
       ? {}
-      : { certificate: { number, pem: toPem(secret.issue({ role, name }, new X509Certificate(shown).publicKey)) } };
+      : {
+          certificate: {
+            number,
+            pem: toPem(secret.issue({ role, name }, new X509Certificate(leafCertificate).publicKey)),
+          },
+        };
   return { age: now.age, ticketKeys, metricsKeys, ...certificate };
 }
 
-export function presentTrust({ raft }: Pick<DeskDeps, 'raft'>): Trust {
+export function currentTrust({ raft }: Pick<AccessRouteDeps, 'raft'>): Trust {
   const { rows } = metaMachine(raft);
   return trustOf(rows, mustExist(rows.get(accessFact, 'only'), 'a state with a secret says so'));
 }

@@ -10,15 +10,15 @@ import { seal, unseal } from '../../../security/sealed-text.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { accessFact, s3KeyFact, s3SecretTable } from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
-import type { SecretFolder } from '../../access/secret-folder.ts';
+import type { SecretStore } from '../../access/secret-folder.ts';
 
 const keyName = 'key of S3 secrets';
 
 export class S3Secrets {
-  readonly #secrets: Pick<SecretFolder, 'of'> | undefined;
-  #opened: { readonly sealed: string; readonly key: Buffer } | undefined;
+  readonly #secrets: Pick<SecretStore, 'of'> | undefined;
+  #cachedKey: { readonly sealed: string; readonly key: Buffer } | undefined;
 
-  constructor(deps: { readonly secrets: Pick<SecretFolder, 'of'> | undefined }) {
+  constructor(deps: { readonly secrets: Pick<SecretStore, 'of'> | undefined }) {
     this.#secrets = deps.secrets;
   }
 
@@ -38,7 +38,7 @@ export class S3Secrets {
   /**
    * The change that stores `key` (by default the current key) encrypted with `secret`. Undefined if there is no key.
    */
-  keptUnder(rows: Rows, secret: ClusterSecret, key = this.#key(rows)?.toString('hex')): AccessChange | undefined {
+  wrapKey(rows: Rows, secret: ClusterSecret, key = this.#key(rows)?.toString('hex')): AccessChange | undefined {
     return key === undefined
       ? undefined
       : { kind: 'keep-s3-key', authority: secret.authority.key, sealed: seal(secret.stateKey(), keyName, key) };
@@ -58,13 +58,13 @@ export class S3Secrets {
   }
 
   #key(rows: Rows): Buffer | undefined {
-    const [kept, fact] = [rows.get(s3KeyFact, 'only'), rows.get(accessFact, 'only')];
-    if (kept === undefined || kept.authority !== fact?.authority.key) return undefined;
-    if (this.#opened?.sealed === kept.sealed) return this.#opened.key;
+    const [stored, fact] = [rows.get(s3KeyFact, 'only'), rows.get(accessFact, 'only')];
+    if (stored === undefined || stored.authority !== fact?.authority.key) return undefined;
+    if (this.#cachedKey?.sealed === stored.sealed) return this.#cachedKey.key;
     const secret = this.#secrets?.of(fact.authority);
-    const key = secret && unseal(secret.stateKey(), keyName, kept.sealed);
+    const key = secret && unseal(secret.stateKey(), keyName, stored.sealed);
     if (key === undefined) throw new OffshoreError('starting', { reason: 'this tracker does not have the secret yet' });
-    this.#opened = { sealed: kept.sealed, key: Buffer.from(key, 'hex') };
-    return this.#opened.key;
+    this.#cachedKey = { sealed: stored.sealed, key: Buffer.from(key, 'hex') };
+    return this.#cachedKey.key;
   }
 }

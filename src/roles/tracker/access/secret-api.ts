@@ -20,62 +20,65 @@ import { seeders } from '../../../storage/meta/query-cluster.ts';
 import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import { seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
-import type { Custodian } from './custodian.ts';
-import { change, type DeskDeps, noteDeed, readRows } from './desk.ts';
-import type { Keeper } from './keeper.ts';
-import { presentTrust } from './nodes-api.ts';
+import type { SecretManager } from './custodian.ts';
+import { proposeAccessChange, type AccessRouteDeps, auditCommand, readRows } from './desk.ts';
+import type { CredentialManager } from './keeper.ts';
+import { currentTrust } from './nodes-api.ts';
 import type { SeederTrust } from './seeder-trust.ts';
 import type { TrackerGate } from './tracker-gate.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
-import { isFront } from '../../../model/access.ts';
+import { isFrontendRole } from '../../../model/access.ts';
 
-export interface SecretApiDeps extends DeskDeps, TrackerViewDeps {
+export interface SecretApiDeps extends AccessRouteDeps, TrackerViewDeps {
   readonly identity: TrackerIdentity | undefined;
-  readonly custodian: Pick<Custodian, 'mustSecret' | 'rotate' | 'secretFile'>;
-  readonly keeper: Pick<Keeper, 'fetchSecrets'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'rotate' | 'secretFile'>;
+  readonly credentialManager: Pick<CredentialManager, 'fetchSecrets'>;
   readonly gate: Pick<TrackerGate, 'keylessClients'>;
-  readonly seederTrust: Pick<SeederTrust, 'untilSent'>;
+  readonly seederTrust: Pick<SeederTrust, 'waitUntilSent'>;
   readonly clientOf: (trackers: readonly string[]) => TrackerClient;
 }
 
 export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
-  const roots = new WeakMap<ClusterSecret, AuthorityAnswer>();
+  const rootCertificates = new WeakMap<ClusterSecret, AuthorityAnswer>();
   mount(app, 'authority', (c) => {
     const secret = deps.identity?.secrets.newest;
     if (secret === undefined) return answerJson(c, {});
-    if (!roots.has(secret))
-      roots.set(secret, { authority: secret.authority, certificate: toPem(secret.endorse(secret)) });
-    return answerJson(c, roots.get(secret));
+    if (!rootCertificates.has(secret))
+      rootCertificates.set(secret, { authority: secret.authority, certificate: toPem(secret.endorse(secret)) });
+    return answerJson(c, rootCertificates.get(secret));
   });
-  mount(app, 'access', async (c, signal) => answerJson(c, await survey(deps, signal)));
+  mount(app, 'access', async (c, signal) => answerJson(c, await readAccessStatus(deps, signal)));
   mount(app, 'setAccess', (c, signal) => setAccess(c, deps, signal));
   mount(app, 'secret', async (c, signal) => {
-    await noteDeed(c, deps, 'secret show', signal);
-    return answerJson(c, revealed(deps.custodian.mustSecret()));
+    await auditCommand(c, deps, 'secret show', signal);
+    return answerJson(c, toSecretResponse(deps.secretManager.mustSecret()));
   });
   mount(app, 'checkSecret', async (c, signal) => {
     const { key } = await readJson(c, checkSecretRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    const { number, key: right } = deps.custodian.mustSecret().authority;
-    if (key !== right)
+    const { number, key: expectedKey } = deps.secretManager.mustSecret().authority;
+    if (key !== expectedKey)
       throw new OffshoreError(
         'precondition-failed',
         { number, hint: 'To print the current secret: `secret show`.' },
         { message: `The secret does not match the cluster's current secret (number ${number})` },
       );
-    await change(c, deps, { kind: 'note-saved', number }, signal);
+    await proposeAccessChange(c, deps, { kind: 'note-saved', number }, signal);
     return answerJson(c, {});
   });
   mount(app, 'rotateSecret', async (c, signal) => {
     const request = await readJson(c, rotateRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    return answerJson(c, revealed(await deps.custodian.rotate({ ...request, by: frameOf(c).caller.by }, signal)));
+    return answerJson(
+      c,
+      toSecretResponse(await deps.secretManager.rotate({ ...request, by: frameOf(c).caller.by }, signal)),
+    );
   });
   mount(app, 'secrets', (c) => {
     // A removed tracker can issue itself any certificate with the old secret, but cannot add itself to the list.
     if (frameOf(c).caller.peer?.standing !== 'listed')
       throw new OffshoreError('starting', { reason: 'the caller is not on the list of nodes' });
-    return answerJson(c, { secrets: (deps.identity?.secrets.all ?? []).map(revealed) } satisfies SecretsAnswer);
+    return answerJson(c, { secrets: (deps.identity?.secrets.all ?? []).map(toSecretResponse) } satisfies SecretsAnswer);
   });
   mount(app, 'fetchSecrets', async (c, signal) => {
     const { peer } = frameOf(c).caller;
@@ -85,7 +88,7 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
         : undefined;
     if (from === undefined)
       throw new OffshoreError('starting', { reason: 'the caller is not a member of the cluster' });
-    await deps.keeper.fetchSecrets(deps.clientOf([from.url]), signal);
+    await deps.credentialManager.fetchSecrets(deps.clientOf([from.url]), signal);
     return answerJson(c, {});
   });
 }
@@ -94,7 +97,9 @@ async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): 
   const { access } = await readJson(c, setAccessRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
   const keyless =
-    access === 'open' ? [] : (await survey(deps, signal)).nodes.filter(({ identity }) => identity !== 'listed');
+    access === 'open'
+      ? []
+      : (await readAccessStatus(deps, signal)).nodes.filter(({ identity }) => identity !== 'listed');
   const [first] = keyless;
   if (first !== undefined) {
     const hint =
@@ -109,23 +114,23 @@ async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): 
       },
     );
   }
-  await change(c, deps, { kind: 'set-access', access }, signal);
-  const { changed, nodes } = presentTrust(deps);
+  await proposeAccessChange(c, deps, { kind: 'set-access', access }, signal);
+  const { changed, nodes } = currentTrust(deps);
   const names = nodes.filter(({ role, state }) => role === 'seeder' && state !== 'removed').map(({ name }) => name);
-  await deps.seederTrust.untilSent(names, changed, signal);
+  await deps.seederTrust.waitUntilSent(names, changed, signal);
   return answerJson(c, {});
 }
 
 /** Keyless gateways are missing from the result, because the cluster does not know them. */
-async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessAnswer> {
+async function readAccessStatus(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessAnswer> {
   const { fact, rows, stores } = await readRows(deps, signal, (view) => ({
     fact: view.get(accessFact, 'only'),
     rows: view.get(nodesFact, 'only') ?? [],
     stores: seeders(view),
   }));
-  const present = rows.filter(({ state }) => state !== 'removed');
+  const activeNodes = rows.filter(({ state }) => state !== 'removed');
   const isListed = (role: string, node: { readonly name: string; readonly incarnation: string }): boolean =>
-    present.some((row) => row.role === role && row.name === node.name && row.incarnation === node.incarnation);
+    activeNodes.some((row) => row.role === role && row.name === node.name && row.incarnation === node.incarnation);
   const trackers = (await seeTrackers(deps, signal)).map(
     ({ member, self }) =>
       ({
@@ -136,7 +141,7 @@ async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessA
           : (member.id === deps.raft.status().id ? deps.identity?.secrets.newest : self?.authority) === undefined
             ? 'keyless'
             : 'has-secret',
-        ...secretFileOf(member.id === deps.raft.status().id ? deps.custodian : self),
+        ...secretFileOf(member.id === deps.raft.status().id ? deps.secretManager : self),
       }) as const,
   );
   const others = [
@@ -146,8 +151,8 @@ async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessA
         (seeder) =>
           ({ role: 'seeder', name: seeder.name, identity: isListed('seeder', seeder) ? 'listed' : 'keyless' }) as const,
       ),
-    ...present
-      .filter(({ role }) => isFront(role))
+    ...activeNodes
+      .filter(({ role }) => isFrontendRole(role))
       .map(({ role, name }) => ({ role, name, identity: 'listed' }) as const),
   ];
   return {
@@ -164,6 +169,6 @@ function secretFileOf(tracker: { readonly secretFile?: string | undefined } | un
   return tracker?.secretFile === undefined ? {} : { secretFile: tracker.secretFile };
 }
 
-function revealed(secret: ClusterSecret): SecretAnswer {
+function toSecretResponse(secret: ClusterSecret): SecretAnswer {
   return { number: secret.authority.number, secret: secret.reveal() };
 }

@@ -14,18 +14,18 @@ export class SeederTrust {
     this.#clock = clock;
   }
 
-  noteSent(seeder: string, version: number): void {
+  recordSent(seeder: string, version: number): void {
     this.#sent.set(seeder, version);
   }
 
   /** Waits for a limited time only: a seeder that is down fetches the list when it returns. */
-  async untilSent(seeders: readonly string[], version: number, signal: AbortSignal): Promise<void> {
-    const dueMs = this.#clock.monotonicMs() + limits.trustWaitMsMax;
+  async waitUntilSent(seeders: readonly string[], version: number, signal: AbortSignal): Promise<void> {
+    const deadlineMs = this.#clock.monotonicMs() + limits.trustWaitMsMax;
     let isSent: boolean;
     do {
       isSent = seeders.every((name) => (this.#sent.get(name) ?? -1) >= version);
       // Also sleeps after the last seeder, whose response is still in flight.
-      await sleep(limits.passRestMs, this.#clock, signal);
-    } while (!isSent && this.#clock.monotonicMs() < dueMs);
+      await sleep(limits.passRenewMsMin, this.#clock, signal);
+    } while (!isSent && this.#clock.monotonicMs() < deadlineMs);
   }
 }

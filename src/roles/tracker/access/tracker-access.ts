@@ -10,11 +10,11 @@ import type { RoleDeps } from '../../role.ts';
 import type { Proposer } from '../proposer.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
-import { Custodian } from './custodian.ts';
+import { SecretManager } from './custodian.ts';
 import { FileOwners } from './file-owners.ts';
-import { Keeper } from './keeper.ts';
+import { CredentialManager } from './keeper.ts';
 import { mountNodesApi } from './nodes-api.ts';
-import { mountPeopleApi } from './people-api.ts';
+import { mountUsersApi } from './people-api.ts';
 import { mountSecretApi } from './secret-api.ts';
 import { TrackerGate } from './tracker-gate.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
@@ -33,12 +33,12 @@ export interface TrackerAccessDeps extends RoleDeps {
 
 export interface TrackerAccess {
   readonly gate: TrackerGate;
-  readonly keeper: Keeper;
-  readonly custodian: Custodian;
+  readonly credentialManager: CredentialManager;
+  readonly secretManager: SecretManager;
   mount(app: Hono): void;
 }
 
-export function trackerAccess(
+export function createTrackerAccess(
   options: Pick<TrackerOptions, 'id' | 'advertise' | 'data' | 'peers' | 'chunks'>,
   deps: TrackerAccessDeps,
 ): TrackerAccess {
@@ -57,20 +57,23 @@ export function trackerAccess(
     ...deps,
     list,
     s3Secrets,
-    used: (credential) => keeper.noteUse(credential),
+    onUse: (credential) => credentialManager.recordUse(credential),
   });
-  const keeper = new Keeper(options, { ...deps, fact: () => gate.fact(), trackers });
-  const custodian = new Custodian({ chunks: options.chunks ?? 'tls', data: options.data }, { ...deps, s3Secrets });
+  const credentialManager = new CredentialManager(options, { ...deps, fact: () => gate.fact(), trackers });
+  const secretManager = new SecretManager(
+    { chunks: options.chunks ?? 'tls', data: options.data },
+    { ...deps, s3Secrets },
+  );
   const owners = new FileOwners({
     read: (read) => readLocal(raft, (queries) => queries.pinned(read)),
     clock: deps.clock,
   });
   const seederTrust = new SeederTrust(deps);
   const mount = (app: Hono): void => {
-    mountPeopleApi(app, { ...deps, custodian, owners });
-    mountNodesApi(app, { ...deps, custodian, list, seederTrust });
+    mountUsersApi(app, { ...deps, secretManager, owners });
+    mountNodesApi(app, { ...deps, secretManager, list, seederTrust });
     mountS3Api(app, { ...deps, s3Secrets });
-    mountSecretApi(app, { ...deps, custodian, keeper, gate, clientOf, seederTrust });
+    mountSecretApi(app, { ...deps, secretManager, credentialManager, gate, clientOf, seederTrust });
   };
-  return { gate, keeper, custodian, mount };
+  return { gate, credentialManager, secretManager, mount };
 }

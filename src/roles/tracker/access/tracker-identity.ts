@@ -5,20 +5,20 @@ import { existsSync } from 'node:fs';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { TrackerOptions } from '../../../config/core/role-options.ts';
 import type { Logger } from '../../../observe/log.ts';
-import { isNotedClosed, NodeIdentity, noteClosed } from '../../access/node-identity.ts';
-import { firstTrust } from '../../access/peer-list.ts';
-import { SecretFolder } from '../../access/secret-folder.ts';
+import { hasClosedMarker, NodeIdentity, writeClosedMarker } from '../../access/node-identity.ts';
+import { initialTrust } from '../../access/peer-list.ts';
+import { SecretStore } from '../../access/secret-folder.ts';
 import { toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 
 export interface TrackerIdentity {
   readonly node: NodeIdentity;
-  readonly secrets: SecretFolder;
+  readonly secrets: SecretStore;
   /**
    * True if it is joining an existing cluster and has not received the list from the leader yet. Its own state may
    * still reflect a time when the cluster was open.
    */
-  readonly isNewcomer: () => boolean;
+  readonly isJoining: () => boolean;
 }
 
 /** Undefined for a tracker with neither a secret nor an invitation. */
@@ -26,34 +26,38 @@ export function openTrackerIdentity(
   { data, id, start, invitation }: Pick<TrackerOptions, 'data' | 'id' | 'start' | 'invitation'>,
   deps: { readonly log: Logger },
 ): TrackerIdentity | undefined {
-  const secrets = new SecretFolder(data);
+  const secrets = new SecretStore(data);
   const secret = secrets.newest;
   const isEmpty = !existsSync(`${data}/identity`);
-  const isClosed = isNotedClosed(data);
-  const first = secret && firstTrust(secret.authority, isEmpty || isClosed ? 'closed' : 'open');
+  const isClosed = hasClosedMarker(data);
+  const trust = secret && initialTrust(secret.authority, isEmpty || isClosed ? 'closed' : 'open');
   const hasInvitation = invitation !== undefined || existsSync(`${data}/invitation`);
-  if (secret === undefined && isClosed && !hasInvitation) throw withoutSecret(data);
-  const node = NodeIdentity.open({ folder: data, role: 'tracker', name: id, invitation, firstTrust: first }, deps);
+  if (secret === undefined && isClosed && !hasInvitation) throw missingSecretError(data);
+  const node = NodeIdentity.open({ directory: data, role: 'tracker', name: id, invitation, initialTrust: trust }, deps);
   if (node === undefined) return undefined;
-  const isFounder = secret !== undefined && isEmpty && start === 'found' && !hasInvitation;
-  if (isFounder) noteClosed(data);
-  if (secret !== undefined && node.certified < secret.authority.number) certify(node, secret, []);
+  const isInitialTracker = secret !== undefined && isEmpty && start === 'found' && !hasInvitation;
+  if (isInitialTracker) writeClosedMarker(data);
+  if (secret !== undefined && node.certified < secret.authority.number) issueTrackerCertificate(node, secret, []);
   if (node.certified === secret?.authority.number && node.hasLegacyCertificate)
-    certify(node, secret, node.endorsements);
-  const wasNoted = isClosed || isFounder;
-  return { node, secrets, isNewcomer: () => !wasNoted && node.isClosed && node.list.trust.changed === 0 };
+    issueTrackerCertificate(node, secret, node.endorsements);
+  const isMarkedClosed = isClosed || isInitialTracker;
+  return { node, secrets, isJoining: () => !isMarkedClosed && node.isClosed && node.list.trust.changed === 0 };
 }
 
 /** The endorsements let a client that knows only an earlier authority verify the certificate. */
-export function certify(node: NodeIdentity, secret: ClusterSecret, endorsements: readonly string[]): void {
-  const own = secret.issue({ role: 'tracker', name: node.name }, node.publicKey);
-  node.certify({
+export function issueTrackerCertificate(
+  node: NodeIdentity,
+  secret: ClusterSecret,
+  endorsements: readonly string[],
+): void {
+  const leaf = secret.issue({ role: 'tracker', name: node.name }, node.publicKey);
+  node.setCertificate({
     number: secret.authority.number,
-    pem: [own, ...endorsements.map((each) => Buffer.from(each, 'base64'))].map(toPem).join(''),
+    pem: [leaf, ...endorsements.map((each) => Buffer.from(each, 'base64'))].map(toPem).join(''),
   });
 }
 
-export function withoutSecret(data: string, number?: number): OffshoreError {
+export function missingSecretError(data: string, number?: number): OffshoreError {
   const hint = `Copy the secrets directory from another tracker, or write your saved secret to ${data}/secrets/${number ?? 'NUMBER'} (mode 600).`;
   return new OffshoreError(
     'permission-denied',

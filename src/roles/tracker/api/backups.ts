@@ -9,9 +9,9 @@ import { bytesType, headerNames } from '../../../protocol/headers.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 import { answer, answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import type { Backups } from '../backups.ts';
-import type { Asker } from '../../../model/access.ts';
+import type { Requester } from '../../../model/access.ts';
 
-export function mountBackupApi(app: Hono, backups: Backups, noteDeed: (by: Asker, signal: AbortSignal) => Promise<void>): void {
+export function mountBackupApi(app: Hono, backups: Backups, noteDeed: (by: Requester, signal: AbortSignal) => Promise<void>): void {
   mount(app, 'beginBackup', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     const { by } = frameOf(c).caller;

@@ -11,7 +11,7 @@ import { pathTo, type RouteName } from '../../../protocol/routes.ts';
 import { mustSucceed } from '../../../rpc/send-within.ts';
 import { batchAnswer, type SessionAnswer, sessionAnswer } from '../../../protocol/batch-api.ts';
 import { empty } from '../../../protocol/schema/values.ts';
-import { fits, mustParse } from '../../../protocol/schema/fits.ts';
+import { matchesSchema, mustParse } from '../../../protocol/schema/fits.ts';
 import type { Answer } from '../../../protocol/send.ts';
 import { StateWorld } from '../../../../test/meta/state-world.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
@@ -58,7 +58,7 @@ test('a session that is closed is gone, and closing it again is no error', async
   const { post, register } = await routesOver(world);
   const session = await register();
   assert.is(await sessionsOf(world), 1);
-  for (let times = 0; times < 2; times += 1) assert.ok(fits(JSON.parse(new TextDecoder().decode((await post('closeSession', { session })).body[0])), empty));
+  for (let times = 0; times < 2; times += 1) assert.ok(matchesSchema(JSON.parse(new TextDecoder().decode((await post('closeSession', { session })).body[0])), empty));
   assert.is(await sessionsOf(world), 0);
 });
 

@@ -12,21 +12,21 @@ import { empty } from '../../../protocol/schema/values.ts';
 import { type BatchesAnswer, batchesRequest } from '../../../protocol/shared-api.ts';
 import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand, Command, CommandResult } from '../../../storage/meta/core/command.ts';
-import { crowdingSessions } from '../../../storage/meta/held/crowding-sessions.ts';
+import { sessionsToEvict } from '../../../storage/meta/held/crowding-sessions.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { answerJson, frameOf, inRaft, knockOf, mount, mustFitSchema, readJson } from '../../http/exchange.ts';
 import { drawSecret } from '../../../platform/node-crypto.ts';
-import { recallBounded, refuseBounded } from '../bounded-leases.ts';
+import { recallLeasesWithQuotas, rejectLeasesWithQuotas } from '../bounded-leases.ts';
 import type { Proposer } from '../proposer.ts';
-import { withExpectation } from '../s3/plain-change.ts';
+import { resolvePrecondition } from '../s3/plain-change.ts';
 import { resultOf } from '../shared-result.ts';
 import { metaMachine, readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { anyone, sessionOwner } from '../../../storage/meta/core/access/batch-user.ts';
 import { sessionTable } from '../../../storage/meta/core/records/records-cluster.ts';
-import type { Caller } from '../../http/gate.ts';
-import { seenBy } from '../access/desk.ts';
+import type { RouteCaller } from '../../http/gate.ts';
+import { queriesForCaller } from '../access/desk.ts';
 import { mustLead } from '../must-lead.ts';
 
 export interface BatchApiDeps {
@@ -92,7 +92,7 @@ async function register(user: string, deps: BatchApiDeps, signal: AbortSignal): 
 async function evictionsFor(user: string, queries: MetaQueries): Promise<readonly Command[]> {
   const idle = await queries.sessionsIdle(limits.sessionsEvictedAtOnce);
   if (idle.length > 0) return [{ kind: 'expire-sessions', sessions: idle.map((each) => each.session) }];
-  const crowding = await queries.pinned((view) => crowdingSessions(view, user, limits.sessionsEvictedAtOnce));
+  const crowding = await queries.pinned((view) => sessionsToEvict(view, user, limits.sessionsEvictedAtOnce));
   return crowding.map((session) => ({ kind: 'close-session', session }));
 }
 
@@ -113,7 +113,7 @@ async function closeSession(c: Context, { raft, proposer }: BatchApiDeps, signal
 async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, signal: AbortSignal): Promise<BatchAnswer> {
   const { caller } = frameOf(c);
   if (caller.by === undefined) deps.onKeyless?.(knockOf(c).connection.address);
-  const request = sent.directories === undefined ? sent : withExpectation(sent, caller, deps.raft);
+  const request = sent.directories === undefined ? sent : resolvePrecondition(sent, caller, deps.raft);
   const command = toCommand(request, { holder: holderOf(c), level: metaMachine(deps.raft).level() }, caller);
   checkBatch(command);
   if (command.operations.some(isJournalRecord)) mustBeReplayable(deps);
@@ -121,8 +121,8 @@ async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, sign
   const { index, results } = await deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary');
   assert(results.kind === 'batch', 'a batch answers with outcomes');
   if (command.holder === undefined) return { index, outcomes: results.outcomes };
-  const outcomes = await refuseBounded(command, results.outcomes, deps, signal);
-  await recallBounded(command, deps, signal);
+  const outcomes = await rejectLeasesWithQuotas(command, results.outcomes, deps, signal);
+  await recallLeasesWithQuotas(command, deps, signal);
   return { index, outcomes };
 }
 
@@ -143,11 +143,11 @@ function copiesPast(operation: Operation): operation is Extract<Operation, { kin
 async function mustHaveBeenOpen(c: Context, { operations }: BatchCommand, { raft }: BatchApiDeps): Promise<void> {
   for (const { source } of operations.filter(copiesPast)) {
     mustLead(raft);
-    await readLocal(raft, (queries) => seenBy(c, queries).mustHaveBeenOpen(source));
+    await readLocal(raft, (queries) => queriesForCaller(c, queries).mustHaveBeenAccessible(source));
   }
 }
 
-function toCommand(request: BatchRequest, { holder, level }: { readonly holder: string | undefined; readonly level: number }, { by, user = anyone }: Caller): BatchCommand {
+function toCommand(request: BatchRequest, { holder, level }: { readonly holder: string | undefined; readonly level: number }, { by, user = anyone }: RouteCaller): BatchCommand {
   const { session } = request;
   return { kind: 'batch', operation: request.operationId, user, operations: request.operations.map((operation) => forLevel(toOperation(operation), level)), ...(by === undefined ? {} : { by }), ...(session === undefined ? {} : { session }), ...(holder === undefined ? {} : { holder }) };
 }

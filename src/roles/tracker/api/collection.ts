@@ -14,7 +14,7 @@ import { mustLead } from '../must-lead.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
-import { noteDeed } from '../access/desk.ts';
+import { auditCommand } from '../access/desk.ts';
 
 export interface CollectionApiDeps {
   readonly raft: TrackerRaft;
@@ -36,7 +36,7 @@ export function mountCollectionApi(app: Hono, deps: CollectionApiDeps): void {
 
 async function collectNow(c: Context, deps: CollectionApiDeps, signal: AbortSignal): Promise<Response> {
   const { what } = await readJson(c, collectNowRequest, limits.jsonBodyBytesMax, signal);
-  await noteDeed(c, deps, what === 'history' ? 'trash empty' : 'gc run --now', signal);
+  await auditCommand(c, deps, what === 'history' ? 'trash empty' : 'gc run --now', signal);
   await deps.proposer.one({ kind: 'collect-now', what }, signal, 'frees');
   return answerJson(c, {});
 }

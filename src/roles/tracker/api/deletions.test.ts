@@ -9,7 +9,7 @@ import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
 import { encodeJson } from '../../../protocol/json-body.ts';
 import { verdictsAnswer } from '../../../protocol/collection-api.ts';
-import { fits } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/fits.ts';
 import { chunkedFile, chunkNamed, clusterId, copies3, entriesOf, incarnationOf } from '../../../../test/meta/state-world.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
@@ -39,7 +39,7 @@ async function deskOf(): Promise<Desk> {
     world, post,
     verdicts: async (...names) => {
       const { value } = await post('/v1/verdicts', { classCode: copies3, chunks: names.map(chunkNamed) });
-      return fits(value, verdictsAnswer) ? value.verdicts.map(({ kind }) => kind) : ['not an answer'];
+      return matchesSchema(value, verdictsAnswer) ? value.verdicts.map(({ kind }) => kind) : ['not an answer'];
     },
     report: async (names, change = {}) => {
       const chunks = names.map((name) => ({ chunk: chunkNamed(name), bytes: 100, stamp: 1 }));

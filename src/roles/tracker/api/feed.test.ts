@@ -21,7 +21,7 @@ interface Fixture {
   readonly world: TrackerWorld;
   request(query: string): Promise<FeedAnswer>;
   /** Starts a long poll as a seeder that has the current layout. */
-  wait(): Promise<{ readonly response: Promise<FeedAnswer>; readonly isAnswered: () => boolean }>;
+  wait(): Promise<{ readonly response: Promise<FeedAnswer>; readonly hasResponded: () => boolean }>;
 }
 
 async function setUp(): Promise<Fixture> {
@@ -39,23 +39,23 @@ async function setUp(): Promise<Fixture> {
     return JSON.parse(decodeUtf8(concatBytes(response.body)) ?? '') as FeedAnswer;
   };
   const wait = async (): ReturnType<Fixture['wait']> => {
-    let answered = false;
+    let responded = false;
     const known = await world.state.machine.queries.layoutVersion();
     const response = request(`after=${world.state.index}&known=${known}`).finally(() => {
-      answered = true;
+      responded = true;
     });
     await settle();
-    return { response, isAnswered: () => answered };
+    return { response, hasResponded: () => responded };
   };
   return { world, request, wait };
 }
 
 test('a long poll returns on a chunk event, but not on an unrelated entry', async () => {
   const { world, wait } = await setUp();
-  const { response, isAnswered } = await wait();
+  const { response, hasResponded } = await wait();
   await world.state.put('/inline', 'x');
   await world.clock.advance(5 * limits.watchCollectMs);
-  assert.is(isAnswered(), false);
+  assert.is(hasResponded(), false);
 
   await world.state.must(chunkedFile('/a', entriesOf('a'), world.state.index));
   await world.clock.advance(3 * limits.watchCollectMs);
@@ -74,9 +74,9 @@ test('a long poll returns when the layout changes', async () => {
 
 test('an idle long poll times out with no events, so that neither side waits for a dead peer', async () => {
   const { world, wait } = await setUp();
-  const { response, isAnswered } = await wait();
+  const { response, hasResponded } = await wait();
   await world.clock.advance(limits.watchMs - 1);
-  assert.is(isAnswered(), false);
+  assert.is(hasResponded(), false);
   await world.clock.advance(5 * limits.watchCollectMs);
   assert.equal((await response).events, []);
 });

@@ -9,7 +9,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import { type FeedAnswer, feedQuery } from '../../../protocol/inventory-api.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
-import { isAppliedBefore } from '../applied-before.ts';
+import { waitForEntry } from '../applied-before.ts';
 import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
 
 export interface FeedApiDeps {
@@ -17,49 +17,49 @@ export interface FeedApiDeps {
   readonly clock: Clock;
 }
 
-type Question = InferOutput<typeof feedQuery>;
+type FeedRequest = InferOutput<typeof feedQuery>;
 
 export function mountFeedApi(app: Hono, deps: FeedApiDeps): void {
   let waiting = 0;
   mount(app, 'feed', async (c: Context, signal): Promise<Response> => {
-    const asked = readQuery(c, feedQuery);
-    const { known } = asked;
+    const query = readQuery(c, feedQuery);
+    const { known } = query;
     // Long polls beyond the maximum number of seeders get an immediate response too.
     if (known === undefined || waiting >= limits.seedersMax)
-      return answerJson(c, await present(asked, deps.raft, signal));
+      return answerJson(c, await readFeed(query, deps.raft, signal));
     waiting += 1;
     try {
-      return await answerJson(c, await news({ ...asked, known }, deps, signal));
+      return await answerJson(c, await longPollFeed({ ...query, known }, deps, signal));
     } finally {
       waiting -= 1;
     }
   });
 }
 
-async function present({ seeder, after }: Question, raft: TrackerRaft, signal: AbortSignal): Promise<FeedAnswer> {
+async function readFeed({ seeder, after }: FeedRequest, raft: TrackerRaft, signal: AbortSignal): Promise<FeedAnswer> {
   return (await readState(raft, signal, (queries) => queries.feed(after, limits.feedPageMax, seeder))).value;
 }
 
-async function news(
-  { seeder, after, known }: Question & { readonly known: number },
+async function longPollFeed(
+  { seeder, after, known }: FeedRequest & { readonly known: number },
   { raft, clock }: FeedApiDeps,
   signal: AbortSignal,
 ): Promise<FeedAnswer> {
-  const endMs = clock.monotonicMs() + limits.watchMs;
+  const deadlineMs = clock.monotonicMs() + limits.watchMs;
   let from = after;
-  const look = (): Promise<FeedAnswer> =>
+  const readPage = (): Promise<FeedAnswer> =>
     readLocal(raft, async (queries) => {
       const layout = await queries.layoutVersion();
       return { ...(await queries.feed(from, limits.feedPageMax, seeder)), after, layout };
     });
   do {
-    const page = await look();
+    const page = await readPage();
     if (page.events.length > 0 || (page.layout ?? 0) > known) return page;
     from = page.index;
     // Most entries concern no chunk, so entries in quick succession are checked together.
     await sleep(limits.watchCollectMs, clock, signal);
-  } while (await isAppliedBefore(endMs, from, { raft, clock }, signal));
+  } while (await waitForEntry(deadlineMs, from, { raft, clock }, signal));
   // A partitioned tracker receives no entries: only a majority can confirm that there is nothing new.
   await raft.readBarrier(signal);
-  return look();
+  return readPage();
 }

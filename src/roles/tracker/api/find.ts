@@ -11,7 +11,7 @@ import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { searchTree } from '../tree-search.ts';
 import { holderOf } from './holder.ts';
-import { seenBy } from '../access/desk.ts';
+import { queriesForCaller } from '../access/desk.ts';
 
 export interface FindApiDeps {
   readonly raft: TrackerRaft;
@@ -24,7 +24,7 @@ export function mountFindApi(app: Hono, { raft, recalls, clock }: FindApiDeps): 
   mount(app, 'find', async (c: Context, signal): Promise<Response> => {
     const { at, ...search } = readQuery(c, findQuery);
     const query = (queries: MetaQueries): ReturnType<typeof searchTree> => {
-      const seen = seenBy(c, queries);
+      const seen = queriesForCaller(c, queries);
       return searches.hold(frameOf(c).caller, () => searchTree(search, { stat: (path, follow) => seen.stat(path, follow, at), list: (path, page) => seen.list(path, page, at) }, clock));
     };
     const looks = [{ path: search.path, follow: 'never', extent: 'tree' } as const];

@@ -9,11 +9,11 @@ import {
   type LogAnswer, logQuery, type MomentAnswer, momentQuery, type RemovedAnswer, removedQuery, type SnapshotsAnswer, type UndoAnswer, undoQuery, type VersionsAnswer, versionsQuery,
 } from '../../../protocol/history-api.ts';
 import { hex, readHex } from '../../../storage/meta/core/records/key.ts';
-import type { Look, Reach } from '../../../storage/meta/core/leases/tree-reach.ts';
+import type { PathLookup, Footprint } from '../../../storage/meta/core/leases/tree-reach.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
-import { seenBy } from '../access/desk.ts';
+import { queriesForCaller } from '../access/desk.ts';
 import { holderOf } from './holder.ts';
 
 type Recalls = Pick<TreeRecalls, 'read'>;
@@ -49,26 +49,26 @@ async function log(c: Context, recalls: Recalls, signal: AbortSignal): Promise<R
   const query = { ...rest, ...(path === undefined ? {} : { path }), ...(operation === undefined ? {} : { operation }), ...(before === undefined ? {} : { before }) };
   // Mounts ask for the newest change whenever a program locks a file: no lease is recalled for that.
   const reach = path === undefined && query.each === 'change' ? { looks: [] } : reachOf(path, 'tree');
-  const { index, value } = await recalls.read({ holder: holderOf(c), reach }, signal, (queries) => seenBy(c, queries).log(query));
+  const { index, value } = await recalls.read({ holder: holderOf(c), reach }, signal, (queries) => queriesForCaller(c, queries).log(query));
   return answerJson(c, { index, ...value } satisfies LogAnswer);
 }
 
 async function versions(c: Context, recalls: Recalls, signal: AbortSignal): Promise<Response> {
   const { path, before, limit: most } = readQuery(c, versionsQuery);
   const page = { limit: most, ...(before === undefined ? {} : { before }) };
-  const { index, value } = await recalls.read({ holder: holderOf(c), reach: reachOf(path, 'itself') }, signal, (queries) => seenBy(c, queries).versions(path, page));
+  const { index, value } = await recalls.read({ holder: holderOf(c), reach: reachOf(path, 'itself') }, signal, (queries) => queriesForCaller(c, queries).versions(path, page));
   return answerJson(c, { index, ...value } satisfies VersionsAnswer);
 }
 
 async function removed(c: Context, recalls: Recalls, signal: AbortSignal): Promise<Response> {
   const { before, limit: most } = readQuery(c, removedQuery);
   const page = { limit: most, ...(before === undefined ? {} : { before: hex(before) }) };
-  const { index, value: { nodes, next } } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => seenBy(c, queries).removed(page));
+  const { index, value: { nodes, next } } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => queriesForCaller(c, queries).removed(page));
   return answerJson(c, { index, nodes, ...(next === undefined ? {} : { next: readHex(next, 0, next.length) }) } satisfies RemovedAnswer);
 }
 
 /** What a client did in its tree is history as soon as it is done. */
-function reachOf(path: string | undefined, extent: Look['extent']): Reach {
+function reachOf(path: string | undefined, extent: PathLookup['extent']): Footprint {
   return path === undefined ? 'everywhere' : { looks: [{ path, follow: 'never', extent }] };
 }
 
@@ -79,7 +79,7 @@ async function snapshots(c: Context, raft: TrackerRaft, signal: AbortSignal): Pr
 
 async function undo(c: Context, recalls: Recalls, signal: AbortSignal): Promise<Response> {
   const target = toTarget(readQuery(c, undoQuery));
-  const { index, value } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => seenBy(c, queries).planUndo(target));
+  const { index, value } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => queriesForCaller(c, queries).planUndo(target));
   return answerJson(c, { index, plan: value } satisfies UndoAnswer);
 }
 

@@ -8,7 +8,7 @@ import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
 import { jobAnswer, type JobsAnswer, jobsAnswer } from '../../../protocol/job-api.ts';
 import { encodeJson } from '../../../protocol/json-body.ts';
-import { fits } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/fits.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { clusterId } from '../../../../test/meta/state-world.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
@@ -28,7 +28,7 @@ async function deskOf() {
   };
   const list = async (): Promise<JobsAnswer['jobs']> => {
     const { value } = await ask('GET', '/v1/jobs');
-    if (!fits(value, jobsAnswer)) throw new Error(JSON.stringify(value));
+    if (!matchesSchema(value, jobsAnswer)) throw new Error(JSON.stringify(value));
     return value.jobs;
   };
   return { world, ask, list };
@@ -40,7 +40,7 @@ test('a job that was started is listed by whoever is asked, in words', async () 
   const { world, ask, list } = await deskOf();
   const { status, value } = await ask('POST', '/v1/jobs', drain);
   assert.is(status, 200);
-  assert.ok(fits(value, jobAnswer) && value.job.about === 'drain s2');
+  assert.ok(matchesSchema(value, jobAnswer) && value.job.about === 'drain s2');
   world.leadership = undefined;
   assert.equal((await list()).map(({ id, state }) => ({ id, state })), [{ id: 1, state: 'running' }]);
 });

@@ -13,7 +13,7 @@ import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
 import type { Proposer } from '../proposer.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
-import { noteDeed } from '../access/desk.ts';
+import { auditCommand } from '../access/desk.ts';
 
 export interface JobApiDeps {
   readonly raft: TrackerRaft;
@@ -35,7 +35,7 @@ export function mountJobApi(app: Hono, deps: JobApiDeps): void {
 async function start(c: Context, spec: JobSpec, deps: JobApiDeps, signal: AbortSignal): Promise<Response> {
   const same = (await readJobs(deps, signal)).jobs.find((job) => !isOver(job.state) && isSame(job.spec, spec));
   if (same !== undefined) return answerJson(c, { job: same } satisfies JobAnswer);
-  await noteDeed(c, deps, `job: ${describe({ spec }, [])}`, signal);
+  await auditCommand(c, deps, `job: ${describe({ spec }, [])}`, signal);
   const { results } = await deps.proposer.one({ kind: 'start-job', user: frameOf(c).caller.user ?? anyone, spec }, signal, 'frees');
   assert(results.kind === 'job', 'start-job answers with a job');
   return answerJob(c, results.job, deps, signal);
@@ -46,7 +46,7 @@ async function steer(c: Context, deps: JobApiDeps, signal: AbortSignal): Promise
   const job = (await readJobs(deps, signal)).jobs.find((each) => each.id === id);
   if (job === undefined) throw new OffshoreError('not-found', { job: id }, { message: `Job ${id} does not exist` });
   if (isOver(job.state) && to === 'running') throw new OffshoreError('precondition-failed', { job: id, hint: 'Start a new job instead.' }, { message: `Cannot resume job ${id}: it has already ended (${job.state})` });
-  await noteDeed(c, deps, `job ${id}: ${to}`, signal);
+  await auditCommand(c, deps, `job ${id}: ${to}`, signal);
   await deps.proposer.one({ kind: 'steer-job', job: id, to }, signal, 'frees');
   return answerJob(c, id, deps, signal);
 }

@@ -18,46 +18,46 @@ import { holderOf } from './holder.ts';
 
 export interface LeaseApiDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'readBarrier'>;
-  readonly wakeUps: Pick<WakeUps, 'countOf' | 'rest'>;
+  readonly wakeUps: Pick<WakeUps, 'countOf' | 'sleep'>;
   readonly clock: Clock;
 }
 
 export function mountLeaseApi(app: Hono, deps: LeaseApiDeps): void {
-  const waiting = new RequestSlots('lease watches', limits.watchersMax);
+  const slots = new RequestSlots('lease watches', limits.watchersMax);
   mount(app, 'lease', async (c: Context, signal): Promise<Response> => {
     const { top } = readQuery(c, leaseQuery);
     const holder = holderOf(c);
     if (holder === undefined)
       throw new OffshoreError('bad-request', { field: headerNames.holder, problem: 'is missing' });
-    const state = await waiting.hold(frameOf(c).caller, () => news({ top, holder }, deps, signal));
+    const state = await slots.hold(frameOf(c).caller, () => longPollLease({ top, holder }, deps, signal));
     return answerJson(c, { state } satisfies LeaseAnswer);
   });
 }
 
-interface Held {
+interface LeaseRef {
   readonly top: Ino;
   readonly holder: string;
 }
 
-async function news(held: Held, deps: LeaseApiDeps, signal: AbortSignal): Promise<LeaseState> {
+async function longPollLease(leaseRef: LeaseRef, deps: LeaseApiDeps, signal: AbortSignal): Promise<LeaseState> {
   const { raft, wakeUps, clock } = deps;
-  const endMs = clock.monotonicMs() + limits.watchMs;
+  const deadlineMs = clock.monotonicMs() + limits.watchMs;
   // This tracker may not have applied the grant yet.
   await raft.readBarrier(signal);
-  let seen = wakeUps.countOf([treeLeasesFact]);
-  const isNews = (): boolean => {
+  let lastCount = wakeUps.countOf([treeLeasesFact]);
+  const hasChanged = (): boolean => {
     const count = wakeUps.countOf([treeLeasesFact]);
-    if (count === seen) return false;
-    seen = count;
-    return stateOf(held, raft) !== 'held';
+    if (count === lastCount) return false;
+    lastCount = count;
+    return stateOf(leaseRef, raft) !== 'held';
   };
-  if (stateOf(held, raft) === 'held') await wakeUps.rest(endMs - clock.monotonicMs(), isNews, signal);
+  if (stateOf(leaseRef, raft) === 'held') await wakeUps.sleep(deadlineMs - clock.monotonicMs(), hasChanged, signal);
   // A partitioned tracker would never learn of a recall.
-  if (stateOf(held, raft) === 'held') await raft.readBarrier(signal);
-  return stateOf(held, raft);
+  if (stateOf(leaseRef, raft) === 'held') await raft.readBarrier(signal);
+  return stateOf(leaseRef, raft);
 }
 
-function stateOf({ top, holder }: Held, raft: LeaseApiDeps['raft']): LeaseState {
+function stateOf({ top, holder }: LeaseRef, raft: LeaseApiDeps['raft']): LeaseState {
   const lease = metaMachine(raft)
     .treeLeases()
     .find((each) => each.top === top && each.holder === holder);

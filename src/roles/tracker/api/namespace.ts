@@ -9,25 +9,25 @@ import { limits } from '../../../base/limits.ts';
 import {
   type ContentsAnswer, contentsQuery, type ListAnswer, listQuery, type LocksAnswer, type ManifestAnswer, manifestQuery, type ManifestsAnswer, manifestsQuery, maybePathQuery, type NodeAnswer, nodeQuery, type QuotasAnswer, type RetentionsAnswer, retentionsQuery, type UsageAnswer, usageQuery,
 } from '../../../protocol/namespace-api.ts';
-import { isAlmighty } from '../../../model/permission.ts';
+import { isUnrestrictedRoot } from '../../../model/permission.ts';
 import { lossByRule } from '../../../storage/meta/history/loss.ts';
-import type { Look } from '../../../storage/meta/core/leases/tree-reach.ts';
+import type { PathLookup } from '../../../storage/meta/core/leases/tree-reach.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
-import type { BundledBytes } from '../bundled-bytes.ts';
+import type { BundledFileReader } from '../bundled-bytes.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { mapLimit } from '../../../async/for-each-limit.ts';
-import type { SeenManifest, UserQueries } from '../../../storage/meta/access/user-queries.ts';
-import { seenBy } from '../access/desk.ts';
+import type { AuthorizedManifest, UserQueries } from '../../../storage/meta/access/user-queries.ts';
+import { queriesForCaller } from '../access/desk.ts';
 import { editLocksQuery } from '../../../protocol/console-api.ts';
 
 export interface NamespaceApiDeps {
   readonly raft: TrackerRaft;
   readonly recalls: Pick<TreeRecalls, 'read'>;
-  readonly bundled: Pick<BundledBytes, 'read'>;
+  readonly bundled: Pick<BundledFileReader, 'read'>;
 }
 
 export function mountNamespaceApi(app: Hono, deps: NamespaceApiDeps): void {
@@ -41,14 +41,14 @@ export function mountNamespaceApi(app: Hono, deps: NamespaceApiDeps): void {
   mount(app, 'locks', (c, signal) => locks(c, deps.raft, signal));
   mount(app, 'editLocks', async (c, signal) => {
     const { path } = readQuery(c, editLocksQuery);
-    return answerJson(c, { locks: (await readState(deps.raft, signal, (queries) => seenBy(c, queries).editLocks(path))).value });
+    return answerJson(c, { locks: (await readState(deps.raft, signal, (queries) => queriesForCaller(c, queries).editLocks(path))).value });
   });
   mount(app, 'usage', (c, signal) => usage(c, deps, signal));
 }
 
 /** Of the present, or of the past, which no lease is about. */
-function readAt<T>(c: Context, { raft, recalls }: NamespaceApiDeps, look: Look & { readonly then: LogIndex | undefined }, signal: AbortSignal, ask: (seen: UserQueries, all: MetaQueries) => Promise<T>): Promise<{ readonly index: LogIndex; readonly value: T }> {
-  const query = (queries: MetaQueries): Promise<T> => ask(seenBy(c, queries), queries);
+function readAt<T>(c: Context, { raft, recalls }: NamespaceApiDeps, look: PathLookup & { readonly then: LogIndex | undefined }, signal: AbortSignal, ask: (seen: UserQueries, all: MetaQueries) => Promise<T>): Promise<{ readonly index: LogIndex; readonly value: T }> {
+  const query = (queries: MetaQueries): Promise<T> => ask(queriesForCaller(c, queries), queries);
   if (look.then !== undefined) return readState(raft, signal, query);
   return recalls.read({ holder: holderOf(c), reach: { looks: [look] } }, signal, query);
 }
@@ -96,8 +96,8 @@ async function manifests(c: Context, { recalls, bundled }: NamespaceApiDeps, sig
   const { inos, inline } = readQuery(c, manifestsQuery);
   const nodes = inos.map((ino) => ino as Ino);
   const { index, value } = await recalls.read({ holder: holderOf(c), reach: { inos: nodes } }, signal, async (queries) => {
-    const seen = seenBy(c, queries);
-    const found: SeenManifest[] = [];
+    const seen = queriesForCaller(c, queries);
+    const found: AuthorizedManifest[] = [];
     let done = 0;
     for (let entries = 0, bytes = 0; done < nodes.length && entries < limits.manifestsEntriesMax && bytes < limits.packBytesMax; done += 1) {
       const file = await maybeManifest(seen, nodes[done] as Ino);
@@ -119,7 +119,7 @@ async function manifests(c: Context, { recalls, bundled }: NamespaceApiDeps, sig
 
 type ListedManifest = ManifestsAnswer['files'][number];
 
-function hasBytesInline({ body, bundles }: SeenManifest): boolean {
+function hasBytesInline({ body, bundles }: AuthorizedManifest): boolean {
   return body.kind === 'inline' || (body.kind === 'bundled' && bundles === 'hidden');
 }
 
@@ -133,7 +133,7 @@ function toListed({ node: { ino, version, storageClass = '', contentId }, body }
   return { ino, version, storageClass, pageCount: body.pageCount, entries: body.pages[0] ?? [] };
 }
 
-async function maybeManifest(queries: UserQueries, ino: Ino): Promise<SeenManifest | undefined> {
+async function maybeManifest(queries: UserQueries, ino: Ino): Promise<AuthorizedManifest | undefined> {
   try {
     return await queries.manifest({ kind: 'ino', ino }, { fromPage: 0, pages: 1 });
   } catch (error) {
@@ -148,23 +148,23 @@ async function contents(c: Context, { recalls }: NamespaceApiDeps, signal: Abort
   if (prefix.length < limits.contentPrefixDigitsMin) {
     throw new OffshoreError('bad-request', { field: 'prefix', problem: `must have at least ${limits.contentPrefixDigitsMin} hex digits` });
   }
-  const { index, value } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => seenBy(c, queries).findContent(prefix, limits.contentMatchesMax));
+  const { index, value } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => queriesForCaller(c, queries).findContent(prefix, limits.contentMatchesMax));
   return answerJson(c, { index, matches: value } satisfies ContentsAnswer);
 }
 
 async function quotas(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
   const { path } = readQuery(c, maybePathQuery);
-  const { index, value } = await readState(raft, signal, (queries) => seenBy(c, queries).quotas(path));
+  const { index, value } = await readState(raft, signal, (queries) => queriesForCaller(c, queries).quotas(path));
   return answerJson(c, { index, quotas: value } satisfies QuotasAnswer);
 }
 
 async function retentions(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
   const { path, plan, ageMs, versions } = readQuery(c, retentionsQuery);
   const { actor } = frameOf(c).caller;
-  const isPlanned = plan !== undefined && path !== undefined && (actor === undefined || isAlmighty(actor));
+  const isPlanned = plan !== undefined && path !== undefined && (actor === undefined || isUnrestrictedRoot(actor));
   const rule = ageMs === undefined && versions === undefined ? undefined : { ...(ageMs === undefined ? {} : { ageMs }), ...(versions === undefined ? {} : { versions }) };
   const { index, value } = await readState(raft, signal, async (queries) => {
-    const found = await seenBy(c, queries).retentions(path);
+    const found = await queriesForCaller(c, queries).retentions(path);
     const expires = isPlanned ? await queries.pinned((view) => lossByRule(view, path, rule)) : undefined;
     return { retentions: found, ...(expires === undefined ? {} : { expires }) };
   });
@@ -173,7 +173,7 @@ async function retentions(c: Context, raft: TrackerRaft, signal: AbortSignal): P
 
 async function locks(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
   const { path } = readQuery(c, maybePathQuery);
-  const { index, value } = await readState(raft, signal, (queries) => seenBy(c, queries).locks(path));
+  const { index, value } = await readState(raft, signal, (queries) => queriesForCaller(c, queries).locks(path));
   return answerJson(c, { index, locks: value } satisfies LocksAnswer);
 }
 

@@ -4,9 +4,9 @@ import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';
 import type { ManifestAnswer, NodeAnswer } from '../../../protocol/namespace-api.ts';
 import { readsRequest, type SharedRead } from '../../../protocol/shared-api.ts';
-import type { Look } from '../../../storage/meta/core/leases/tree-reach.ts';
+import type { PathLookup } from '../../../storage/meta/core/leases/tree-reach.ts';
 import { answer, frameOf, jsonAnswer, mount, readJson } from '../../http/exchange.ts';
-import { seenBy } from '../access/desk.ts';
+import { queriesForCaller } from '../access/desk.ts';
 import { resultOf } from '../shared-result.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
@@ -17,14 +17,14 @@ export function mountReadsApi(app: Hono, { recalls }: { readonly recalls: Pick<T
     const readAll = recalls.beginReads(holderOf(c), signal);
     const { reads } = await readJson(c, readsRequest, limits.jsonBodyBytesMax, signal);
     const { isMediated = false } = frameOf(c).caller;
-    const response = await readAll(async ({ index }, isFree, queries) => {
-      const seen = seenBy(c, queries);
+    const response = await readAll(async ({ index }, isUnleased, queries) => {
+      const userQueries = queriesForCaller(c, queries);
       const find = async (read: SharedRead): Promise<NodeAnswer | ManifestAnswer | undefined> => {
         const { path } = read;
-        if (!isFree(() => lookOf(read))) return undefined;
-        if (read.route === 'node') return { index, node: await seen.stat(path, read.follow) };
+        if (!isUnleased(() => lookupOf(read))) return undefined;
+        if (read.route === 'node') return { index, node: await userQueries.stat(path, read.follow) };
         const target = { kind: 'path', path, ...(read.follow && { follow: read.follow }) } as const;
-        const file = await seen.manifest(target, { fromPage: 0, pages: 1 });
+        const file = await userQueries.manifest(target, { fromPage: 0, pages: 1 });
         if (file.body.kind === 'bundled' && file.bundles === 'hidden' && !isMediated) return undefined;
         return { index, node: file.node, content: toWireContent(file, 0) };
       };
@@ -34,6 +34,6 @@ export function mountReadsApi(app: Hono, { recalls }: { readonly recalls: Pick<T
   });
 }
 
-function lookOf({ path, follow = 'final-symlink' }: SharedRead): Look {
+function lookupOf({ path, follow = 'final-symlink' }: SharedRead): PathLookup {
   return { path, follow, extent: 'itself' };
 }

@@ -11,8 +11,8 @@ import { mustLead } from '../must-lead.ts';
 import type { Roster } from '../roster.ts';
 import { SeederChanges, type SeederChangesDeps } from '../seeder-changes.ts';
 import { readState } from '../tracker-raft.ts';
-import { mustBe } from '../../http/gate.ts';
-import { noteDeed } from '../access/desk.ts';
+import { requireParty } from '../../http/gate.ts';
+import { auditCommand } from '../access/desk.ts';
 
 export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps & { readonly clock: Clock }): void {
   const changes = new SeederChanges(deps);
@@ -28,10 +28,10 @@ export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps & { reado
     const request = await readJson(c, seederChangeRequest, limits.jsonBodyBytesMax, signal);
     const { caller, gate } = frameOf(c);
     const { kind, seeder, ...how } = request.change;
-    if (kind === 'remove') mustBe('root', caller, gate);
+    if (kind === 'remove') requireParty('root', caller, gate);
     if (request.mode === 'run' && caller.by !== undefined) {
       const { value: known } = await readState(deps.raft, signal, (queries) => queries.seeder(seeder));
-      await noteDeed(c, deps, ['seeder', kind, known?.name ?? `#${seeder}`, ...Object.values(how)].join(' '), signal);
+      await auditCommand(c, deps, ['seeder', kind, known?.name ?? `#${seeder}`, ...Object.values(how)].join(' '), signal);
     }
     return answerJson(c, await changes.run(request, signal, caller.user));
   });

@@ -15,7 +15,7 @@ import type { Roster } from '../roster.ts';
 import { refuseEmptied, refuseSecond } from '../seeder-refusals.ts';
 import type { StrayWatch } from '../stray-watch.ts';
 import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
-import { mustSpeakFor } from '../access/desk.ts';
+import { mustMatchSeeder } from '../access/desk.ts';
 
 export interface SeederApiDeps {
   readonly raft: TrackerRaft;
@@ -34,7 +34,7 @@ export function mountSeederApi(app: Hono, deps: SeederApiDeps): void {
 
 async function register(c: Context, deps: SeederApiDeps, signal: AbortSignal): Promise<Response> {
   const request = await readJson(c, registerRequest, limits.jsonBodyBytesMax, signal);
-  mustSpeakFor(c, request);
+  mustMatchSeeder(c, request);
   deps.roster.enter(mustLead(deps.raft));
   const known = await readLocal(deps.raft, (queries) => queries.seeders());
   const namesake = known.find((seeder) => seeder.name === request.name && seeder.state !== 'removed');
@@ -107,7 +107,7 @@ export async function mustBeKnown(c: Context, raft: TrackerRaft, id: SeederId, i
   const known = await readLocal(raft, (queries) => queries.seeder(id));
   if (known === undefined) throw new OffshoreError('not-found', { seeder: id });
   if (known.incarnation !== incarnation) throw new OffshoreError('wiped-seeder', { name: known.name });
-  mustSpeakFor(c, known);
+  mustMatchSeeder(c, known);
   if (known.state === 'removed') throw new OffshoreError('member-removed', { name: known.name });
   return known;
 }

@@ -11,9 +11,9 @@ import { readSettings } from '../read-settings.ts';
 import { describeSetting, describeSettings, parseSetting } from '../setting-text.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
-import { mustBe } from '../../http/gate.ts';
+import { requireParty } from '../../http/gate.ts';
 import { describeTransport, parseTransport, transportName } from '../access/chunk-transport.ts';
-import { change as changeAccess, noteDeed } from '../access/desk.ts';
+import { proposeAccessChange as changeAccess, auditCommand } from '../access/desk.ts';
 import { lossBySettings } from '../../../storage/meta/history/loss.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 
@@ -33,7 +33,7 @@ async function change(c: Context, deps: LevelDeps, signal: AbortSignal): Promise
   const { name, value, mode } = await readJson(c, settingChangeRequest, limits.jsonBodyBytesMax, signal);
   const { caller, gate } = frameOf(c);
   const isGateway = caller.peer?.role === 'gateway' && name === 'gateway';
-  if (!isGateway) mustBe(rootsSettings.has(name.replace(/-ms$/, '')) ? 'root' : 'operator', caller, gate);
+  if (!isGateway) requireParty(rootsSettings.has(name.replace(/-ms$/, '')) ? 'root' : 'operator', caller, gate);
   if (name === transportName) return answerJson(c, await changeTransport(c, { value, mode }, deps, signal));
   if (name === levelName) return answerJson(c, await changeLevel({ value, mode }, deps, signal));
   const setting = parseSetting(name, value);
@@ -45,7 +45,7 @@ async function change(c: Context, deps: LevelDeps, signal: AbortSignal): Promise
   const before = describeSetting(settings, setting.name);
   // A gateway says where links lead only while no other does.
   if (isGateway && gate.isClosed() && before.value !== before.usual) return answerJson(c, { before, after: before } satisfies SettingChangeAnswer);
-  if (mode === 'run') await noteDeed(c, deps, `config set ${name} ${value}`, signal);
+  if (mode === 'run') await auditCommand(c, deps, `config set ${name} ${value}`, signal);
   if (mode === 'run') await deps.proposer.one({ kind: 'set-config', setting }, signal, 'frees');
   const after = withSetting(settings, setting.name, setting.value);
   const expires = mode === 'plan' ? await readLocal(deps.raft, (queries) => queries.pinned((view) => lossBySettings(view, after))) : undefined;

@@ -9,7 +9,7 @@ import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
 import { encodeJson } from '../../../protocol/json-body.ts';
 import { makeShareAnswer } from '../../../protocol/share-api.ts';
-import { fits } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/fits.ts';
 import { clusterId } from '../../../../test/meta/state-world.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
@@ -29,7 +29,7 @@ async function desk(level?: number) {
     secrets.push(String(secrets.length + 1).repeat(64).slice(0, 64));
     return secrets.at(-1) ?? '';
   };
-  const gate = new TrackerGate({ raft: world.raft, list: undefined, s3Secrets: { keyOf: () => undefined }, clock: world.clock, used: () => undefined });
+  const gate = new TrackerGate({ raft: world.raft, list: undefined, s3Secrets: { keyOf: () => undefined }, clock: world.clock, onUse: () => undefined });
   mountShareApi(app, { gate, raft: world.raft, proposer: world.proposer, clock: world.clock, drawSecret });
   network.connect('http://t1', app);
   const texts: string[] = [];
@@ -41,7 +41,7 @@ async function desk(level?: number) {
   };
   const make = async (): Promise<string> => {
     const made = await post('/v1/shares', { share, lastsMs: hour });
-    return fits(made, makeShareAnswer) ? made.token : String(made);
+    return matchesSchema(made, makeShareAnswer) ? made.token : String(made);
   };
   const keys = (): number => world.entries.flatMap(({ commands }) => commands).filter(({ kind }) => kind === 'renew-share-key').length;
   return { world, post, make, keys, open: (token: string) => post('/v1/shares/open', { token }), secrets, texts };
@@ -80,7 +80,7 @@ test('no answer has the key, and where links lead is a setting', async () => {
   assert.not(texts.some((text) => secrets.some((secret) => text.includes(secret))));
   await world.proposer.one({ kind: 'set-config', setting: { name: 'gateway', value: 'https://files.example.org' } }, never);
   const made = await post('/v1/shares', { share, lastsMs: hour });
-  assert.is(fits(made, makeShareAnswer) && made.gateway, 'https://files.example.org');
+  assert.is(matchesSchema(made, makeShareAnswer) && made.gateway, 'https://files.example.org');
   for (const bad of [{ share, lastsMs: 31 * 24 * hour }, { share: { kind: 'rule', path: '/' }, lastsMs: 1 }, {}]) assert.is(await post('/v1/shares', bad), 'bad-request');
 });
 
@@ -89,7 +89,7 @@ for (const level of [4, 5]) {
     const { post, open, world } = await desk(level);
     await world.state.mkdir('/d');
     const made = await post('/v1/shares', { share: { kind: 'read', path: '/d' }, lastsMs: hour });
-    const token = fits(made, makeShareAnswer) ? made.token : '';
+    const token = matchesSchema(made, makeShareAnswer) ? made.token : '';
     await world.state.must({ kind: 'rename', from: '/d', to: '/old', replace: 'never' });
     await world.state.must({ kind: 'symlink', path: '/d', target: '/' });
     assert.is(await open(token), 'not-found');

@@ -5,13 +5,13 @@ import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { later, type Moment } from '../../../model/access.ts';
-import { isAlmighty } from '../../../model/permission.ts';
+import { timeAfter, type LeaderTime } from '../../../model/access.ts';
+import { isUnrestrictedRoot } from '../../../model/permission.ts';
 import type { Share } from '../../../model/share.ts';
 import { type LinksAnswer, linksQuery, removeLinkRequest } from '../../../protocol/access-api.ts';
 import { type MakeShareAnswer, makeShareRequest, type OpenShareAnswer, openShareRequest } from '../../../protocol/share-api.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
-import { drawLinkToken, parseLinkToken } from '../../../security/link-token.ts';
+import { generateLinkToken, parseLinkToken } from '../../../security/link-token.ts';
 import { linkPage } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
 import { type BoundLink, boundScope, targetOf } from '../../../storage/meta/core/access/link-target.ts';
@@ -21,14 +21,14 @@ import { noGateway } from '../../../storage/meta/core/settings.ts';
 import type { ShareKey } from '../../../storage/meta/core/shares.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
-import { change, type DeskDeps, nowOf, readRows } from '../access/desk.ts';
+import { proposeAccessChange, type AccessRouteDeps, nowOf, readRows } from '../access/desk.ts';
 import type { TrackerGate } from '../access/tracker-gate.ts';
 import { mustLead } from '../must-lead.ts';
 import { readSettings } from '../read-settings.ts';
 import { type Binding, isSignedToken, readToken, toToken } from '../share-token.ts';
 import { readState } from '../tracker-raft.ts';
 
-export interface ShareApiDeps extends DeskDeps {
+export interface ShareApiDeps extends AccessRouteDeps {
   readonly gate: Pick<TrackerGate, 'isClosed' | 'fact' | 'mustLink'>;
   /** 64 hex digits that nobody can guess. */
   readonly drawSecret: () => string;
@@ -39,7 +39,7 @@ export function mountShareApi(app: Hono, deps: ShareApiDeps): void {
   mount(app, 'openShare', (c, signal) => open(c, deps, signal));
   mount(app, 'links', (c, signal) => list(c, deps, signal));
   mount(app, 'removeLink', async (c, signal) => {
-    await change(c, deps, { kind: 'remove-link', ...(await readJson(c, removeLinkRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    await proposeAccessChange(c, deps, { kind: 'remove-link', ...(await readJson(c, removeLinkRequest, limits.jsonBodyBytesMax, signal)) }, signal);
     return answerJson(c, {});
   });
   mount(app, 'revokeShares', async (c, signal) => {
@@ -47,7 +47,7 @@ export function mountShareApi(app: Hono, deps: ShareApiDeps): void {
     const key = await readKey(deps, signal);
     // Without a key there is no signed link.
     if (key !== undefined) await renewKey(key.number, deps, signal);
-    if (deps.gate.fact() !== undefined) await change(c, deps, { kind: 'end-links' }, signal);
+    if (deps.gate.fact() !== undefined) await proposeAccessChange(c, deps, { kind: 'end-links' }, signal);
     return answerJson(c, {});
   });
 }
@@ -55,7 +55,7 @@ export function mountShareApi(app: Hono, deps: ShareApiDeps): void {
 async function make(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promise<Response> {
   const { share, lastsMs } = await readJson(c, makeShareRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
-  const ends = later(nowOf(deps), lastsMs);
+  const ends = timeAfter(nowOf(deps), lastsMs);
   const link = deps.gate.isClosed() ? await addRow(c, { share, ends }, deps, signal) : { token: toToken(share, ends, await mustHaveKey(deps, signal), await bindingOf(share, deps, signal)) };
   const { settings: { gateway } } = await readSettings(deps.raft, signal);
   return answerJson(c, { ...link, endsMs: ends.wallMs, ...(gateway === noGateway ? {} : { gateway }) } satisfies MakeShareAnswer);
@@ -69,13 +69,13 @@ function bindingOf(share: Share, deps: ShareApiDeps, signal: AbortSignal): Promi
   });
 }
 
-async function addRow(c: Context, link: { readonly share: Share; readonly ends: Moment }, deps: ShareApiDeps, signal: AbortSignal): Promise<{ readonly token: string; readonly id: string }> {
+async function addRow(c: Context, link: { readonly share: Share; readonly ends: LeaderTime }, deps: ShareApiDeps, signal: AbortSignal): Promise<{ readonly token: string; readonly id: string }> {
   const { actor } = frameOf(c).caller;
   // Apply checks this too, but only from format level 5 on.
   if (actor !== undefined) await readRows(deps, signal, (view) => mustTarget(view, actor, link.share));
-  const token = drawLinkToken();
+  const token = generateLinkToken();
   const { id, secret } = mustExist(parseLinkToken(token), 'a token that was drawn can be read');
-  await change(c, deps, { kind: 'add-link', id, hash: hashOfSecret(secret), ...link }, signal);
+  await proposeAccessChange(c, deps, { kind: 'add-link', id, hash: hashOfSecret(secret), ...link }, signal);
   return { token, id };
 }
 
@@ -109,7 +109,7 @@ async function list(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promis
   const { after } = readQuery(c, linksQuery);
   const { actor, by } = frameOf(c).caller;
   const { links, ...next } = await readRows(deps, signal, (view) => linkPage(view, after, nowOf(deps)));
-  const seen = links.filter(({ state, row }) => state === 'live' && (actor === undefined || isAlmighty(actor) || (row.user === actor.name && (actor.scopes.length === 0 || row.key === by?.id))));
+  const seen = links.filter(({ state, row }) => state === 'live' && (actor === undefined || isUnrestrictedRoot(actor) || (row.user === actor.name && (actor.scopes.length === 0 || row.key === by?.id))));
   const shown = seen.map(({ id, row: { user, share: { kind, path }, madeMs, ends, usedMs } }) => ({ id, user, kind, path, madeMs, endsMs: ends.wallMs, ...(usedMs === undefined ? {} : { usedMs }) }));
   return answerJson(c, { links: shown, ...next } satisfies LinksAnswer);
 }

@@ -13,7 +13,7 @@ import type { TrackerSelf } from '../../../protocol/membership-api.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import type { Answer, Message, Send } from '../../../protocol/send.ts';
 import { type ClusterStatus, clusterStatus } from '../../../protocol/status-api.ts';
-import { fits } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/fits.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { clusterId, incarnationOf } from '../../../../test/meta/state-world.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
@@ -49,7 +49,7 @@ async function deskOf(): Promise<Desk> {
       const answer = await desk.send('GET', '/v1/status');
       assert.is(answer.status, 200);
       const value: unknown = JSON.parse(decodeUtf8(concatBytes(answer.body)) ?? '');
-      if (!fits(value, clusterStatus)) throw new Error('not a status');
+      if (!matchesSchema(value, clusterStatus)) throw new Error('not a status');
       return value;
     },
   };

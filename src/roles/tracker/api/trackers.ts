@@ -14,15 +14,15 @@ import { answerJson, mount, readJson } from '../../http/exchange.ts';
 import { TrackerChanges } from '../tracker-changes.ts';
 import { trackerSelf, type TrackerViewDeps } from '../tracker-view.ts';
 import type { ChangeAnswer, ChangeRequest } from '../../../protocol/membership-api.ts';
-import type { SecretFolder } from '../../access/secret-folder.ts';
-import type { Custodian } from '../access/custodian.ts';
-import { change, noteDeed } from '../access/desk.ts';
+import type { SecretStore } from '../../access/secret-folder.ts';
+import type { SecretManager } from '../access/custodian.ts';
+import { proposeAccessChange, auditCommand } from '../access/desk.ts';
 import type { Proposer } from '../proposer.ts';
 
 export interface TrackerApiDeps extends TrackerViewDeps {
   readonly proposer: Pick<Proposer, 'one'>;
-  readonly custodian: Pick<Custodian, 'tidy' | 'hasBegun' | 'secretFile'>;
-  readonly secrets: Pick<SecretFolder, 'newest'> | undefined;
+  readonly custodian: Pick<SecretManager, 'reconcile' | 'isInitialized' | 'secretFile'>;
+  readonly secrets: Pick<SecretStore, 'newest'> | undefined;
 }
 
 export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
@@ -36,11 +36,11 @@ export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
   });
   mount(app, 'changeTrackers', async (c, signal) => {
     const request = await readJson(c, changeRequest, limits.jsonBodyBytesMax, signal);
-    return answerJson(c, await (request.mode === 'run' && deps.custodian.hasBegun() ? changeWithKeys(c, { request, changes }, deps, signal) : changes.run(request, signal)));
+    return answerJson(c, await (request.mode === 'run' && deps.custodian.isInitialized() ? changeWithKeys(c, { request, changes }, deps, signal) : changes.run(request, signal)));
   });
   mount(app, 'transferLeader', async (c, signal) => {
     const request = await readJson(c, transferRequest, limits.jsonBodyBytesMax, signal);
-    await noteDeed(c, deps, 'tracker transfer', signal);
+    await auditCommand(c, deps, 'tracker transfer', signal);
     return answerJson(c, await changes.transfer(request, signal));
   });
   mount(app, 'compactLogs', (c, signal) => compact(c, deps, signal));
@@ -51,11 +51,11 @@ async function changeWithKeys(c: Context, { request, changes }: { readonly reque
   const wanted = request.change;
   const goes = deps.raft.status().members.find(({ id }) => id === (wanted.kind === 'remove' ? wanted.id : wanted.kind === 'replace' ? wanted.old : undefined));
   const name = wanted.kind === 'remove' ? goes?.name : wanted.name;
-  if (name !== undefined) await noteDeed(c, deps, `tracker ${wanted.kind} ${name}${request.disk === undefined ? '' : ' --erased'}`, signal);
-  if (goes !== undefined) await change(c, deps, { kind: 'mark-tracker', incarnation: goes.incarnation, state: request.disk ?? 'seated' }, signal);
+  if (name !== undefined) await auditCommand(c, deps, `tracker ${wanted.kind} ${name}${request.disk === undefined ? '' : ' --erased'}`, signal);
+  if (goes !== undefined) await proposeAccessChange(c, deps, { kind: 'mark-tracker', incarnation: goes.incarnation, state: request.disk ?? 'seated' }, signal);
   const answer = await changes.run(request, signal);
   // The leader's duty goes on where this fails.
-  await deps.custodian.tidy(signal).catch((error: unknown) => (isOffshoreError(error) ? undefined : Promise.reject(error)));
+  await deps.custodian.reconcile(signal).catch((error: unknown) => (isOffshoreError(error) ? undefined : Promise.reject(error)));
   return answer;
 }
 

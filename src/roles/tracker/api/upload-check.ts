@@ -14,7 +14,7 @@ import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { tightestQuota } from '../../../storage/meta/query-upload.ts';
 import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
-import { uploadRoom } from '../core/upload-room.ts';
+import { uploadCapacity } from '../core/upload-room.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Roster } from '../roster.ts';
 import type { TrackerRaft } from '../tracker-raft.ts';
@@ -37,25 +37,25 @@ export function mountUploadCheckApi(app: Hono, { raft, recalls, roster }: Upload
     const batch = { user: caller.user ?? anyone, operations, ...(caller.by === undefined ? {} : { by: caller.by }) };
     const reach = { looks: [{ path: target.path, follow: 'final-symlink', extent: 'itself' }] } as const;
     const { value } = await recalls.read({ holder: holderOf(c), reach }, signal, async (queries) => {
-      const verdict = await queries.pinned(async (view, rehearse) => {
-        const [outcome] = await rehearse(batch, Math.max(0, Math.floor(wallMs())) as WallMillis);
+      const result = await queries.pinned(async (view, dryRun) => {
+        const [outcome] = await dryRun(batch, Math.max(0, Math.floor(wallMs())) as WallMillis);
         if (outcome === undefined) throw new OffshoreError('permission-denied', { path: target.path });
         const quota = outcome.ok ? tightestQuota(view, target.path) : undefined;
         return { outcome, ...(quota === undefined ? {} : { quota }) };
       });
-      const roomBytes = await roomFor(storageClass, queries, roster);
-      return { ...verdict, ...(roomBytes === undefined ? {} : { roomBytes }) };
+      const roomBytes = await capacityFor(storageClass, queries, roster);
+      return { ...result, ...(roomBytes === undefined ? {} : { roomBytes }) };
     });
     return answerJson(c, value satisfies CheckUploadAnswer);
   });
 }
 
-async function roomFor(className: string, queries: MetaQueries, roster: Roster): Promise<number | undefined> {
+async function capacityFor(className: string, queries: MetaQueries, roster: Roster): Promise<number | undefined> {
   const storageClass = parseStorageClass(className);
   const seeders = (await queries.seeders()).filter(({ state }) => state !== 'removed');
   // A seeder that is down may return before the upload finishes, and one that has never reported may have any amount of
   // free space.
   const spaces = seeders.flatMap(({ id }) => roster.space(id) ?? []);
   if (storageClass === undefined || spaces.length === 0 || spaces.length < seeders.length) return undefined;
-  return uploadRoom(spaces, storageClass, (await queries.totals()).tree.bytes);
+  return uploadCapacity(spaces, storageClass, (await queries.totals()).tree.bytes);
 }

@@ -10,11 +10,11 @@ import { limits } from '../../../base/limits.ts';
 import { type WatchAnswer, watchQuery } from '../../../protocol/watch-api.ts';
 import type { ChangesPage } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
-import { isAppliedBefore } from '../applied-before.ts';
+import { waitForEntry } from '../applied-before.ts';
 import { RequestSlots } from '../shares/request-slots.ts';
 import { metaMachine, readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
 import { holderOf } from './holder.ts';
-import { seenBy } from '../access/desk.ts';
+import { queriesForCaller } from '../access/desk.ts';
 
 export interface WatchApiDeps {
   readonly raft: TrackerRaft;
@@ -36,18 +36,18 @@ export function mountWatchApi(app: Hono, deps: WatchApiDeps): void {
 /** Without `after` the present index, at once: where a watch begins. */
 async function news(c: Context, { path, scope, after, leftOut }: Watch, { raft, clock }: WatchApiDeps, signal: AbortSignal): Promise<WatchAnswer> {
   if (after === undefined) return { index: (await readState(raft, signal, (queries) => queries.index())).index, changes: [] };
-  const look = (from: LogIndex): Promise<ChangesPage> => readLocal(raft, (queries) => seenBy(c, queries).watched({ after: from, path, scope }));
+  const look = (from: LogIndex): Promise<ChangesPage> => readLocal(raft, (queries) => queriesForCaller(c, queries).watched({ after: from, path, scope }));
   let from = after;
   let lookedMs = clock.monotonicMs();
   const endMs = lookedMs + limits.watchMs;
   // A request comes right after the answer to the one before: changes that follow each other quickly travel together, a single one at once.
-  while (await isAppliedBefore(endMs, from, { raft, clock }, signal)) {
+  while (await waitForEntry(endMs, from, { raft, clock }, signal)) {
     // A watch that is far behind has a full page to read anyway.
     if (raft.status().applied - from < limits.listPageMax) await sleep(Math.max(0, lookedMs + limits.watchCollectMs - clock.monotonicMs()), clock, signal);
     lookedMs = clock.monotonicMs();
     const machine = metaMachine(raft);
-    from = machine.holderEntries.lastInRow(undefined, from);
-    const behindOwn = machine.holderEntries.lastInRow(leftOut, from);
+    from = machine.holderEntries.lastConsecutive(undefined, from);
+    const behindOwn = machine.holderEntries.lastConsecutive(leftOut, from);
     // A query would make the tracker write its state.
     const page = behindOwn >= machine.progress().index ? { index: behindOwn, changes: [] } : await look(behindOwn);
     // The holder may be waiting to hear that nothing came between its own changes.

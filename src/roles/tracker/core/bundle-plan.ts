@@ -2,7 +2,7 @@
 
 import { mustExist } from '../../../base/assert.ts';
 import { limits } from '../../../base/limits.ts';
-import type { ChunkPart, PartedChunk } from '../../../model/chunk-parts.ts';
+import type { ChunkPart, ChunkWithParts } from '../../../model/chunk-parts.ts';
 import type { BundleChunk } from '../../../model/operation.ts';
 
 /** A file, and the chunk that it is a part of. */
@@ -11,42 +11,42 @@ export interface FileInChunk extends ChunkPart {
 }
 
 export interface BundlePlan<File> {
-  readonly chunks: readonly PartedChunk[];
+  readonly chunks: readonly ChunkWithParts[];
   readonly files: readonly { readonly file: File; readonly offset: number }[];
   readonly bytes: number;
 }
 
 /** Takes as many files as fit, in order. Files that share a range also share one in the new bundle. */
-export function planBundle<File extends FileInChunk>(all: readonly File[]): BundlePlan<File> {
+export function planBundle<File extends FileInChunk>(candidates: readonly File[]): BundlePlan<File> {
   const chunks = new Map<string, { readonly chunk: BundleChunk; readonly parts: Map<string, ChunkPart> }>();
-  const taken: File[] = [];
+  const selected: File[] = [];
   let bytes = 0;
-  for (const file of all) {
+  for (const file of candidates) {
     const source = chunks.get(file.chunk.chunk) ?? { chunk: file.chunk, parts: new Map<string, ChunkPart>() };
-    const isNew = !source.parts.has(nameOf(file));
-    if (taken.length >= limits.bundleFilesMax || (isNew && bytes + file.bytes > limits.bundleBytesMax)) break;
+    const isNew = !source.parts.has(rangeKey(file));
+    if (selected.length >= limits.bundleFilesMax || (isNew && bytes + file.bytes > limits.bundleBytesMax)) break;
     if (isNew) bytes += file.bytes;
-    source.parts.set(nameOf(file), { offset: file.offset, bytes: file.bytes });
+    source.parts.set(rangeKey(file), { offset: file.offset, bytes: file.bytes });
     chunks.set(file.chunk.chunk, source);
-    taken.push(file);
+    selected.push(file);
   }
-  const parted = [...chunks.values()].map(({ chunk, parts }) => ({
+  const sources = [...chunks.values()].map(({ chunk, parts }) => ({
     ...chunk,
     parts: [...parts.values()].sort((left, right) => left.offset - right.offset),
   }));
   const offsets = new Map<string, number>();
   let end = 0;
-  for (const { chunk, parts } of parted) {
+  for (const { chunk, parts } of sources) {
     for (const part of parts) {
-      offsets.set(`${chunk} ${nameOf(part)}`, end);
+      offsets.set(`${chunk} ${rangeKey(part)}`, end);
       end += part.bytes;
     }
   }
   const offsetOf = (file: File): number =>
-    mustExist(offsets.get(`${file.chunk.chunk} ${nameOf(file)}`), 'every file that was taken has a part');
-  return { bytes, chunks: parted, files: taken.map((file) => ({ file, offset: offsetOf(file) })) };
+    mustExist(offsets.get(`${file.chunk.chunk} ${rangeKey(file)}`), 'every file that was taken has a part');
+  return { bytes, chunks: sources, files: selected.map((file) => ({ file, offset: offsetOf(file) })) };
 }
 
-function nameOf({ offset, bytes }: ChunkPart): string {
+function rangeKey({ offset, bytes }: ChunkPart): string {
   return `${offset} ${bytes}`;
 }

@@ -3,7 +3,7 @@
 
 import { limits } from '../../../base/limits.ts';
 
-export interface SeederRoom {
+export interface SeederCapacity {
   readonly totalBytes: number;
   readonly freeBytes: number;
 }
@@ -12,12 +12,12 @@ export interface SeederRoom {
  * The bytes to free across all seeders. Zero while only one of several is low: the others take its chunks, and moving
  * chunks is cheaper than discarding history.
  */
-export function roomNeeded(seeders: readonly SeederRoom[]): number {
-  const short = seeders.filter((seeder) => seeder.freeBytes < floorOf(seeder));
-  if (short.length === 0 || short.length < Math.min(2, seeders.length)) return 0;
-  return short.reduce((sum, seeder) => sum + 1.5 * floorOf(seeder) - seeder.freeBytes, 0);
+export function bytesToReclaim(seeders: readonly SeederCapacity[]): number {
+  const lowSeeders = seeders.filter((seeder) => seeder.freeBytes < lowSpaceThreshold(seeder));
+  if (lowSeeders.length === 0 || lowSeeders.length < Math.min(2, seeders.length)) return 0;
+  return lowSeeders.reduce((sum, seeder) => sum + 1.5 * lowSpaceThreshold(seeder) - seeder.freeBytes, 0);
 }
 
-function floorOf({ totalBytes }: SeederRoom): number {
+function lowSpaceThreshold({ totalBytes }: SeederCapacity): number {
   return Math.min(limits.roomBytesMin, totalBytes * limits.roomShareMin);
 }

@@ -12,16 +12,20 @@ export interface SeederBytes {
 }
 
 /**
- * `presentBytes` is the total size of all current files. Everything else on the seeders is assumed to be discardable.
+ * `currentFileBytes` is the total size of all current files. Everything else on the seeders is assumed to be discardable.
  */
-export function uploadRoom(seeders: readonly SeederBytes[], storageClass: StorageClass, presentBytes: number): number {
+export function uploadCapacity(
+  seeders: readonly SeederBytes[],
+  storageClass: StorageClass,
+  currentFileBytes: number,
+): number {
   const data = storageClass.kind === 'ec' ? storageClass.data : 1;
   const cost = Math.min(widthOf(storageClass), seeders.length) / data;
   const free = seeders.map(({ freeBytes, deadBytes = 0 }) => freeBytes + deadBytes).sort((left, right) => right - left);
   // A write also succeeds when only the emptiest seeders take it.
   const needed = minDurable(storageClass, { bytes: limits.chunkBytesMax, seedersInList: seeders.length });
   const freeBytes = Math.max(sum(free) / cost, (free[needed - 1] ?? 0) * data);
-  const historyBytes = Math.max(0, sum(seeders.map(({ chunkBytes }) => chunkBytes)) / cost - presentBytes);
+  const historyBytes = Math.max(0, sum(seeders.map(({ chunkBytes }) => chunkBytes)) / cost - currentFileBytes);
   return Math.floor(freeBytes + historyBytes);
 }
 

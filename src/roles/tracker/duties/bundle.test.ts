@@ -28,7 +28,7 @@ import type { BundleRequest } from '../../../protocol/seeder-api.ts';
 import type { Send } from '../../../protocol/send.ts';
 import { Bundler } from './bundle.ts';
 import { Collector } from './collect.ts';
-import type { RoomStanding } from './make-room.ts';
+import type { SpacePressure } from './make-room.ts';
 
 interface Fixture {
   readonly world: TrackerWorld;
@@ -37,11 +37,11 @@ interface Fixture {
   /** Chunks that no seeder has any more. */
   readonly lost: Set<string>;
   /** The free space status of the seeders. */
-  readonly room: { standing: RoomStanding };
+  readonly reclaimer: { pressure: SpacePressure };
   /** The first code, if any, fails every request to store a chunk on all its seeders. */
   readonly problems: ErrorCodeName[];
   round(): Promise<void>;
-  placeOf(path: string): Promise<string>;
+  locationOf(path: string): Promise<string>;
 }
 
 async function setUp(): Promise<Fixture> {
@@ -61,13 +61,13 @@ async function setUp(): Promise<Fixture> {
     const bytes = request.chunks.flatMap(({ parts }) => parts).reduce((sum, part) => sum + part.bytes, 0);
     return { status: 201, headers: {}, body: [encodeJson({ chunk: chunkNamed(text), bytes })] };
   };
-  const room: { standing: RoomStanding } = { standing: 'ample' };
-  const duty = new Bundler({ ...world, send, log: silentLog, room });
+  const reclaimer: { pressure: SpacePressure } = { pressure: 'ample' };
+  const duty = new Bundler({ ...world, send, log: silentLog, reclaimer });
   const collector = new Collector({ ...world, log: silentLog });
   return {
     world,
     duty,
-    room,
+    reclaimer,
     requests,
     lost,
     problems,
@@ -75,7 +75,7 @@ async function setUp(): Promise<Fixture> {
       await drive(collector.round(world.mustLead(), never), world.clock);
       await drive(duty.round(world.mustLead(), never), world.clock);
     },
-    placeOf: async (path) => {
+    locationOf: async (path) => {
       const { body } = await world.state.machine.queries.manifest({ kind: 'path', path }, { fromPage: 0, pages: 1 });
       return body.kind === 'bundled' ? body.bundle.chunk : body.kind;
     },
@@ -93,7 +93,7 @@ async function remove(world: TrackerWorld, ...paths: readonly string[]): Promise
 }
 
 test('permanently deleting a file rewrites its bundle, however full it is, and no other bundle', async () => {
-  const { world, requests, round, placeOf } = await setUp();
+  const { world, requests, round, locationOf } = await setUp();
   for (const bundle of ['a', 'b']) await publish(world, bundle);
   await remove(world, '/a0');
   await world.state.command({ kind: 'collect-now', what: 'history' });
@@ -105,8 +105,8 @@ test('permanently deleting a file rewrites its bundle, however full it is, and n
     requests.map(({ chunks }) => chunks.map(({ chunk, parts }) => [chunk, parts.length])),
     [[[chunkNamed('a'), 9]]],
   );
-  assert.is.not(await placeOf('/a5'), chunkNamed('a'));
-  assert.is(await placeOf('/b5'), chunkNamed('b'));
+  assert.is.not(await locationOf('/a5'), chunkNamed('a'));
+  assert.is(await locationOf('/b5'), chunkNamed('b'));
   const [verdict] = await world.state.machine.queries.verdicts(copies3, [chunkNamed('a')]);
   assert.is(verdict?.kind, 'condemned');
   assert.not.ok((await world.state.machine.queries.collection()).due.chunks);
@@ -114,15 +114,15 @@ test('permanently deleting a file rewrites its bundle, however full it is, and n
 });
 
 test('when disks are full and history is already pruned, a bundle with little garbage is also rewritten', async () => {
-  const { world, room, requests, round } = await setUp();
+  const { world, reclaimer, requests, round } = await setUp();
   await publish(world, 'a');
   await remove(world, '/a3', '/a7');
   await world.clock.advance(limits.historyAgeMsDefault);
   await round();
-  await world.clock.advance(limits.bundleSearchRestMs);
+  await world.clock.advance(limits.bundleSearchPauseMs);
   await round();
   assert.is(requests.length, 0);
-  room.standing = 'history-gone';
+  reclaimer.pressure = 'history-gone';
   await round();
   assert.equal(
     requests.map(({ chunks }) => chunks.map(({ parts }) => parts.length)),
@@ -131,21 +131,21 @@ test('when disks are full and history is already pruned, a bundle with little ga
 });
 
 test('half-empty bundles are merged, and a fuller bundle is left alone', async () => {
-  const { world, requests, round, placeOf } = await setUp();
+  const { world, requests, round, locationOf } = await setUp();
   for (const bundle of ['a', 'b', 'c']) await publish(world, bundle);
   await remove(world, ...['a', 'b'].flatMap((bundle) => Array.from({ length: 6 }, (_, i) => `/${bundle}${i}`)), '/c0');
   await world.clock.advance(limits.historyAgeMsDefault);
   await round();
-  await world.clock.advance(limits.bundleSearchRestMs);
+  await world.clock.advance(limits.bundleSearchPauseMs);
   await round();
   assert.is(requests.length, 1);
-  assert.is(await placeOf('/a9'), await placeOf('/b9'));
-  assert.is(await placeOf('/c9'), chunkNamed('c'));
+  assert.is(await locationOf('/a9'), await locationOf('/b9'));
+  assert.is(await locationOf('/c9'), chunkNamed('c'));
   assert.equal(audit(await StateRows.of(world.state.machine)), []);
 });
 
 test('an unreadable bundle blocks neither other rewrites nor garbage collection', async () => {
-  const { world, duty, lost, round, placeOf } = await setUp();
+  const { world, duty, lost, round, locationOf } = await setUp();
   for (const bundle of ['a', 'b']) await publish(world, bundle);
   lost.add(chunkNamed('a'));
   await remove(world, '/a0', '/b0');
@@ -153,15 +153,15 @@ test('an unreadable bundle blocks neither other rewrites nor garbage collection'
   await round();
   await world.state.command({ kind: 'collect-now', what: 'chunks' });
   await round();
-  assert.is(await placeOf('/a5'), chunkNamed('a'));
-  assert.is.not(await placeOf('/b5'), chunkNamed('b'));
+  assert.is(await locationOf('/a5'), chunkNamed('a'));
+  assert.is.not(await locationOf('/b5'), chunkNamed('b'));
   const { queries } = world.state.machine;
   assert.equal([duty.stuck.size, (await queries.collection()).due.chunks], [1, true]);
   assert.not.ok((await queries.collection(undefined, duty.stuck)).due.chunks);
 });
 
 test('a full, hung or stopped seeder does not prevent the removal of a deleted file from its bundle', async () => {
-  const { world, problems, round, placeOf } = await setUp();
+  const { world, problems, round, locationOf } = await setUp();
   const codes = ['disk-full', 'timeout', 'too-few-copies'] as const;
   for (const code of codes) {
     await publish(world, code);
@@ -171,12 +171,12 @@ test('a full, hung or stopped seeder does not prevent the removal of a deleted f
     await world.state.command({ kind: 'collect-now', what: 'chunks' });
     problems.splice(0, 1, code);
     await round();
-    assert.is.not(await placeOf(`/${code}5`), chunkNamed(code), code);
+    assert.is.not(await locationOf(`/${code}5`), chunkNamed(code), code);
   }
 });
 
 test('small files that were written individually are bundled once they are old enough', async () => {
-  const { world, requests, round, placeOf } = await setUp();
+  const { world, requests, round, locationOf } = await setUp();
   for (let i = 0; i < 1100; i += 100)
     await world.state.run(
       Array.from({ length: 100 }, (_, at) => chunkedFile(`/${i + at}`, entriesOf(`${i + at}`), world.state.index)),
@@ -187,11 +187,11 @@ test('small files that were written individually are bundled once they are old e
   await world.clock.advance(limits.bundleQuietMs);
   await round();
   assert.is(requests.length, 2, 'a thousand files a bundle, and the rest of the span');
-  assert.is(await placeOf('/5'), await placeOf('/500'));
-  assert.is(await placeOf('/1090'), 'chunked', 'its neighbours may still be written');
+  assert.is(await locationOf('/5'), await locationOf('/500'));
+  assert.is(await locationOf('/1090'), 'chunked', 'its neighbours may still be written');
   await world.clock.advance(limits.bundleQuietMs);
   await round();
-  assert.is(await placeOf('/1090'), await placeOf('/1099'));
+  assert.is(await locationOf('/1090'), await locationOf('/1099'));
   assert.equal(audit(await StateRows.of(world.state.machine)), []);
 });
 

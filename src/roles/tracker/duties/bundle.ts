@@ -12,22 +12,22 @@ import { spanOf } from '../../../storage/meta/core/content/bundles.ts';
 import type { ClassPage } from '../../../storage/meta/core/records/records-content.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { filesToMerge, type SmallFile } from '../../../storage/meta/query-bundles.ts';
-import { BundleMaker, type BundleMakerDeps } from '../bundle-maker.ts';
+import { BundleBuilder, type BundleBuilderDeps } from '../bundle-maker.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { readLocal } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
-import type { RoomMaker } from './make-room.ts';
+import type { SpaceReclaimer } from './make-room.ts';
 
-export type BundlerDeps = BundleMakerDeps & {
+export type BundlerDeps = BundleBuilderDeps & {
   readonly proposer: Pick<Proposer, 'propose' | 'clusterAge'>;
   readonly log: Logger;
   readonly roster: Pick<Roster, 'isAlive' | 'space'>;
-  readonly room: Pick<RoomMaker, 'standing'>;
+  readonly reclaimer: Pick<SpaceReclaimer, 'pressure'>;
 };
 
 /** `bundles`: the bundles that contain the files; empty for files that have their own chunks. */
-interface Found {
+interface Candidates {
   readonly files: readonly SmallFile[];
   readonly bundles: readonly ClassPage[];
 }
@@ -37,29 +37,29 @@ export class Bundler implements Duty {
   readonly restMs = limits.collectRestMs;
   readonly wokenBy = ['any-entry'] as const;
   readonly #deps: BundlerDeps;
-  readonly #maker: BundleMaker;
+  readonly #builder: BundleBuilder;
   /** Where the search for sparse bundles resumes, and when the next search begins. */
-  #place: string | undefined;
-  #searchMs = 0;
+  #cursor: string | undefined;
+  #nextSearchMs = 0;
   /** The usage threshold of that search. */
-  #searchedTo: number = limits.bundleInUseMax;
+  #searchThreshold: number = limits.bundleInUseMax;
   /**
-   * The next content number at an earlier time. Spans before `#quietSpans` are old enough to merge, and spans before
+   * The next content number at an earlier time. Spans before `#idleSpans` are old enough to merge, and spans before
    * `#span` are done.
    */
-  #noted: { readonly atMs: number; readonly next: number } | undefined;
-  #quietSpans = 0;
+  #checkpoint: { readonly atMs: number; readonly next: number } | undefined;
+  #idleSpans = 0;
   /** When more spans become old enough. */
-  #quietMs = 0;
+  #nextIdleMs = 0;
   #span = 0;
   /** Drops to one after a failure, so that an unreadable bundle does not keep others from being rewritten. */
-  #joinedMax: number = limits.bundlesJoinedMax;
+  #mergeLimit: number = limits.bundlesMergedMax;
   /** Until when each failed bundle is skipped. */
   readonly #failed = new Map<PageId, number>();
 
   constructor(deps: BundlerDeps) {
     this.#deps = deps;
-    this.#maker = new BundleMaker(deps);
+    this.#builder = new BundleBuilder(deps);
   }
 
   /** Bundles that could not be read or rewritten at the last attempt. */
@@ -69,104 +69,108 @@ export class Bundler implements Duty {
 
   async round(_leadership: Leadership, signal: AbortSignal): Promise<number | undefined> {
     const { raft, clock, log } = this.#deps;
-    for (let turn = 0; turn < limits.collectTurnsMax; turn += 1) {
-      const beganMs = clock.monotonicMs();
-      const { level, found, restFactor } = await readLocal(raft, async (queries) => {
+    for (let iteration = 0; iteration < limits.collectTurnsMax; iteration += 1) {
+      const startMs = clock.monotonicMs();
+      const {
+        level,
+        found: candidates,
+        restFactor,
+      } = await readLocal(raft, async (queries) => {
         const facts = await queries.facts();
         const level = facts?.level ?? 1;
         return {
           level,
-          found: level < 2 ? undefined : await this.#find(queries, beganMs),
+          found: level < 2 ? undefined : await this.#find(queries, startMs),
           restFactor: facts?.settings.restFactor ?? limits.restFactor,
         };
       });
-      if (found === undefined) return level < 2 ? undefined : this.#nextMs();
-      const files = await this.#move(found, signal);
+      if (candidates === undefined) return level < 2 ? undefined : this.#nextMs();
+      const files = await this.#move(candidates, signal);
       if (files > 0) log.info('files.bundled', { files });
       // Recent rewrites free space as soon as seeders have deleted the old bundles.
-      else if (this.#deps.room.standing !== 'ample') return this.restMs;
-      const restMs = files === 0 ? limits.conversionRestMsMax : restFactor * (clock.monotonicMs() - beganMs);
-      await sleep(Math.min(limits.conversionRestMsMax, restMs), clock, signal);
+      else if (this.#deps.reclaimer.pressure !== 'ample') return this.restMs;
+      const pauseMs = files === 0 ? limits.conversionRestMsMax : restFactor * (clock.monotonicMs() - startMs);
+      await sleep(Math.min(limits.conversionRestMsMax, pauseMs), clock, signal);
     }
     return this.restMs;
   }
 
   /** Even without a new entry, there is work when a search is unfinished or files have been idle for long enough. */
   #nextMs(): number {
-    if (this.#deps.room.standing !== 'ample') return this.restMs;
-    if (this.#place !== undefined || this.#span < this.#quietSpans) return this.restMs;
-    return Math.max(this.restMs, Math.min(this.#searchMs, this.#quietMs) - this.#deps.clock.monotonicMs());
+    if (this.#deps.reclaimer.pressure !== 'ample') return this.restMs;
+    if (this.#cursor !== undefined || this.#span < this.#idleSpans) return this.restMs;
+    return Math.max(this.restMs, Math.min(this.#nextSearchMs, this.#nextIdleMs) - this.#deps.clock.monotonicMs());
   }
 
-  async #move(found: Found, signal: AbortSignal): Promise<number> {
+  async #move(candidates: Candidates, signal: AbortSignal): Promise<number> {
     try {
-      const { files } = await this.#maker.move(found.files, signal);
-      this.#joinedMax = limits.bundlesJoinedMax;
+      const { files } = await this.#builder.move(candidates.files, signal);
+      this.#mergeLimit = limits.bundlesMergedMax;
       return files;
     } catch (error) {
       if (!isOffshoreError(error) || error.code === 'not-leader' || error.code === 'no-leader' || signal.aborted)
         throw error;
       this.#deps.log.warn('duty.failed', { duty: this.name, ...errorFields(error) });
       // A full disk is not the fault of any bundle.
-      if (error.code === 'disk-full' && found.bundles.length > 0) return 0;
-      const [only, ...more] = found.bundles;
+      if (error.code === 'disk-full' && candidates.bundles.length > 0) return 0;
+      const [only, ...more] = candidates.bundles;
       if (only === undefined) this.#span += 1;
       else if (more.length === 0) this.#failed.set(only.page, this.#deps.clock.monotonicMs() + limits.passRestMsMax);
-      this.#joinedMax = 1;
+      this.#mergeLimit = 1;
       return 0;
     }
   }
 
-  async #find(queries: MetaQueries, nowMs: number): Promise<Found | undefined> {
+  async #find(queries: MetaQueries, nowMs: number): Promise<Candidates | undefined> {
     for (const [page, untilMs] of this.#failed) if (untilMs <= nowMs) this.#failed.delete(page);
     const bundles = await queries.bundlesDue(
-      limits.bundlesJoinedMax + this.#failed.size,
+      limits.bundlesMergedMax + this.#failed.size,
       this.#deps.proposer.clusterAge(),
     );
     return (
       (await this.#filesOf(bundles, queries)) ??
-      (await this.#findEmptying(queries, nowMs)) ??
-      this.#findLonely(queries, nowMs)
+      (await this.#findSparse(queries, nowMs)) ??
+      this.#findMergeable(queries, nowMs)
     );
   }
 
   /** The files of the first few bundles that have the same class. */
-  async #filesOf(all: readonly ClassPage[], queries: MetaQueries): Promise<Found | undefined> {
-    const well = all.filter(({ page }) => !this.#failed.has(page));
-    const bundles = well.filter(({ classCode }) => classCode === well[0]?.classCode).slice(0, this.#joinedMax);
+  async #filesOf(all: readonly ClassPage[], queries: MetaQueries): Promise<Candidates | undefined> {
+    const eligible = all.filter(({ page }) => !this.#failed.has(page));
+    const bundles = eligible.filter(({ classCode }) => classCode === eligible[0]?.classCode).slice(0, this.#mergeLimit);
     if (bundles.length === 0) return undefined;
     const files: SmallFile[] = [];
     for (const bundle of bundles) files.push(...(await queries.filesOfBundle(bundle)));
     return { files, bundles };
   }
 
-  async #findEmptying(queries: MetaQueries, nowMs: number): Promise<Found | undefined> {
-    const isRoomNeeded = this.#deps.room.standing === 'history-gone';
+  async #findSparse(queries: MetaQueries, nowMs: number): Promise<Candidates | undefined> {
+    const isSpaceNeeded = this.#deps.reclaimer.pressure === 'history-gone';
     const inUseMax = (await this.#isNearlyFull(queries))
       ? 1
-      : isRoomNeeded
+      : isSpaceNeeded
         ? limits.bundleInUseMaxWhenFull
         : limits.bundleInUseMax;
-    if (this.#searchedTo !== inUseMax) {
-      this.#searchedTo = inUseMax;
-      this.#searchMs = nowMs;
-      this.#place = undefined;
+    if (this.#searchThreshold !== inUseMax) {
+      this.#searchThreshold = inUseMax;
+      this.#nextSearchMs = nowMs;
+      this.#cursor = undefined;
     }
-    if (nowMs < this.#searchMs) return undefined;
-    const { bundles, next } = await queries.emptyingBundles(this.#place, inUseMax);
+    if (nowMs < this.#nextSearchMs) return undefined;
+    const { bundles, next } = await queries.emptyingBundles(this.#cursor, inUseMax);
     // The same page is searched again next time, because its files may not fit in one chunk.
-    const found = await this.#filesOf(bundles, queries);
-    if (found !== undefined) return found;
-    this.#place = next;
-    const restMs = isRoomNeeded ? limits.bundleSearchRestMsWhenFull : limits.bundleSearchRestMs;
-    if (next === undefined) this.#searchMs = nowMs + restMs;
+    const candidates = await this.#filesOf(bundles, queries);
+    if (candidates !== undefined) return candidates;
+    this.#cursor = next;
+    const pauseMs = isSpaceNeeded ? limits.bundleSearchPauseMsWhenFull : limits.bundleSearchPauseMs;
+    if (next === undefined) this.#nextSearchMs = nowMs + pauseMs;
     return undefined;
   }
 
   /** If so, even one removed file justifies rewriting its bundle: the alternative is to reject writes. */
   async #isNearlyFull(queries: MetaQueries): Promise<boolean> {
-    const { room, roster } = this.#deps;
-    if (room.standing !== 'history-gone') return false;
+    const { reclaimer, roster } = this.#deps;
+    if (reclaimer.pressure !== 'history-gone') return false;
     return (await queries.seeders()).some(({ id }) => {
       const space = roster.isAlive(id) ? roster.space(id) : undefined;
       return (
@@ -180,22 +184,22 @@ export class Bundler implements Duty {
    * Files that were published together have adjacent numbers and are read together. A lone small file among larger ones
    * is left as it is.
    */
-  async #findLonely(queries: MetaQueries, nowMs: number): Promise<Found | undefined> {
+  async #findMergeable(queries: MetaQueries, nowMs: number): Promise<Candidates | undefined> {
     // Capped by the grace period, so that chunks of short-lived files are not kept longer than other chunks.
-    const quietMs = Math.min(
+    const idleMs = Math.min(
       limits.bundleQuietMs,
       (await queries.facts())?.settings.collectGraceMs ?? limits.bundleQuietMs,
     );
-    if (this.#noted === undefined || nowMs - this.#noted.atMs >= quietMs) {
+    if (this.#checkpoint === undefined || nowMs - this.#checkpoint.atMs >= idleMs) {
       const next = await queries.nextContent();
-      const old = this.#noted?.next ?? 0;
+      const old = this.#checkpoint?.next ?? 0;
       if (old !== next) this.#span = Math.min(this.#span, spanOf(old));
       // The last span qualifies once it stops growing.
-      this.#quietSpans = spanOf(old) + (old === next ? 1 : 0);
-      this.#noted = { atMs: nowMs, next };
+      this.#idleSpans = spanOf(old) + (old === next ? 1 : 0);
+      this.#checkpoint = { atMs: nowMs, next };
     }
-    this.#quietMs = this.#noted.atMs + quietMs;
-    for (let looked = 0; this.#span < this.#quietSpans && looked < limits.bundleSpansMax; looked += 1) {
+    this.#nextIdleMs = this.#checkpoint.atMs + idleMs;
+    for (let scanned = 0; this.#span < this.#idleSpans && scanned < limits.bundleSpansMax; scanned += 1) {
       const bundled = await queries.pinned((view) => filesToMerge(view, this.#span));
       const all = [...(await queries.lonelyFiles(this.#span)), ...bundled];
       for (const code of new Set(all.map(({ classCode }) => classCode))) {

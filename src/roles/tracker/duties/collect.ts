@@ -15,7 +15,7 @@ import type { Proposer } from '../proposer.ts';
 import type { StrayWatch } from '../stray-watch.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
-import { PassRest } from './pass-rest.ts';
+import { ScanBackoff } from './pass-rest.ts';
 
 export interface CollectorDeps {
   readonly raft: Pick<TrackerRaft, 'useMachine'>;
@@ -30,7 +30,7 @@ export class Collector implements Duty {
   readonly restMs = limits.collectRestMs;
   readonly wokenBy = ['any-entry'] as const;
   readonly #deps: CollectorDeps;
-  readonly #rest = new PassRest();
+  readonly #rest = new ScanBackoff();
   #places: OutOfTurnPlaces = {};
 
   constructor(deps: CollectorDeps) {
@@ -66,16 +66,16 @@ export class Collector implements Duty {
       const due = [await queries.uploadsDue(1, soon), (await queries.prunable(1, soon)).changes, await queries.condemnable(1, 'kept', soon)];
       return due.some((found) => found.length > 0);
     });
-    return isDueSoon ? this.restMs : this.#rest.leftMs(clock.monotonicMs());
+    return isDueSoon ? this.restMs : this.#rest.remainingMs(clock.monotonicMs());
   }
 
   /** The next page of what may go earlier or later than the cluster's time says; nothing while it rests. */
   async #outOfTurn(queries: MetaQueries, now: ClusterAge): Promise<Omit<OutOfTurn, 'next'>> {
     const { clock } = this.#deps;
-    if (!this.#rest.isOver(await queries.retentionState(), clock.monotonicMs())) return { changes: [], trees: [], versions: [] };
+    if (!this.#rest.isDue(await queries.retentionState(), clock.monotonicMs())) return { changes: [], trees: [], versions: [] };
     const found = await queries.outOfTurn(this.#places, now);
     this.#places = found.next;
-    this.#rest.looked({
+    this.#rest.recordPage({
       nowMs: clock.monotonicMs(),
       found: found.changes.length + found.trees.length + found.versions.length > 0 ? 'something' : 'nothing',
       unfinished: Object.keys(found.next),

@@ -5,18 +5,18 @@ import type { WallMillis } from '../../../base/ids.ts';
 import { day } from '../../../base/limits.ts';
 import { piecesPath, thumbnailsPath } from '../../../model/console.ts';
 import { openLog } from '../../../observe/log.ts';
-import { ConsoleFolders } from './console-folders.ts';
+import { ConsoleDirectories } from './console-folders.ts';
 import { runDuty } from './duty.ts';
 
 const { signal } = new AbortController();
-const dutyOn = (world: TrackerWorld): ConsoleFolders =>
-  new ConsoleFolders({ ...world, drawSecret: () => 'cd'.repeat(32) });
+const dutyOn = (world: TrackerWorld): ConsoleDirectories =>
+  new ConsoleDirectories({ ...world, drawSecret: () => 'cd'.repeat(32) });
 
 test('the sweep removes only uploads that were idle for a week and orphaned thumbnails', async () => {
   const world = await TrackerWorld.ready();
   const { state, clock } = world;
   const duty = dutyOn(world);
-  await duty.make(signal);
+  await duty.create(signal);
   await state.put('/picture', 'bytes');
   const { contentId } = await state.machine.queries.stat('/picture', 'never');
   await state.mkdir(`${thumbnailsPath}/0`);
@@ -45,7 +45,7 @@ test('the sweep makes old thumbnail directories private, and removes a directory
   const world = await TrackerWorld.ready();
   const { state } = world;
   const duty = dutyOn(world);
-  await duty.make(signal);
+  await duty.create(signal);
   for (const name of ['1000', '1001']) {
     const path = `${thumbnailsPath}/${name}`;
     await state.mkdir(path);
@@ -62,10 +62,10 @@ test('the sweep makes old thumbnail directories private, and removes a directory
 test('a follower does not spin, although the interval of this duty exceeds the safety period', async () => {
   const world = await TrackerWorld.ready();
   const stopping = new AbortController();
-  let looks = 0;
+  let reads = 0;
   const leadership = (): undefined => {
-    looks += 1;
-    if (looks > 100) stopping.abort();
+    reads += 1;
+    if (reads > 100) stopping.abort();
   };
   const log = openLog({ node: 't1', level: 'info' }, { sink: () => undefined, clock: world.clock });
   const running = runDuty(
@@ -76,7 +76,7 @@ test('a follower does not spin, although the interval of this duty exceeds the s
   await world.clock.advance(1000);
   stopping.abort();
   await running;
-  assert.ok(looks < 10, `${looks} looks`);
+  assert.ok(reads < 10, `${reads} looks`);
 });
 
 test.run();

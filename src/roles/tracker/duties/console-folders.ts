@@ -14,29 +14,29 @@ import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { editLocksDue } from '../../../storage/meta/query-edit-locks.ts';
 import { list } from '../../../storage/meta/query-names.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
-import { type DeskDeps, nowOf } from '../access/desk.ts';
+import { type AccessRouteDeps, nowOf } from '../access/desk.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import type { Duty } from './duty.ts';
 
-export interface ConsoleFoldersDeps extends DeskDeps {
+export interface ConsoleDirectoriesDeps extends AccessRouteDeps {
   readonly recalls: Pick<TreeRecalls, 'change'>;
   readonly drawSecret: () => string;
 }
 
-export class ConsoleFolders implements Duty {
+export class ConsoleDirectories implements Duty {
   readonly name = 'console';
   readonly restMs = limits.consoleSweepMs;
   readonly wokenBy = ['any-entry'] as const;
-  readonly #deps: ConsoleFoldersDeps;
+  readonly #deps: ConsoleDirectoriesDeps;
 
-  constructor(deps: ConsoleFoldersDeps) {
+  constructor(deps: ConsoleDirectoriesDeps) {
     this.#deps = deps;
   }
 
   /** Creates the directories, which keep no history. */
-  async make(signal: AbortSignal): Promise<void> {
-    if (this.#isThere()) return;
+  async create(signal: AbortSignal): Promise<void> {
+    if (this.#exist()) return;
     const shared = [piecesPath, thumbnailsPath].map(
       (path) => ({ kind: 'make-directory', path, mode: 0o1777, parents: 'make' }) as const,
     );
@@ -47,18 +47,18 @@ export class ConsoleFolders implements Duty {
     const now = nowOf(this.#deps);
     const paths = metaMachine(this.#deps.raft).level() < 4 ? [] : await this.#read((view) => editLocksDue(view, now));
     if (paths.length > 0) await this.#deps.proposer.one({ kind: 'expire-locks', paths }, signal, 'frees');
-    if (!this.#isThere()) return undefined;
+    if (!this.#exist()) return undefined;
     await this.#sweep(piecesPath, async (_view, { node }) => node.mtimeMs + limits.s3UploadIdleMs < now.wallMs, signal);
-    const owners: string[] = [];
+    const userDirectories: string[] = [];
     await this.#visit(thumbnailsPath, signal, async (_view, { name, node }, path) => {
       // An entry named after another user's uid would keep that user from storing thumbnails.
       if (node.kind !== 'directory' || name !== String(node.uid)) return removal(path);
-      owners.push(path);
+      userDirectories.push(path);
       return (node.mode & 0o077) === 0
         ? undefined
         : { kind: 'set-attributes', path, change: { mode: 0o700 }, follow: 'none' };
     });
-    for (const path of owners) await this.#sweep(path, isUnused, signal);
+    for (const path of userDirectories) await this.#sweep(path, isUnused, signal);
     return undefined;
   }
 
@@ -67,8 +67,8 @@ export class ConsoleFolders implements Duty {
     isDue: (view: PinnedView, entry: DirectoryEntry) => Promise<boolean>,
     signal: AbortSignal,
   ): Promise<void> {
-    await this.#visit(path, signal, async (view, entry, own) =>
-      (await isDue(view, entry)) ? removal(own) : undefined,
+    await this.#visit(path, signal, async (view, entry, entryPath) =>
+      (await isDue(view, entry)) ? removal(entryPath) : undefined,
     );
   }
 
@@ -97,7 +97,7 @@ export class ConsoleFolders implements Duty {
     }
   }
 
-  #isThere(): boolean {
+  #exist(): boolean {
     const { rows } = metaMachine(this.#deps.raft);
     return [piecesPath, thumbnailsPath].every((path) => lookUp(rows, { path, follow: 'none' })?.kind === 'entry');
   }

@@ -7,7 +7,7 @@ import { openLog } from '../../../observe/log.ts';
 import { layoutFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { type Duty, runDuty } from './duty.ts';
-import { type Cause, WakeUps } from './wake-ups.ts';
+import { type WakeUpCause, WakeUps } from './wake-ups.ts';
 
 interface Fixture {
   readonly world: TrackerWorld;
@@ -20,7 +20,7 @@ interface Fixture {
   stop(): Promise<void>;
 }
 
-async function setUp(wokenBy: readonly Cause[]): Promise<Fixture> {
+async function setUp(wokenBy: readonly WakeUpCause[]): Promise<Fixture> {
   const world = await TrackerWorld.ready();
   const { clock } = world;
   const { machine } = world.state;
@@ -60,12 +60,12 @@ test('a duty sleeps until one of its tables changes, and then runs immediately',
   const { world, rounds, wakeUps, stop } = await setUp([layoutFact]);
   await world.clock.advance(2000);
   await world.state.session();
-  wakeUps.look();
+  wakeUps.recheck();
   await world.clock.advance(2000);
   assert.equal(rounds, [0], 'a session is no matter of the layout');
 
   await world.state.registerSeeder('s4');
-  wakeUps.look();
+  wakeUps.recheck();
   await world.clock.advance(2000);
 
   assert.equal(rounds, [0, 4000]);
@@ -75,7 +75,7 @@ test('a duty sleeps until one of its tables changes, and then runs immediately',
 
 test('a wake-up right after a round triggers another round after the minimum interval', async () => {
   const { world, rounds, wakeUps, stop } = await setUp(['reports']);
-  wakeUps.tell('reports');
+  wakeUps.notify('reports');
   await world.clock.advance(2000);
   assert.equal(rounds, [0, 500]);
   await stop();
@@ -94,7 +94,7 @@ test('a lost wake-up delays a duty by at most the safety period', async () => {
   const fixture = await setUp(['presence']);
   await fixture.world.clock.advance(1000);
   fixture.lost = 'yes';
-  fixture.wakeUps.tell('presence');
+  fixture.wakeUps.notify('presence');
   await fixture.world.clock.advance(limits.dutySafetyMs - 1001);
   assert.equal(fixture.rounds, [0]);
   await fixture.world.clock.advance(1);
@@ -106,14 +106,14 @@ test('a duty runs only on the leader, and as soon as the tracker becomes leader'
   const { world, rounds, wakeUps, stop } = await setUp(['any-entry']);
   await world.clock.advance(1000);
   world.leadership = undefined;
-  wakeUps.look();
+  wakeUps.recheck();
   await world.state.session();
-  wakeUps.look();
+  wakeUps.recheck();
   await world.clock.advance(3 * limits.dutySafetyMs);
   assert.equal(rounds, [0]);
 
   world.lead(2);
-  wakeUps.look();
+  wakeUps.recheck();
   await world.clock.advance(0);
 
   assert.equal(rounds, [0, 1000 + 3 * limits.dutySafetyMs]);

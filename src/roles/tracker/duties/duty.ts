@@ -9,14 +9,14 @@ import { limits } from '../../../base/limits.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import { errorFields, type Logger } from '../../../observe/log.ts';
 import { sleep } from '../../../async/sleep.ts';
-import type { Cause, WakeUps } from './wake-ups.ts';
+import type { WakeUpCause, WakeUps } from './wake-ups.ts';
 
 export interface Duty {
   readonly name: string;
   /** Between two rounds at least. */
   readonly restMs: number;
   /** What makes another round worth its time. */
-  readonly wokenBy: readonly Cause[];
+  readonly wokenBy: readonly WakeUpCause[];
   /** Between two rounds at most, where `limits.dutySafetyMs` is too often. */
   readonly safetyMs?: number;
   /** Answers after how many milliseconds another round is due although nothing happened; undefined when only a cause makes one due. */
@@ -49,7 +49,7 @@ export async function runDuty(duty: Duty, deps: DutyDeps, signal: AbortSignal): 
       return now?.term !== leadership?.term || (now !== undefined && wakeUps.countOf(duty.wokenBy) !== count);
     };
     const leftMs = leadership === undefined ? safetyMs : nextMs - duty.restMs;
-    if (leftMs > 0) await wakeUps.rest(leftMs, isOver, signal).catch(() => undefined);
+    if (leftMs > 0) await wakeUps.sleep(leftMs, isOver, signal).catch(() => undefined);
   }
 }
 

@@ -5,7 +5,7 @@ import type { WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import type { Command } from '../../../storage/meta/core/command.ts';
-import { abandoned } from '../../../storage/meta/held/abandoned.ts';
+import { findAbandoned } from '../../../storage/meta/held/abandoned.ts';
 import { clockOf } from '../../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { Proposer } from '../proposer.ts';
@@ -49,7 +49,7 @@ async function findDue(queries: MetaQueries): Promise<Due> {
   const tops = await queries.leasesDue();
   const feed = await queries.trimmable(limits.feedPageMax);
   // A key that has expired by the wall clock alone is found once cluster age has caught up.
-  const freed = await queries.pinned((view) => abandoned(view, { age: clockOf(view), wallMs: 0 as WallMillis }, limits.expirePathsMax));
+  const freed = await queries.pinned((view) => findAbandoned(view, { age: clockOf(view), wallMs: 0 as WallMillis }, limits.expirePathsMax));
   const isCut = locks.length === limits.expirePathsMax || Object.values(freed).some(({ length }) => length === limits.expirePathsMax);
   return {
     commands: [

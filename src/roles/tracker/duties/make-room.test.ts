@@ -6,15 +6,15 @@ import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { limits, second } from '../../../base/limits.ts';
 import { noUpkeep } from '../../../model/upkeep.ts';
 import { silentLog } from '../../../observe/log.ts';
-import { roomNeeded } from '../core/room.ts';
-import { RoomMaker } from './make-room.ts';
+import { bytesToReclaim } from '../core/room.ts';
+import { SpaceReclaimer } from './make-room.ts';
 
 interface Fixture {
   readonly world: TrackerWorld;
   /** Has every seeder report `freeBytes` out of 10,000 bytes, then runs one round of the duty. */
   round(freeBytes: number): Promise<void>;
   /** The removed paths that are still in history. */
-  left(): Promise<readonly string[]>;
+  remaining(): Promise<readonly string[]>;
 }
 
 /** Creates three files of 100 bytes, and removes them in order. */
@@ -28,7 +28,7 @@ async function removedFiles(directory = ''): Promise<Fixture> {
   const paths = ['a', 'b', 'c'].map((name) => `${directory}/${name}`);
   for (const path of paths) await state.must(chunkedFile(path, entriesOf(path), state.index));
   for (const path of paths) await state.must({ kind: 'remove', path, what: 'file' });
-  const duty = new RoomMaker({ raft, proposer, roster, clock, log: silentLog });
+  const duty = new SpaceReclaimer({ raft, proposer, roster, clock, log: silentLog });
   return {
     world,
     round: async (freeBytes) => {
@@ -36,7 +36,7 @@ async function removedFiles(directory = ''): Promise<Fixture> {
       for (const seeder of [1, 2, 3]) world.beat(seeder, { totalBytes: 10_000, freeBytes });
       await duty.round(world.mustLead(), never);
     },
-    left: async () => {
+    remaining: async () => {
       const { nodes } = await state.machine.queries.removed({} as never);
       return nodes.map(({ path }) => path).sort();
     },
@@ -44,15 +44,15 @@ async function removedFiles(directory = ''): Promise<Fixture> {
 }
 
 test('removed files are retained while there is enough space', async () => {
-  const { round, left } = await removedFiles();
+  const { round, remaining } = await removedFiles();
   await round(5000);
-  assert.equal(await left(), ['/a', '/b', '/c']);
+  assert.equal(await remaining(), ['/a', '/b', '/c']);
 });
 
 test('when space is low, removed files are pruned immediately and their chunks are condemned', async () => {
-  const { world, round, left } = await removedFiles();
+  const { world, round, remaining } = await removedFiles();
   await round(0);
-  assert.equal(await left(), []);
+  assert.equal(await remaining(), []);
   const condemned = world.entries.flatMap(({ commands }) =>
     commands.flatMap((each) => (each.kind === 'condemn' ? each.chunks : [])),
   );
@@ -60,16 +60,16 @@ test('when space is low, removed files are pruned immediately and their chunks a
 });
 
 test('the retention setting of a directory is honored even when space is low', async () => {
-  const { round, left } = await removedFiles('/kept');
+  const { round, remaining } = await removedFiles('/kept');
   await round(0);
-  assert.equal(await left(), ['/kept/a', '/kept/b', '/kept/c']);
+  assert.equal(await remaining(), ['/kept/a', '/kept/b', '/kept/c']);
 });
 
 test('once history is empty, an unreferenced chunk is condemned as soon as seeders have deleted the previous chunk', async () => {
   const world = await TrackerWorld.ready();
   const { raft, proposer, roster, clock, state } = world;
   const { queries } = state.machine;
-  const duty = new RoomMaker({ raft, proposer, roster, clock, log: silentLog });
+  const duty = new SpaceReclaimer({ raft, proposer, roster, clock, log: silentLog });
   const round = async (): Promise<void> => {
     const upkeep = { ...noUpkeep, collectedThrough: state.index };
     for (const seeder of [1, 2, 3]) world.beat(seeder, { totalBytes: 100, freeBytes: 0, upkeep });
@@ -85,17 +85,17 @@ test('once history is empty, an unreferenced chunk is condemned as soon as seede
     await state.command({ kind: 'reap', trees: await queries.reapable(9) });
     assert.is(await unused(), 1);
     await round();
-    assert.equal([await unused(), duty.standing], [0, 'history-gone']);
+    assert.equal([await unused(), duty.pressure], [0, 'history-gone']);
   }
 });
 
 test('history is not pruned when only one of three seeders is low on space', () => {
   const ample = { totalBytes: 1000, freeBytes: 500 };
   const short = { totalBytes: 1000, freeBytes: 50 };
-  assert.is(roomNeeded([ample, ample, short]), 0);
-  assert.is(roomNeeded([ample, short, short]), 200);
-  assert.is(roomNeeded([short]), 100);
-  assert.is(roomNeeded([]), 0);
+  assert.is(bytesToReclaim([ample, ample, short]), 0);
+  assert.is(bytesToReclaim([ample, short, short]), 200);
+  assert.is(bytesToReclaim([short]), 100);
+  assert.is(bytesToReclaim([]), 0);
 });
 
 test.run();

@@ -14,14 +14,14 @@ import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { Since } from '../../../storage/meta/core/records/record-parts.ts';
 import { changeTable } from '../../../storage/meta/core/records/records-change.ts';
 import { sharesHistory } from '../../../storage/meta/core/retention/retention.ts';
-import { roomNeeded, type SeederRoom } from '../core/room.ts';
+import { bytesToReclaim, type SeederCapacity } from '../core/room.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { HistoryShares } from '../shares/history-shares.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
-export interface RoomMakerDeps {
+export interface SpaceReclaimerDeps {
   readonly raft: Pick<TrackerRaft, 'useMachine'>;
   readonly proposer: Pick<Proposer, 'propose' | 'clusterAge'>;
   readonly roster: Roster;
@@ -30,10 +30,10 @@ export interface RoomMakerDeps {
 }
 
 /** `history-gone`: seeders are low on space, and no version or removed file is left to discard. */
-export type RoomStanding = 'ample' | 'short' | 'history-gone';
+export type SpacePressure = 'ample' | 'short' | 'history-gone';
 
 /** The bytes discarded recently, and the free space before that. Seeders need a while to delete the chunks. */
-interface Wave {
+interface PendingReclaim {
   readonly index: LogIndex;
   readonly atMs: number;
   readonly freeBytes: number;
@@ -41,95 +41,95 @@ interface Wave {
 }
 
 /** The commands of one turn. `bytes`: the size of the chunks that they condemn, counting all copies. */
-interface Turn {
+interface ReclaimStep {
   readonly commands: readonly Command[];
   readonly bytes: number;
 }
 
-interface Need {
-  readonly portion: number;
+interface ReclaimTarget {
+  readonly batchSize: number;
   readonly missingBytes: number;
   readonly shares: HistoryShares | undefined;
 }
 
-export class RoomMaker implements Duty {
+export class SpaceReclaimer implements Duty {
   readonly name = 'make-room';
   readonly restMs = limits.collectRestMs;
   readonly wokenBy = ['space', 'presence'] as const;
-  readonly #deps: RoomMakerDeps;
+  readonly #deps: SpaceReclaimerDeps;
   readonly #shares: HistoryShares;
-  #wave: Wave | undefined;
-  #place: string | undefined;
-  #standing: RoomStanding = 'ample';
+  #pending: PendingReclaim | undefined;
+  #cursor: string | undefined;
+  #pressure: SpacePressure = 'ample';
 
-  constructor(deps: RoomMakerDeps) {
+  constructor(deps: SpaceReclaimerDeps) {
     this.#deps = deps;
     this.#shares = new HistoryShares(deps.clock);
   }
 
-  get standing(): RoomStanding {
-    return this.#standing;
+  get pressure(): SpacePressure {
+    return this.#pressure;
   }
 
   async round(leadership: Leadership, signal: AbortSignal): Promise<number | undefined> {
     const { raft, roster, proposer, clock, log } = this.#deps;
     roster.enter(leadership);
-    const seeders = await this.#rooms();
-    const needed = roomNeeded(seeders.map(({ room }) => room));
+    const seeders = await this.#writableSeeders();
+    const needed = bytesToReclaim(seeders.map(({ capacity }) => capacity));
     if (needed === 0) {
-      this.#wave = undefined;
-      this.#standing = 'ample';
+      this.#pending = undefined;
+      this.#pressure = 'ample';
       return undefined;
     }
-    if (this.#standing === 'ample') this.#standing = 'short';
-    const freeBytes = seeders.reduce((sum, { room }) => sum + room.freeBytes, 0);
-    const comingBytes = this.#coming(seeders, freeBytes);
-    if (comingBytes >= needed) return this.restMs;
+    if (this.#pressure === 'ample') this.#pressure = 'short';
+    const freeBytes = seeders.reduce((sum, { capacity }) => sum + capacity.freeBytes, 0);
+    const pendingBytes = this.#pendingBytes(seeders, freeBytes);
+    if (pendingBytes >= needed) return this.restMs;
     const shares = await readLocal(raft, (queries) => this.#countShares(queries, seeders));
-    let freedBytes = comingBytes;
+    let freedBytes = pendingBytes;
     let index: LogIndex | undefined;
     // Changes to prune per turn. It starts low, because one large file may be enough, and grows for small files.
-    let portion = 1;
+    let batchSize = 1;
     let last: Command['kind'] | undefined;
-    let standing = this.#standing;
-    for (let turn = 0; turn < limits.yieldTurnsMax && freedBytes < needed; turn += 1) {
+    let pressure = this.#pressure;
+    for (let step = 0; step < limits.yieldTurnsMax && freedBytes < needed; step += 1) {
       const missingBytes = needed - freedBytes;
       const { commands, bytes } = await readLocal(raft, (queries) =>
-        this.#next(queries, { portion, missingBytes, shares }),
+        this.#nextStep(queries, { batchSize, missingBytes, shares }),
       );
       if (commands.length === 0) {
-        if (last !== 'prune') standing = 'history-gone';
+        if (last !== 'prune') pressure = 'history-gone';
         break;
       }
       const kind = commands[0]?.kind;
       const isSlow = kind === 'condemn' ? bytes * 4 < missingBytes : kind === 'prune' && last === 'prune';
-      if (isSlow) portion = Math.min(limits.yieldItemsMax, portion * 2);
+      if (isSlow) batchSize = Math.min(limits.yieldItemsMax, batchSize * 2);
       // Condemning chunks that no file needs, such as rewritten bundles, says nothing about history.
-      if (kind !== 'condemn') standing = 'short';
+      if (kind !== 'condemn') pressure = 'short';
       // Reaping a removed tree completes the preceding prune, so it does not reset `last`.
       if (kind !== 'reap') last = kind;
-      const done = await proposer.propose(commands, signal, 'frees');
-      index = done.index;
-      if (done.results.some(isAccepted)) freedBytes += bytes;
+      const committed = await proposer.propose(commands, signal, 'frees');
+      index = committed.index;
+      if (committed.results.some(isAccepted)) freedBytes += bytes;
     }
-    this.#standing = standing;
+    this.#pressure = pressure;
     // Nothing else can be discarded, so the quarantine is emptied.
     const quarantined = seeders.some(({ quarantinedBytes }) => quarantinedBytes > 0);
-    if (freedBytes === comingBytes && quarantined) {
+    if (freedBytes === pendingBytes && quarantined) {
       index = (await proposer.propose([{ kind: 'condemn', chunks: [], grace: 'skipped' }], signal, 'frees')).index;
     }
     if (index === undefined) return this.restMs;
-    log.info('state.gave-way', { bytes: freedBytes - comingBytes, needed: Math.ceil(needed - comingBytes), index });
-    this.#wave = { index, atMs: clock.monotonicMs(), freeBytes, freedBytes };
+    log.info('state.gave-way', { bytes: freedBytes - pendingBytes, needed: Math.ceil(needed - pendingBytes), index });
+    this.#pending = { index, atMs: clock.monotonicMs(), freeBytes, freedBytes };
     return this.restMs;
   }
 
   /** Undefined in a cluster without users. */
-  async #countShares(queries: MetaQueries, seeders: readonly HeardSeeder[]): Promise<HistoryShares | undefined> {
+  async #countShares(queries: MetaQueries, seeders: readonly WritableSeeder[]): Promise<HistoryShares | undefined> {
     if (!(await queries.pinned(async (view) => sharesHistory(view)))) return undefined;
-    const usual = parseStorageClass((await queries.facts())?.settings.defaultClass ?? '') ?? defaultClass;
-    const diskBytes = seeders.reduce((sum, { room }) => sum + room.totalBytes, 0);
-    await this.#shares.count(queries, diskBytes / Math.min(seeders.length, costOf(classCode(usual))));
+    const clusterClass = parseStorageClass((await queries.facts())?.settings.defaultClass ?? '') ?? defaultClass;
+    const diskBytes = seeders.reduce((sum, { capacity }) => sum + capacity.totalBytes, 0);
+    await this.#shares.count(queries, diskBytes / Math.min(seeders.length, costOf(classCode(clusterClass))));
     return this.#shares;
   }
 
@@ -137,34 +137,34 @@ export class RoomMaker implements Duty {
    * Discards chunks in their grace period first, then removed trees that are no longer visible, then the oldest
    * changes.
    */
-  async #next(queries: MetaQueries, { portion, missingBytes, shares }: Need): Promise<Turn> {
-    const each = limits.collectCommandItemsMax;
-    const idle = await queries.condemnable(limits.collectItemsMax, 'skipped', this.#deps.proposer.clusterAge());
-    if (idle.length > 0) {
+  async #nextStep(queries: MetaQueries, { batchSize, missingBytes, shares }: ReclaimTarget): Promise<ReclaimStep> {
+    const itemsPerCommand = limits.collectCommandItemsMax;
+    const unreferenced = await queries.condemnable(limits.collectItemsMax, 'skipped', this.#deps.proposer.clusterAge());
+    if (unreferenced.length > 0) {
       let bytes = 0;
-      const chunks = idle.filter((chunk) => {
+      const chunks = unreferenced.filter((chunk) => {
         if (bytes >= missingBytes) return false;
         bytes += chunk.bytes * costOf(chunk.classCode);
         return true;
       });
       return {
-        commands: partsOf(chunks, each).map((part) => ({ kind: 'condemn', chunks: part, grace: 'skipped' })),
+        commands: partsOf(chunks, itemsPerCommand).map((part) => ({ kind: 'condemn', chunks: part, grace: 'skipped' })),
         bytes,
       };
     }
-    const trees = await queries.reapable(each);
+    const trees = await queries.reapable(itemsPerCommand);
     if (trees.length > 0) return { commands: [{ kind: 'reap', trees }], bytes: 0 };
     // Changes that must be kept are skipped a page at a time.
-    for (let limit = portion; ; limit = limits.listPageMax) {
-      const { changes: oldest, next } = await queries.yieldable(this.#place, limit);
+    for (let limit = batchSize; ; limit = limits.listPageMax) {
+      const { changes: oldest, next } = await queries.yieldable(this.#cursor, limit);
       const changes: Since[] = [];
       for (const found of oldest)
-        if (changes.length < portion && (shares?.take(found) ?? true)) changes.push(found.change);
+        if (changes.length < batchSize && (shares?.tryDeduct(found) ?? true)) changes.push(found.change);
       const last = changes.at(-1);
-      this.#place = last === undefined ? next : changeTable.key(last);
+      this.#cursor = last === undefined ? next : changeTable.key(last);
       if (last !== undefined)
         return {
-          commands: partsOf(changes, each).map((part) => ({ kind: 'prune', changes: part, age: 'skipped' })),
+          commands: partsOf(changes, itemsPerCommand).map((part) => ({ kind: 'prune', changes: part, age: 'skipped' })),
           bytes: 0,
         };
       if (next === undefined) return { commands: [], bytes: 0 };
@@ -172,22 +172,22 @@ export class RoomMaker implements Duty {
   }
 
   /** Bytes that will be freed without further action. Shortly after each step, that step is assumed to be enough. */
-  #coming(seeders: readonly HeardSeeder[], freeBytes: number): number {
-    if (this.#wave === undefined) return 0;
-    const { index, atMs, freedBytes } = this.#wave;
+  #pendingBytes(seeders: readonly WritableSeeder[], freeBytes: number): number {
+    if (this.#pending === undefined) return 0;
+    const { index, atMs, freedBytes } = this.#pending;
     const waitedMs = this.#deps.clock.monotonicMs() - atMs;
     // With `history-gone` there is no need to wait: unreferenced chunks can always be deleted.
-    if (waitedMs < limits.yieldWaitMsMin && this.#standing !== 'history-gone') return Number.POSITIVE_INFINITY;
-    const gainedBytes = Math.max(0, freeBytes - this.#wave.freeBytes);
+    if (waitedMs < limits.yieldWaitMsMin && this.#pressure !== 'history-gone') return Number.POSITIVE_INFINITY;
+    const gainedBytes = Math.max(0, freeBytes - this.#pending.freeBytes);
     const isDeleted = seeders.every(({ collectedThrough }) => collectedThrough >= index);
     // A rewritten bundle frees little more than its replacement takes, so the gain would never be visible.
-    const hasShown = this.#standing === 'history-gone' || gainedBytes * 2 >= freedBytes;
-    if (waitedMs >= limits.yieldWaitMsMax || (isDeleted && hasShown)) return 0;
+    const isGainVisible = this.#pressure === 'history-gone' || gainedBytes * 2 >= freedBytes;
+    if (waitedMs >= limits.yieldWaitMsMax || (isDeleted && isGainVisible)) return 0;
     return Math.max(0, freedBytes - gainedBytes);
   }
 
   /** The seeders that accept chunks. A seeder that is down neither offers nor frees space. */
-  async #rooms(): Promise<readonly HeardSeeder[]> {
+  async #writableSeeders(): Promise<readonly WritableSeeder[]> {
     const { raft, roster } = this.#deps;
     const seeders = await readLocal(raft, (queries) => queries.seeders());
     return seeders.flatMap(({ id, state }) => {
@@ -195,13 +195,13 @@ export class RoomMaker implements Duty {
       if (space === undefined || space.condition === 'closed') return [];
       const { collectedThrough, quarantinedBytes } = space.upkeep;
       const freeBytes = space.condition === 'full' ? 0 : space.freeBytes;
-      return [{ room: { totalBytes: space.totalBytes, freeBytes }, collectedThrough, quarantinedBytes }];
+      return [{ capacity: { totalBytes: space.totalBytes, freeBytes }, collectedThrough, quarantinedBytes }];
     });
   }
 }
 
-interface HeardSeeder {
-  readonly room: SeederRoom;
+interface WritableSeeder {
+  readonly capacity: SeederCapacity;
   readonly collectedThrough: number;
   readonly quarantinedBytes: number;
 }

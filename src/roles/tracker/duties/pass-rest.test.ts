@@ -3,48 +3,48 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../base/limits.ts';
-import { PassRest } from './pass-rest.ts';
+import { ScanBackoff } from './pass-rest.ts';
 
 test('after an empty pass, the pause is ten times the duration of the pass, up to a limit', () => {
-  const rest = new PassRest();
-  assert.is(rest.isOver('a', 0), true);
-  rest.looked({ nowMs: 0, found: 'nothing', unfinished: ['versions'] });
-  rest.looked({ nowMs: 3000, found: 'nothing', unfinished: [] });
-  assert.equal([rest.isOver('a', 32_999), rest.isOver('a', 33_000)], [false, true]);
-  rest.looked({ nowMs: 33_000 + limits.passRestMsMax, found: 'nothing', unfinished: [] });
+  const backoff = new ScanBackoff();
+  assert.is(backoff.isDue('a', 0), true);
+  backoff.recordPage({ nowMs: 0, found: 'nothing', unfinished: ['versions'] });
+  backoff.recordPage({ nowMs: 3000, found: 'nothing', unfinished: [] });
+  assert.equal([backoff.isDue('a', 32_999), backoff.isDue('a', 33_000)], [false, true]);
+  backoff.recordPage({ nowMs: 33_000 + limits.passRestMsMax, found: 'nothing', unfinished: [] });
   assert.equal(
-    [rest.isOver('a', 33_000 + 2 * limits.passRestMsMax - 1), rest.isOver('a', 33_000 + 2 * limits.passRestMsMax)],
+    [backoff.isDue('a', 33_000 + 2 * limits.passRestMsMax - 1), backoff.isDue('a', 33_000 + 2 * limits.passRestMsMax)],
     [false, true],
   );
 });
 
 test('there is no pause after a pass that found work, or after the rules change', () => {
-  const rest = new PassRest();
-  rest.isOver('a', 0);
-  rest.looked({ nowMs: 0, found: 'something', unfinished: ['versions'] });
-  rest.looked({ nowMs: 1000, found: 'nothing', unfinished: [] });
-  assert.is(rest.isOver('a', 1000), true);
-  rest.looked({ nowMs: 2000, found: 'nothing', unfinished: [] });
-  assert.equal([rest.isOver('a', 2001), rest.isOver('b', 2001)], [false, true]);
+  const backoff = new ScanBackoff();
+  backoff.isDue('a', 0);
+  backoff.recordPage({ nowMs: 0, found: 'something', unfinished: ['versions'] });
+  backoff.recordPage({ nowMs: 1000, found: 'nothing', unfinished: [] });
+  assert.is(backoff.isDue('a', 1000), true);
+  backoff.recordPage({ nowMs: 2000, found: 'nothing', unfinished: [] });
+  assert.equal([backoff.isDue('a', 2001), backoff.isDue('b', 2001)], [false, true]);
 });
 
 test('a change of rules during a pass triggers another full pass before the pause', () => {
-  const rest = new PassRest();
-  rest.isOver('a', 0);
-  rest.looked({ nowMs: 1000, found: 'nothing', unfinished: ['versions'] });
-  rest.isOver('b', 2000);
-  rest.looked({ nowMs: 2000, found: 'nothing', unfinished: [] });
-  assert.is(rest.isOver('b', 2001), true);
-  rest.looked({ nowMs: 3000, found: 'nothing', unfinished: [] });
-  assert.is(rest.isOver('b', 3001), false);
+  const backoff = new ScanBackoff();
+  backoff.isDue('a', 0);
+  backoff.recordPage({ nowMs: 1000, found: 'nothing', unfinished: ['versions'] });
+  backoff.isDue('b', 2000);
+  backoff.recordPage({ nowMs: 2000, found: 'nothing', unfinished: [] });
+  assert.is(backoff.isDue('b', 2001), true);
+  backoff.recordPage({ nowMs: 3000, found: 'nothing', unfinished: [] });
+  assert.is(backoff.isDue('b', 3001), false);
 });
 
 test('a pass ends when it has reached the end of each table once', () => {
-  const rest = new PassRest();
-  rest.isOver('a', 0);
+  const backoff = new ScanBackoff();
+  backoff.isDue('a', 0);
   for (const unfinished of [['trees', 'versions'], ['versions'], ['trees']])
-    rest.looked({ nowMs: 1000, found: 'nothing', unfinished });
-  assert.is(rest.isOver('a', 1001), false);
+    backoff.recordPage({ nowMs: 1000, found: 'nothing', unfinished });
+  assert.is(backoff.isDue('a', 1001), false);
 });
 
 test.run();

@@ -5,52 +5,53 @@
 import { limits } from '../../../base/limits.ts';
 
 /** The result of reading one page of each table, and the tables that have more pages. */
-export interface Look {
+export interface ScanPageResult {
   readonly nowMs: number;
   readonly found: 'something' | 'nothing';
   readonly unfinished: readonly string[];
 }
 
-export class PassRest {
+export class ScanBackoff {
   /** Tables whose end this pass has not reached; undefined before its first page. */
-  #left: readonly string[] | undefined;
+  #remainingTables: readonly string[] | undefined;
   #rules: string | undefined;
-  #beganMs = 0;
-  #found: Look['found'] = 'nothing';
+  #startMs = 0;
+  #found: ScanPageResult['found'] = 'nothing';
   #untilMs = 0;
 
   /** `rules` summarizes everything that determines expiry. When it changes, a pass begins at once. */
-  isOver(rules: string, nowMs: number): boolean {
+  isDue(rules: string, nowMs: number): boolean {
     if (rules !== this.#rules) {
       this.#rules = rules;
-      const isUnderWay = this.#left !== undefined;
+      const isInProgress = this.#remainingTables !== undefined;
       this.#begin(nowMs);
       // The pass resumes at the current positions. Earlier pages were searched with the old rules, so another pass
       // follows at once.
-      if (isUnderWay) this.#found = 'something';
+      if (isInProgress) this.#found = 'something';
     }
     return nowMs >= this.#untilMs;
   }
 
   /** The time until the next read; 0 during a pass. */
-  leftMs(nowMs: number): number {
+  remainingMs(nowMs: number): number {
     return Math.max(0, this.#untilMs - nowMs);
   }
 
-  looked({ nowMs, found, unfinished }: Look): void {
+  recordPage({ nowMs, found, unfinished }: ScanPageResult): void {
     if (found === 'something') this.#found = 'something';
     // Short tables wrap around while long ones are still being read.
-    this.#left = this.#left?.filter((table) => unfinished.includes(table)) ?? unfinished;
-    if (this.#left.length > 0) return;
-    const tookMs = Math.max(limits.collectRestMs, nowMs - this.#beganMs);
-    const restMs = this.#found === 'something' ? 0 : Math.min(limits.passRestMsMax, limits.passRestFactor * tookMs);
-    this.#begin(nowMs + restMs);
+    this.#remainingTables = this.#remainingTables?.filter((table) => unfinished.includes(table)) ?? unfinished;
+    if (this.#remainingTables.length > 0) return;
+    const elapsedMs = Math.max(limits.collectRestMs, nowMs - this.#startMs);
+    const backoffMs =
+      this.#found === 'something' ? 0 : Math.min(limits.passRestMsMax, limits.passRestFactor * elapsedMs);
+    this.#begin(nowMs + backoffMs);
   }
 
   #begin(fromMs: number): void {
-    this.#beganMs = fromMs;
+    this.#startMs = fromMs;
     this.#untilMs = fromMs;
     this.#found = 'nothing';
-    this.#left = undefined;
+    this.#remainingTables = undefined;
   }
 }

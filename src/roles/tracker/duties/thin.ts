@@ -8,7 +8,7 @@ import { partsOf } from '../../../base/parts.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import type { Command, CommandResult } from '../../../storage/meta/core/command.ts';
-import type { ThinningPlaces } from '../../../storage/meta/query-thinning.ts';
+import type { ThinningCursors } from '../../../storage/meta/query-thinning.ts';
 import type { Proposer } from '../proposer.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
@@ -26,7 +26,7 @@ export class Thinner implements Duty {
   readonly wokenBy = ['any-entry'] as const;
   readonly #deps: ThinnerDeps;
   /** A new leader begins with the oldest change. */
-  #places: ThinningPlaces | undefined;
+  #cursors: ThinningCursors | undefined;
 
   constructor(deps: ThinnerDeps) {
     this.#deps = deps;
@@ -39,7 +39,7 @@ export class Thinner implements Duty {
       const startMs = clock.monotonicMs();
       const age = proposer.clusterAge();
       const { due, restFactor } = await readLocal(raft, async (queries) => ({
-        due: await queries.thinnable(this.#places, age),
+        due: await queries.thinnable(this.#cursors, age),
         restFactor: (await queries.facts())?.settings.restFactor ?? limits.restFactor,
       }));
       const commands = toCommands(due);
@@ -50,7 +50,7 @@ export class Thinner implements Duty {
         // One entry releases a limited amount, so the rest is proposed again, unless nothing was accepted.
         if (accepted > 0 && skipped > 0) continue;
       }
-      this.#places = due.next;
+      this.#cursors = due.next;
       if (due.rest === 'none') return due.dueAge === undefined ? undefined : due.dueAge - age;
       await sleep(Math.min(limits.collectTurnRestMsMax, restFactor * (clock.monotonicMs() - startMs)), clock, signal);
     }
@@ -59,10 +59,10 @@ export class Thinner implements Duty {
 }
 
 function toCommands({ versions, files }: Omit<Extract<Command, { kind: 'thin' }>, 'kind'>): readonly Command[] {
-  const each = limits.collectCommandItemsMax;
+  const itemsPerCommand = limits.collectCommandItemsMax;
   return [
-    ...partsOf(versions, each).map((part) => ({ kind: 'thin', versions: part, files: [] }) as const),
-    ...partsOf(files, each).map((part) => ({ kind: 'thin', versions: [], files: part }) as const),
+    ...partsOf(versions, itemsPerCommand).map((part) => ({ kind: 'thin', versions: part, files: [] }) as const),
+    ...partsOf(files, itemsPerCommand).map((part) => ({ kind: 'thin', versions: [], files: part }) as const),
   ];
 }
 

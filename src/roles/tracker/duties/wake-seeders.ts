@@ -7,12 +7,12 @@ import type { Term } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { SeederInfo } from '../../../model/layout.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { type AskSeederDeps, askSeeder } from '../ask-seeder.ts';
+import { type SeederRequestDeps, postToSeeder } from '../ask-seeder.ts';
 import type { Roster } from '../roster.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
-export interface SeederWakerDeps extends AskSeederDeps {
+export interface SeederWakerDeps extends SeederRequestDeps {
   readonly raft: TrackerRaft;
   readonly roster: Roster;
 }
@@ -23,7 +23,7 @@ export class SeederWaker implements Duty {
   readonly wokenBy = [];
   readonly safetyMs = limits.quietSafetyMs;
   readonly #deps: SeederWakerDeps;
-  #doneFor: Term | undefined;
+  #completedTerm: Term | undefined;
 
   constructor(deps: SeederWakerDeps) {
     this.#deps = deps;
@@ -31,17 +31,19 @@ export class SeederWaker implements Duty {
 
   async round(leadership: Leadership, signal: AbortSignal): Promise<undefined> {
     const { raft, roster } = this.#deps;
-    if (this.#doneFor === leadership.term) return;
+    if (this.#completedTerm === leadership.term) return;
     roster.enter(leadership);
     const seeders = await readLocal(raft, (queries) => queries.seeders());
-    const unheard = seeders.filter(({ id, state }) => state !== 'removed' && state !== 'down' && !roster.isAlive(id));
-    await forEachLimit(unheard, limits.seederWakesMax, (seeder, inner) => this.#wake(seeder, inner), signal);
-    this.#doneFor = leadership.term;
+    const unreported = seeders.filter(
+      ({ id, state }) => state !== 'removed' && state !== 'down' && !roster.isAlive(id),
+    );
+    await forEachLimit(unreported, limits.seederWakesMax, (seeder, inner) => this.#wake(seeder, inner), signal);
+    this.#completedTerm = leadership.term;
   }
 
   async #wake(seeder: SeederInfo, signal: AbortSignal): Promise<void> {
-    const question = { route: 'wake', body: {}, timeoutMs: limits.nodeProbeMsMax } as const;
-    await askSeeder(seeder, question, this.#deps, signal).catch((error: unknown) => {
+    const request = { route: 'wake', body: {}, timeoutMs: limits.nodeProbeMsMax } as const;
+    await postToSeeder(seeder, request, this.#deps, signal).catch((error: unknown) => {
       // The seeder is down, or its release is too old to have heartbeats held.
       if (!isOffshoreError(error)) throw error;
     });

@@ -3,17 +3,17 @@
 // the work.
 
 import type { Clock } from '../../../base/clock.ts';
-import { Rests } from '../../../async/rests.ts';
+import { ConditionWaiters } from '../../../async/rests.ts';
 import type { ChangeCounts, CountedTable } from '../../../storage/meta/core/change-counts.ts';
 
 /**
  * Events from heartbeats. `presence`: a seeder is new or back. `space`: its free space has changed significantly.
  * `reports`: it has reported on partitions. `sums`: such a report has changed sums.
  */
-export type SeederNews = 'presence' | 'space' | 'reports' | 'sums';
+export type SeederEvent = 'presence' | 'space' | 'reports' | 'sums';
 
 /** `any-entry`: any applied log entry. */
-export type Cause = 'any-entry' | CountedTable | SeederNews;
+export type WakeUpCause = 'any-entry' | CountedTable | SeederEvent;
 
 export interface WakeUpsDeps {
   readonly clock: Clock;
@@ -25,38 +25,38 @@ export interface WakeUpsDeps {
 
 export class WakeUps {
   readonly #state: WakeUpsDeps['state'];
-  readonly #news: Record<SeederNews, number> = { presence: 0, space: 0, reports: 0, sums: 0 };
-  readonly #rests: Rests;
+  readonly #eventCounts: Record<SeederEvent, number> = { presence: 0, space: 0, reports: 0, sums: 0 };
+  readonly #sleepers: ConditionWaiters;
 
   constructor(deps: WakeUpsDeps) {
     this.#state = deps.state;
-    this.#rests = new Rests(deps);
+    this.#sleepers = new ConditionWaiters(deps);
   }
 
   /** Grows whenever one of the causes occurs. */
-  countOf(causes: readonly Cause[]): number {
+  countOf(causes: readonly WakeUpCause[]): number {
     const { changeCounts, index } = this.#state();
     let sum = 0;
     for (const cause of causes) {
       if (typeof cause === 'object') sum += changeCounts.of([cause]);
       else if (cause === 'any-entry') sum += index;
-      else sum += this.#news[cause];
+      else sum += this.#eventCounts[cause];
     }
     return sum;
   }
 
-  tell(news: SeederNews): void {
-    this.#news[news] += 1;
-    this.look();
+  notify(event: SeederEvent): void {
+    this.#eventCounts[event] += 1;
+    this.recheck();
   }
 
   /** Call this after entries were applied or the leadership changed. */
-  look(): void {
-    this.#rests.look();
+  recheck(): void {
+    this.#sleepers.notify();
   }
 
-  /** Resolves when `isOver` is true at a wake-up, or after `ms` at the latest. */
-  rest(ms: number, isOver: () => boolean, signal: AbortSignal): Promise<void> {
-    return this.#rests.rest(ms, isOver, signal);
+  /** Resolves when `shouldWake` is true at a wake-up, or after `ms` at the latest. */
+  sleep(ms: number, shouldWake: () => boolean, signal: AbortSignal): Promise<void> {
+    return this.#sleepers.wait(ms, shouldWake, signal);
   }
 }

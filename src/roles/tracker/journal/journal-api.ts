@@ -16,7 +16,7 @@ import {
 import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
 import { answer, answerJson, frameOf, mount, readBody, readJson } from '../../http/exchange.ts';
 import { holderOf } from '../api/holder.ts';
-import { noteDeed } from '../access/desk.ts';
+import { auditCommand } from '../access/desk.ts';
 import { mustLead } from '../must-lead.ts';
 import type { ReplayDeps } from './replay.ts';
 import type { Replayer } from './replayer.ts';
@@ -28,12 +28,12 @@ export interface JournalApiDeps extends Pick<ReplayDeps, 'raft' | 'proposer'> {
 }
 
 /** An upper bound on the size of the fields before a record. */
-const headBytes = 64;
+const headerBytes = 64;
 
 export function mountJournalApi(app: Hono, deps: JournalApiDeps): void {
   const { replayer, witness } = deps;
   mount(app, 'witness', async (c, signal) => {
-    const request = mustDecode(await readBody(c, headBytes + limits.journalRecordBytesMax, signal, 'shared'));
+    const request = mustDecode(await readBody(c, headerBytes + limits.journalRecordBytesMax, signal, 'shared'));
     const { user = anyone } = frameOf(c).caller;
     return answerJson(c, await witness.store(request, { holder: holderOf(c), user }, signal));
   });
@@ -45,7 +45,7 @@ export function mountJournalApi(app: Hono, deps: JournalApiDeps): void {
   mount(app, 'discardJournals', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    await noteDeed(c, deps, 'discard journals', signal);
+    await auditCommand(c, deps, 'discard journals', signal);
     return answerJson(c, { discarded: await replayer.discardAll(signal) } satisfies DiscardJournalsAnswer);
   });
 }

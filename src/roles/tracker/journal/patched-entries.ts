@@ -42,7 +42,7 @@ export async function patchedEntries(
     if (keptBytes > 0) part.set((await readOld(number, inner)).subarray(0, keptBytes));
     entries[number] = await chunks.store(applyWrites(part, number * chunkBytes, writes.get(number) ?? []), inner);
   };
-  await mapLimit(changed, limits.replayChunksAtOnce, rewrite, signal);
+  await mapLimit(changed, limits.replayConcurrency, rewrite, signal);
   return { chunkBytes, entries };
 }
 

@@ -13,13 +13,13 @@ import { type ClassCode, classCode, parseStorageClass } from '../../../model/sto
 import { bytesType, headerNames } from '../../../protocol/headers.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import type { ReadPartsRequest } from '../../../protocol/seeder-api.ts';
-import { askSeeder, type AskSeederDeps, sendToSeeder, storingHeaders } from '../ask-seeder.ts';
+import { postToSeeder, type SeederRequestDeps, sendToSeeder, chunkWriteHeaders } from '../ask-seeder.ts';
 import type { Rebalancer } from '../duties/rebalance.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import type { Roster } from '../roster.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 
-export interface ReplayChunksDeps extends AskSeederDeps {
+export interface ReplayChunksDeps extends SeederRequestDeps {
   readonly raft: TrackerRaft;
   readonly layouts: LayoutMemo;
   readonly rebalancer: Pick<Rebalancer, 'layOut'>;
@@ -56,11 +56,11 @@ export class ReplayChunks {
   read({ chunk, bytes }: BundleChunk, signal: AbortSignal): Promise<Uint8Array> {
     const { storageClass } = this.target;
     const body: ReadPartsRequest = { storageClass, chunks: [{ chunk, bytes, parts: [{ offset: 0, bytes }] }] };
-    return this.#atAnySeeder(chunk, signal, async (seeder) => {
-      const question = { route: 'readParts', body, timeoutMs: timeoutFor(bytes) } as const;
-      const found = concatBytes((await askSeeder(seeder, question, this.#deps, signal)).body);
-      if (this.#idOf(found) !== chunk) throw new OffshoreError('chunk-corrupt', { chunk, node: seeder.name });
-      return found;
+    return this.#trySeeders(chunk, signal, async (seeder) => {
+      const request = { route: 'readParts', body, timeoutMs: timeoutFor(bytes) } as const;
+      const data = concatBytes((await postToSeeder(seeder, request, this.#deps, signal)).body);
+      if (this.#idOf(data) !== chunk) throw new OffshoreError('chunk-corrupt', { chunk, node: seeder.name });
+      return data;
     });
   }
 
@@ -68,7 +68,7 @@ export class ReplayChunks {
     if (isZero(bytes)) return { kind: 'hole', bytes: bytes.length };
     const { storageClass, stamp, layout } = this.target;
     const chunk = this.#idOf(bytes);
-    const headers = storingHeaders({ layout: layout.version, stamp, reach: undefined });
+    const headers = chunkWriteHeaders({ layout: layout.version, stamp, reach: undefined });
     const request = {
       method: 'PUT',
       path: pathTo('putChunk', { class: storageClass, chunk }),
@@ -76,7 +76,7 @@ export class ReplayChunks {
       body: [bytes],
       timeoutMs: timeoutFor(bytes.length),
     } as const;
-    await this.#atAnySeeder(chunk, signal, (seeder) => sendToSeeder(seeder, request, this.#deps, signal));
+    await this.#trySeeders(chunk, signal, (seeder) => sendToSeeder(seeder, request, this.#deps, signal));
     return { kind: 'chunk', chunk, bytes: bytes.length };
   }
 
@@ -84,7 +84,7 @@ export class ReplayChunks {
     return toHex(this.#deps.sha256([bytes])) as ChunkId;
   }
 
-  async #atAnySeeder<T>(chunk: ChunkId, signal: AbortSignal, send: (seeder: SeederInfo) => Promise<T>): Promise<T> {
+  async #trySeeders<T>(chunk: ChunkId, signal: AbortSignal, send: (seeder: SeederInfo) => Promise<T>): Promise<T> {
     const { layout, code } = this.target;
     let failure: OffshoreError | undefined;
     for (const seeder of readersOf(layout, listsOf(layout, code, chunk))) {

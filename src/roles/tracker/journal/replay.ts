@@ -35,7 +35,7 @@ export interface ReplayDeps extends ReplayChunksDeps {
 }
 
 /** Errors for a whole batch that a retry cannot fix. */
-const finalCodes = ['bad-request', 'body-too-large', 'leased'] as const;
+const permanentErrorCodes = ['bad-request', 'body-too-large', 'leased'] as const;
 
 export class Replay {
   readonly #lease: TreeLease;
@@ -67,12 +67,12 @@ export class Replay {
         await this.#closeUpload();
       }
     }
-    await this.endLease();
+    await this.releaseLease();
     this.#deps.log.info('journal.replayed', { path, user: this.#lease.user });
   }
 
   /** Discards the rest of the journal, and releases the tree to other clients. */
-  async endLease(): Promise<void> {
+  async releaseLease(): Promise<void> {
     await this.#commit({ kind: 'drop-lease', top: this.#lease.top });
   }
 
@@ -111,7 +111,7 @@ export class Replay {
       const stored = await this.#store({ kind: 'inline', bytes: emptyBytes }, content, storageClass);
       return { operation: { ...operation, content: stored }, done };
     };
-    let changes = await mapLimit(folded, limits.replayChunksAtOnce, withContent, this.#signal);
+    let changes = await mapLimit(folded, limits.replayConcurrency, withContent, this.#signal);
     while (changes.length > 0) {
       const operations = changes.map(({ operation }) => operation);
       const outcome = await this.#commit({ kind: 'together', operations, done: changes.map(({ done }) => done) });
@@ -133,13 +133,15 @@ export class Replay {
     const contentId = contentIdOf({ bytes: patch.bytes, chunkBytes, entries }, sha256);
     const content = { kind: 'chunked', bytes: patch.bytes, chunkBytes, storageClass, contentId, stamp } as const;
     if (entries.length <= limits.pageEntriesMax) return { ...content, pages: [{ kind: 'carried', entries }] };
-    const held = new Set(old.kind === 'chunked' ? old.pages.map((page) => pageIdOf(encodePage(page), sha256)) : []);
+    const storedPages = new Set(
+      old.kind === 'chunked' ? old.pages.map((page) => pageIdOf(encodePage(page), sha256)) : [],
+    );
     const pages: PublishedPage[] = [];
     for (const pageEntries of toPages(entries)) {
       const page = pageIdOf(encodePage(pageEntries), sha256);
       pages.push({ kind: 'staged', page });
-      if (held.has(page)) continue;
-      held.add(page);
+      if (storedPages.has(page)) continue;
+      storedPages.add(page);
       this.#upload ??= randomId(rng);
       const upload = this.#upload;
       const stage = { kind: 'stage', upload, storageClass, entries: pageEntries, stamp } as const;
@@ -158,7 +160,7 @@ export class Replay {
   async #commit(operation: Operation): Promise<Outcome> {
     const { user, holder } = this.#lease;
     const outcome = await this.#propose({ user, holder, operations: [operation] }).catch((error: unknown): Outcome => {
-      const code = finalCodes.find((each) => isOffshoreError(error, each));
+      const code = permanentErrorCodes.find((each) => isOffshoreError(error, each));
       if (code === undefined) throw error;
       return { ok: false, code, details: {} };
     });

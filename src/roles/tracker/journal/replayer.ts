@@ -36,7 +36,7 @@ export class Replayer implements Duty {
   /** Releases every sealed lease without replaying its journal. Returns the number of leases. */
   async discardAll(signal: AbortSignal): Promise<number> {
     const sealed = this.#sealed();
-    for (const lease of sealed) await new Replay(lease, this.#deps, signal).endLease();
+    for (const lease of sealed) await new Replay(lease, this.#deps, signal).releaseLease();
     return sealed.length;
   }
 

@@ -88,7 +88,7 @@ export class StreamRecovery {
           const request = { ...stream, id };
           const records = await (id === self
             ? this.#deps.witness.read(request, signal)
-            : this.#ask(url, request, signal));
+            : this.#fetchRecords(url, request, signal));
           for (const { number, record } of records) found.set(number, record);
           responses += 1;
           if (2 * responses > voters.length) resolve(new Map(found));
@@ -102,7 +102,7 @@ export class StreamRecovery {
     });
   }
 
-  async #ask(url: string, request: WitnessedRequest, signal: AbortSignal): Promise<readonly NumberedRecord[]> {
+  async #fetchRecords(url: string, request: WitnessedRequest, signal: AbortSignal): Promise<readonly NumberedRecord[]> {
     const headers = { [headerNames.contentType]: jsonType };
     const message = {
       to: url,
@@ -111,7 +111,7 @@ export class StreamRecovery {
       headers,
       body: [encodeJson(request)],
     } as const;
-    const answer = mustSucceed(await sendWithin(message, limits.trackerReadMs, this.#deps, signal), url);
-    return witnessedAnswer.decode(concatBytes(answer.body));
+    const response = mustSucceed(await sendWithin(message, limits.trackerReadMs, this.#deps, signal), url);
+    return witnessedAnswer.decode(concatBytes(response.body));
   }
 }

@@ -7,7 +7,7 @@ import type { NumberedRecord, WitnessRequest } from '../../../protocol/witness-a
 import type { Kv } from '../../../storage/kv/kv.ts';
 import { fromBytes, readU64, toBytes, u64 } from '../../../storage/meta/core/records/key.ts';
 
-interface HeldStream {
+interface StoredStream {
   readonly stream: WitnessedStream;
   /** The length of each record, by record number. */
   readonly lengths: Map<number, number>;
@@ -17,7 +17,7 @@ interface HeldStream {
 export class WitnessStore {
   readonly #kv: Kv;
   /** By key prefix. */
-  readonly #streams = new Map<string, HeldStream>();
+  readonly #streams = new Map<string, StoredStream>();
 
   private constructor(kv: Kv) {
     this.#kv = kv;
@@ -33,27 +33,27 @@ export class WitnessStore {
       for (const { key, value } of rows) {
         const text = fromBytes(key);
         const [top, file, opened] = [readU64(text, 1) as Ino, readU64(text, 9) as Ino, readU64(text, 17) as LogIndex];
-        store.#count({ top, file, opened, number: readU64(text, 25), record: value });
+        store.#track({ top, file, opened, number: readU64(text, 25), record: value });
         from = `${text}\0`;
       }
     }
   }
 
   /** Whether the lease stays within the bounds of a journal. */
-  hasRoom({ top, record }: WitnessRequest): boolean {
+  hasCapacity({ top, record }: WitnessRequest): boolean {
     let records = 1;
     let bytes = record.length;
-    for (const held of this.#streams.values()) {
-      if (held.stream.top !== top) continue;
-      records += held.lengths.size;
-      bytes += held.bytes;
+    for (const stored of this.#streams.values()) {
+      if (stored.stream.top !== top) continue;
+      records += stored.lengths.size;
+      bytes += stored.bytes;
     }
     return records <= limits.journalRecordsMax && bytes <= limits.journalBytesMax;
   }
 
   /** Durable when it resolves. */
   put(request: WitnessRequest): Promise<void> {
-    const key = toBytes(this.#count(request) + u64(request.number));
+    const key = toBytes(this.#track(request) + u64(request.number));
     return this.#kv.write([{ kind: 'put', key, value: request.record }], 'synced');
   }
 
@@ -61,19 +61,19 @@ export class WitnessStore {
   async read(stream: WitnessedStream): Promise<readonly NumberedRecord[]> {
     // The store keeps the order of writes.
     await this.#kv.write([], 'synced');
-    const head = headOf(stream);
-    const range = { from: toBytes(head), to: toBytes(`${head}\xff`) };
+    const prefix = keyPrefixOf(stream);
+    const range = { from: toBytes(prefix), to: toBytes(`${prefix}\xff`) };
     const rows = await this.#kv.page(range, { entries: limits.journalRecordsMax });
-    return rows.map(({ key, value }) => ({ number: readU64(fromBytes(key), head.length), record: value }));
+    return rows.map(({ key, value }) => ({ number: readU64(fromBytes(key), prefix.length), record: value }));
   }
 
   /** Undefined if there is nothing to remove. */
   drop(hasEnded: (stream: WitnessedStream) => boolean): Promise<void> | undefined {
     const keys: string[] = [];
-    for (const [head, { stream, lengths }] of this.#streams) {
+    for (const [prefix, { stream, lengths }] of this.#streams) {
       if (!hasEnded(stream)) continue;
-      this.#streams.delete(head);
-      for (const number of lengths.keys()) keys.push(head + u64(number));
+      this.#streams.delete(prefix);
+      for (const number of lengths.keys()) keys.push(prefix + u64(number));
     }
     if (keys.length === 0) return undefined;
     const writes = keys.map((key) => ({ kind: 'delete', key: toBytes(key) }) as const);
@@ -85,17 +85,17 @@ export class WitnessStore {
     return this.#kv.close();
   }
 
-  #count(request: WitnessRequest): string {
+  #track(request: WitnessRequest): string {
     const { top, file, opened, number, record } = request;
-    const head = headOf(request);
-    const held = this.#streams.get(head) ?? { stream: { top, file, opened }, lengths: new Map(), bytes: 0 };
-    this.#streams.set(head, held);
-    held.bytes += record.length - (held.lengths.get(number) ?? 0);
-    held.lengths.set(number, record.length);
-    return head;
+    const prefix = keyPrefixOf(request);
+    const stored = this.#streams.get(prefix) ?? { stream: { top, file, opened }, lengths: new Map(), bytes: 0 };
+    this.#streams.set(prefix, stored);
+    stored.bytes += record.length - (stored.lengths.get(number) ?? 0);
+    stored.lengths.set(number, record.length);
+    return prefix;
   }
 }
 
-function headOf({ top, file, opened }: WitnessedStream): string {
+function keyPrefixOf({ top, file, opened }: WitnessedStream): string {
   return `w${u64(top)}${u64(file)}${u64(opened)}`;
 }

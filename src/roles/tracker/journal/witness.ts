@@ -20,7 +20,7 @@ export interface WitnessDeps {
   readonly fail: (error: unknown) => void;
 }
 
-export interface Sender {
+export interface RecordSender {
   readonly holder: string | undefined;
   readonly user: string;
 }
@@ -31,8 +31,8 @@ export class Witness {
   #opening: Promise<WitnessStore> | undefined;
   #store: WitnessStore | undefined;
   #isClosed = false;
-  /** Cached until another entry is applied. `answer` is undefined if this tracker cannot be a witness. */
-  #known: { readonly index: LogIndex; readonly answer: WitnessAnswer | undefined } | undefined;
+  /** Cached until another entry is applied. `response` is undefined if this tracker cannot be a witness. */
+  #cached: { readonly index: LogIndex; readonly response: WitnessAnswer | undefined } | undefined;
 
   constructor({ data }: { readonly data: string }, deps: WitnessDeps) {
     this.#data = data;
@@ -54,16 +54,16 @@ export class Witness {
   }
 
   /** Throws `busy` if the stream accepts no more records. */
-  async store(request: WitnessRequest, sender: Sender, signal: AbortSignal): Promise<WitnessAnswer> {
+  async store(request: WitnessRequest, sender: RecordSender, signal: AbortSignal): Promise<WitnessAnswer> {
     const { raft } = this.#deps;
     if (metaMachine(raft).progress().index < request.opened) await raft.readBarrier(signal);
     const store = this.#store ?? (await this.open());
     // Nothing may be awaited between these checks and the write.
-    const answer = this.#answer();
-    if (answer === undefined || !this.#isOpenFor(request, sender)) throw refusal('the stream is closed');
-    if (!store.hasRoom(request)) throw refusal('the journal is full');
+    const response = this.#response();
+    if (response === undefined || !this.#isOpenFor(request, sender)) throw busyError('the stream is closed');
+    if (!store.hasCapacity(request)) throw busyError('the journal is full');
     await store.put(request).catch(this.#onStoreError);
-    return answer;
+    return response;
   }
 
   /** The caller has committed the entry that closes the stream. */
@@ -95,22 +95,22 @@ export class Witness {
     await store?.close();
   }
 
-  #isOpenFor(stream: WitnessedStream, { holder, user }: Sender): boolean {
+  #isOpenFor(stream: WitnessedStream, { holder, user }: RecordSender): boolean {
     const machine = metaMachine(this.#deps.raft);
     const lease = machine.treeLeases().find(({ top }) => top === stream.top);
     if (lease === undefined || lease.holder !== holder || lease.user !== user) return false;
     return lease.recalled === undefined && machine.clusterAge() < (markOf(machine.rows, stream)?.until ?? 0);
   }
 
-  #answer(): WitnessAnswer | undefined {
+  #response(): WitnessAnswer | undefined {
     const { raft } = this.#deps;
     const { index } = metaMachine(raft).progress();
-    if (this.#known?.index === index) return this.#known.answer;
+    if (this.#cached?.index === index) return this.#cached.response;
     const { id, members, voters, isJoint, disk } = raft.status();
     const urls = members.filter((member) => voters.includes(member.id)).map(({ url }) => url);
     const isWitness = id !== undefined && voters.includes(id) && isJoint === undefined && disk === 'ample';
-    this.#known = { index, answer: isWitness ? { id, voters: urls } : undefined };
-    return this.#known.answer;
+    this.#cached = { index, response: isWitness ? { id, voters: urls } : undefined };
+    return this.#cached.response;
   }
 
   readonly #onStoreError = (error: unknown): never => {
@@ -120,6 +120,6 @@ export class Witness {
   };
 }
 
-function refusal(reason: string): OffshoreError {
+function busyError(reason: string): OffshoreError {
   return new OffshoreError('busy', { reason });
 }

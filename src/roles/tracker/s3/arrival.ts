@@ -23,7 +23,7 @@ interface Entry {
  * level 5.
  */
 export function recordedArrivalMs(rows: Rows, bucket: string, names: readonly string[]): number | undefined {
-  const times = entriesOn(rows, bucket, names).flatMap(({ dirent }) => dirent.arrivedMs ?? []);
+  const times = entriesOnPath(rows, bucket, names).flatMap(({ dirent }) => dirent.arrivedMs ?? []);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
@@ -34,7 +34,7 @@ export function recordedArrivalMs(rows: Rows, bucket: string, names: readonly st
 export function arrivalMs(rows: Rows, bucket: string, names: readonly string[]): number {
   const recorded = recordedArrivalMs(rows, bucket, names);
   if (recorded !== undefined) return recorded;
-  const entries = entriesOn(rows, bucket, names);
+  const entries = entriesOnPath(rows, bucket, names);
   const last = entries.at(-1);
   const inode = last && rows.get(inodeTable, last.dirent.ino);
   const moves = entries
@@ -46,7 +46,7 @@ export function arrivalMs(rows: Rows, bucket: string, names: readonly string[]):
   return Math.max(inode?.ctimeMs ?? 0, ...moves);
 }
 
-function entriesOn(rows: Rows, bucket: string, names: readonly string[]): readonly Entry[] {
+function entriesOnPath(rows: Rows, bucket: string, names: readonly string[]): readonly Entry[] {
   const entries: Entry[] = [];
   for (const name of [bucketsName, bucket, ...names]) {
     const parent = entries.at(-1)?.dirent.ino ?? rootIno;

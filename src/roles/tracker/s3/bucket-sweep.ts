@@ -5,25 +5,25 @@
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import type { Asker } from '../../../model/access.ts';
+import type { Requester } from '../../../model/access.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
 import { reserved } from '../../../model/s3.ts';
-import { same } from '../../../s3/core/changes.ts';
+import { expectUnchanged } from '../../../s3/core/changes.ts';
 import { pathIn } from '../../../s3/core/keys.ts';
 import { describe } from '../../../storage/meta/core/namespace/describe.ts';
-import { narrowed, pairsOn } from '../../../storage/meta/core/s3/version-directories.ts';
+import { narrowed, directoryPairs } from '../../../storage/meta/core/s3/version-directories.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { list } from '../../../storage/meta/query-names.ts';
-import { dueKeys, dueUploads, isAbandoned, type Removals, type Sweep } from './due.ts';
+import { expiredKeys, expiredUploads, isAbandoned, type Removals, type SweepContext } from './due.ts';
 
 export interface SweepPorts {
   read<Value>(read: (view: PinnedView) => Promise<Value>): Promise<Value>;
   /** Runs each list as one transaction, and returns how many succeeded. */
-  change(changes: Removals, by: Asker): Promise<number>;
+  change(changes: Removals, by: Requester): Promise<number>;
 }
 
-export interface BucketSweep extends Sweep {
+export interface BucketSweep extends SweepContext {
   readonly node: NodeInfo;
   /** Implied directories that have been empty since then are removed. */
   readonly emptyBeforeMs: number;
@@ -31,27 +31,27 @@ export interface BucketSweep extends Sweep {
   readonly scoped: ReadonlySet<Ino>;
 }
 
-export type Pages = AsyncGenerator<undefined, void, undefined>;
+export type SweepIterator = AsyncGenerator<undefined, void, undefined>;
 
-const asRoot: Asker = { kind: 's3', id: '', as: 'upkeep' };
+const asRoot: Requester = { kind: 's3', id: '', as: 'upkeep' };
 
-export function asOwnerOf(bucket: Ino): Asker {
+export function asOwnerOf(bucket: Ino): Requester {
   return { kind: 's3', id: '', as: 'upkeep', bucket };
 }
 
-export async function* sweepBucket(sweep: BucketSweep, ports: SweepPorts): Pages {
+export async function* sweepBucket(sweep: BucketSweep, ports: SweepPorts): SweepIterator {
   const by = asOwnerOf(sweep.node.ino);
   yield* sweepDirectories(sweep, ports);
   for (let after: string | undefined = ''; after !== undefined; ) {
     const start: string = after;
-    const page = await ports.read((view) => dueUploads(view, sweep, start));
+    const page = await ports.read((view) => expiredUploads(view, sweep, start));
     await ports.change(page.removals, by);
     after = page.next;
     yield;
   }
   for (let from: string | undefined = ''; from !== undefined; ) {
     const start: string = from;
-    const page = await ports.read((view) => dueKeys(view, sweep, start));
+    const page = await ports.read((view) => expiredKeys(view, sweep, start));
     // After a removal the page is read again, because the same key may have more expired versions.
     if ((await ports.change(page.removals, by)) === 0) from = page.next;
     yield;
@@ -69,19 +69,19 @@ export function directoriesIn(view: PinnedView, path: string, after: string | un
   });
 }
 
-async function* sweepDirectories(sweep: BucketSweep, ports: SweepPorts): Pages {
-  const { bucket, node: top, emptyBeforeMs, scoped } = sweep;
+async function* sweepDirectories(sweep: BucketSweep, ports: SweepPorts): SweepIterator {
+  const { bucket, node: bucketNode, emptyBeforeMs, scoped } = sweep;
   const pending: { readonly names: readonly string[]; readonly after?: string }[] = [{ names: [] }];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const { names, after } = next;
     const path = pathIn(bucket, names);
-    const isOlder = names[0] === reserved.versions;
+    const isVersionTree = names[0] === reserved.versions;
     const page = await ports.read(async (view) => {
-      const listing = await directoriesIn(view, path, after).catch(unlessGone);
+      const listing = await directoriesIn(view, path, after).catch(ignoreMissing);
       return (
         listing && {
           ...listing,
-          closings: isOlder ? listing.entries.flatMap((each) => closingOf(view, sweep, names, each)) : [],
+          closings: isVersionTree ? listing.entries.flatMap((each) => restrictionsFor(view, sweep, names, each)) : [],
         }
       );
     });
@@ -89,34 +89,42 @@ async function* sweepDirectories(sweep: BucketSweep, ports: SweepPorts): Pages {
     if (page.next !== undefined) pending.push({ names, after: page.next });
     const removals: (readonly GroupedOperation[])[] = [];
     for (const { name, node } of page.entries) {
-      if (isAbandoned(node, isOlder ? undefined : page.directory, emptyBeforeMs) && !scoped.has(node.ino))
+      if (isAbandoned(node, isVersionTree ? undefined : page.directory, emptyBeforeMs) && !scoped.has(node.ino))
         removals.push([
-          { kind: 'remove', path: `${path}/${name}`, what: 'empty-directory', follow: 'none', expect: same(node) },
+          {
+            kind: 'remove',
+            path: `${path}/${name}`,
+            what: 'empty-directory',
+            follow: 'none',
+            expect: expectUnchanged(node),
+          },
         ]);
       else if (node.children !== 0 && path.length < limits.pathBytesMax / 2 && name !== reserved.uploads)
         pending.push({ names: [...names, name] });
     }
     await ports.change(page.closings, asRoot);
-    await ports.change(removals, asOwnerOf(top.ino));
+    await ports.change(removals, asOwnerOf(bucketNode.ino));
     yield;
   }
 }
 
-function closingOf(
+function restrictionsFor(
   view: PinnedView,
   sweep: BucketSweep,
-  above: readonly string[],
+  parentNames: readonly string[],
   { name, node }: DirectoryEntry,
 ): Removals {
-  const names = [...above.slice(1), name];
-  const pair = pairsOn(view, sweep.node.ino, names)[names.length - 1];
+  const names = [...parentNames.slice(1), name];
+  const pair = directoryPairs(view, sweep.node.ino, names)[names.length - 1];
   const change = pair && narrowed(sweep.node, node, describe(view, pair.live));
-  const path = pathIn(sweep.bucket, [...above, name]);
-  return change === undefined ? [] : [[{ kind: 'set-attributes', path, change, follow: 'none', expect: same(node) }]];
+  const path = pathIn(sweep.bucket, [...parentNames, name]);
+  return change === undefined
+    ? []
+    : [[{ kind: 'set-attributes', path, change, follow: 'none', expect: expectUnchanged(node) }]];
 }
 
 /** A directory may be removed or replaced between two pages. */
-function unlessGone(error: unknown): undefined {
+function ignoreMissing(error: unknown): undefined {
   if ((['not-found', 'not-a-directory', 'symlink-in-path'] as const).some((code) => isOffshoreError(error, code)))
     return undefined;
   throw error;

@@ -6,29 +6,29 @@ import { isOffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { partsOf } from '../../../base/parts.ts';
-import type { Asker } from '../../../model/access.ts';
+import type { Requester } from '../../../model/access.ts';
 import type { DirectoryEntry } from '../../../model/node-info.ts';
 import type { OperationId } from '../../../model/operation.ts';
 import { bucketsPath, isBucketName } from '../../../model/s3.ts';
 import { S3Error } from '../../../s3/core/errors.ts';
 import { keysOfUser } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
-import { peopleFact, s3KeyFact } from '../../../storage/meta/core/access/records.ts';
+import { accountsFact, s3KeyFact } from '../../../storage/meta/core/access/records.ts';
 import { settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { nowOf } from '../access/desk.ts';
 import type { Duty } from '../duties/duty.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
-import { asOwnerOf, directoriesIn, type Pages, sweepBucket } from './bucket-sweep.ts';
+import { asOwnerOf, directoriesIn, type SweepIterator, sweepBucket } from './bucket-sweep.ts';
 import type { Removals } from './due.ts';
 import type { S3ApiDeps } from './s3-api.ts';
-import { SweepTurns } from './sweep-turns.ts';
+import { SweepScheduler } from './sweep-turns.ts';
 
 interface Round {
-  readonly turns: SweepTurns;
+  readonly scheduler: SweepScheduler;
   /** Buckets that are being swept, or whose sweep failed. */
-  readonly begun: Set<Ino>;
+  readonly started: Set<Ino>;
   /** The first failure is thrown at the end, so that the other buckets are still swept. */
   readonly failures: unknown[];
   readonly signal: AbortSignal;
@@ -40,7 +40,7 @@ type SweeperDeps = Omit<S3ApiDeps, 's3Secrets' | 'recalls'> & {
 
 export class BucketSweeper implements Duty {
   readonly name = 'buckets';
-  readonly restMs = limits.s3SweepRestMs;
+  readonly restMs = limits.s3SweepPauseMs;
   readonly wokenBy = ['any-entry'] as const;
   readonly #deps: SweeperDeps;
   readonly #swept = new Map<Ino, { readonly version: number; readonly atMs: number }>();
@@ -53,13 +53,13 @@ export class BucketSweeper implements Duty {
     const { raft, clock } = this.#deps;
     const { rows } = metaMachine(raft);
     if (rows.get(s3KeyFact, 'only') === undefined || bucketsIno(rows) === undefined) return undefined;
-    const round: Round = { turns: new SweepTurns(), begun: new Set(), failures: [], signal };
+    const round: Round = { scheduler: new SweepScheduler(), started: new Set(), failures: [], signal };
     do {
       // Buckets that become due during a long sweep are added too.
       await this.#addDue(round);
-      const untilMs = clock.monotonicMs() + limits.s3SweepRestMs;
-      while (!round.turns.isEmpty && clock.monotonicMs() < untilMs) await round.turns.step();
-    } while (!round.turns.isEmpty);
+      const untilMs = clock.monotonicMs() + limits.s3SweepPauseMs;
+      while (!round.scheduler.isEmpty && clock.monotonicMs() < untilMs) await round.scheduler.step();
+    } while (!round.scheduler.isEmpty);
     if (round.failures.length > 0) throw round.failures[0];
     return undefined;
   }
@@ -73,16 +73,20 @@ export class BucketSweeper implements Duty {
       const page = await this.#read((view) => directoriesIn(view, bucketsPath, after), round.signal);
       for (const entry of page.entries) {
         const { ino, uid, version } = entry.node;
-        if (!isBucketName(entry.name) || round.begun.has(ino) || this.#swept.get(ino)?.version === version) continue;
+        if (!isBucketName(entry.name) || round.started.has(ino) || this.#swept.get(ino)?.version === version) continue;
         scoped ??= this.#scopedDirectories();
-        round.begun.add(ino);
-        round.turns.add(uid, this.#sweep(entry, scoped, round));
+        round.started.add(ino);
+        round.scheduler.add(uid, this.#sweep(entry, scoped, round));
       }
       after = page.next;
     } while (after !== undefined);
   }
 
-  async *#sweep({ name, node }: DirectoryEntry, scoped: ReadonlySet<Ino>, { begun, failures, signal }: Round): Pages {
+  async *#sweep(
+    { name, node }: DirectoryEntry,
+    scoped: ReadonlySet<Ino>,
+    { started, failures, signal }: Round,
+  ): SweepIterator {
     const { raft, clock, drawSecret } = this.#deps;
     const atMs = clock.monotonicMs();
     try {
@@ -99,13 +103,13 @@ export class BucketSweeper implements Duty {
       // A status below 420 means that the bucket is gone or its owner is disabled.
       if (isOffshoreError(error) && error.row.status >= 420) return void failures.push(error);
     }
-    begun.delete(node.ino);
+    started.delete(node.ino);
     this.#swept.set(node.ino, { version: node.version, atMs });
   }
 
   #scopedDirectories(): ReadonlySet<Ino> {
     const { rows } = metaMachine(this.#deps.raft);
-    const keys = (rows.get(peopleFact, 'only')?.users ?? []).flatMap(({ name }) =>
+    const keys = (rows.get(accountsFact, 'only')?.users ?? []).flatMap(({ name }) =>
       keysOfUser(rows, name, nowOf(this.#deps)),
     );
     return new Set(keys.flatMap(([, { scopes }]) => scopes.map(({ ino }) => ino)));
@@ -114,24 +118,24 @@ export class BucketSweeper implements Duty {
   /** Sleeps for as long as the read took. */
   async #read<Value>(read: (view: PinnedView) => Promise<Value>, signal: AbortSignal): Promise<Value> {
     const { raft, clock } = this.#deps;
-    const beganMs = clock.monotonicMs();
+    const startMs = clock.monotonicMs();
     const value = await readLocal(raft, (queries) => queries.pinned(read));
-    await sleep(clock.monotonicMs() - beganMs, clock, signal);
+    await sleep(clock.monotonicMs() - startMs, clock, signal);
     return value;
   }
 
-  async #change(changes: Removals, by: Asker, signal: AbortSignal): Promise<number> {
+  async #change(changes: Removals, by: Requester, signal: AbortSignal): Promise<number> {
     const { recalls, drawSecret } = this.#deps;
-    let done = 0;
-    for (const part of partsOf(changes, limits.s3RemovalsInEntry)) {
+    let succeeded = 0;
+    for (const part of partsOf(changes, limits.s3RemovalsPerEntry)) {
       const operations = part.map((each) => ({ kind: 'together', operations: each }) as const);
       const { results } = await recalls.change(
         { kind: 'batch', operation: drawSecret().slice(0, 32) as OperationId, user: 'lifecycle', operations, by },
         signal,
         'frees',
       );
-      done += results.kind === 'batch' ? results.outcomes.filter(({ ok }) => ok).length : 0;
+      succeeded += results.kind === 'batch' ? results.outcomes.filter(({ ok }) => ok).length : 0;
     }
-    return done;
+    return succeeded;
   }
 }

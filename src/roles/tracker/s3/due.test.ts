@@ -3,10 +3,10 @@ import * as assert from 'uvu/assert';
 import { BucketWorld, bucket, root } from '../../../../test/meta/bucket-world.ts';
 import { day } from '../../../base/limits.ts';
 import { formatLock } from '../../../model/s3.ts';
-import { deleteKey, label, recordAttribute } from '../../../s3/core/changes.ts';
+import { deleteKey, setExtendedOperation, recordAttribute } from '../../../s3/core/changes.ts';
 import { isDeleteMarker } from '../../../s3/core/versions.ts';
 import { readXml } from '../../../s3/read-xml.ts';
-import { dueKeys, dueUploads } from './due.ts';
+import { expiredKeys, expiredUploads } from './due.ts';
 
 async function withRule(rule: string, versions?: 'versioned'): Promise<BucketWorld> {
   const world = await BucketWorld.make();
@@ -21,8 +21,8 @@ async function after(days: number, world: BucketWorld): Promise<string[]> {
   const sweep = { bucket, actor: root, nowMs: world.world.wallMs, random: '0123abcd' };
   for (let count = 1; count > 0; ) {
     const removals = await world.read(async (view) => [
-      ...(await dueKeys(view, sweep, '')).removals,
-      ...(await dueUploads(view, sweep, '')).removals,
+      ...(await expiredKeys(view, sweep, '')).removals,
+      ...(await expiredUploads(view, sweep, '')).removals,
     ]);
     for (const operations of removals) await world.asS3(operations);
     count = removals.length;
@@ -83,7 +83,9 @@ test('a multipart upload is aborted by its rule, or after a week without a new p
   const uploads = `/s3/${bucket}/.s3~uploads`;
   for (const key of ['late', 'soon']) {
     await world.world.mkdir(`${uploads}/${key}`);
-    await world.world.must(label(`${uploads}/${key}`, recordAttribute({ key, writtenMs: world.world.wallMs })));
+    await world.world.must(
+      setExtendedOperation(`${uploads}/${key}`, recordAttribute({ key, writtenMs: world.world.wallMs })),
+    );
   }
   const left = async (days: number) =>
     after(days, world).then(async () => (await world.world.machine.queries.stat(uploads, 'never')).children);

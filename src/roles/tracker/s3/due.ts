@@ -8,15 +8,15 @@ import type { NodeInfo } from '../../../model/node-info.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
 import { attributeText, hasAttribute, isLocked, lockOf, reserved, s3Attributes } from '../../../model/s3.ts';
 import { bucketRecordOf, objectRecordOf } from '../../../protocol/s3-api.ts';
-import { deleteKey, deleteVersion, same } from '../../../s3/core/changes.ts';
+import { deleteKey, deleteVersion, expectUnchanged } from '../../../s3/core/changes.ts';
 import { S3Error } from '../../../s3/core/errors.ts';
 import { keyStateOf } from '../../../s3/core/key-state.ts';
-import { isKey, isMarker, namesOf, olderNames, pathIn } from '../../../s3/core/keys.ts';
+import { isValidKey, isFolderMarker, namesOf, versionsDirectoryNames, pathIn } from '../../../s3/core/keys.ts';
 import {
-  type Aging,
+  type LifecycleObject,
   expiryOf,
   isMarkerDue,
-  isOlderDue,
+  isNoncurrentDue,
   isUploadDue,
   type LifecycleRule,
   readLifecycle,
@@ -29,11 +29,11 @@ import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { list } from '../../../storage/meta/query-names.ts';
 import { arrivalMs, recordedArrivalMs } from './arrival.ts';
 import { type FoundKey, findKeys, olderVersions } from './key-list.ts';
-import { mustBucket, placeOf } from './place.ts';
+import { mustBucket, resolveKey } from './place.ts';
 
 export type Removals = readonly (readonly GroupedOperation[])[];
 
-export interface Sweep {
+export interface SweepContext {
   readonly bucket: string;
   readonly actor: Actor;
   readonly nowMs: number;
@@ -45,9 +45,9 @@ export interface Sweep {
  * One page of keys, starting at the binary key `from`, with one transaction per expired key. `next` is absent at the
  * end.
  */
-export async function dueKeys(
+export async function expiredKeys(
   view: PinnedView,
-  sweep: Sweep,
+  sweep: SweepContext,
   from: string,
 ): Promise<{ readonly removals: Removals; readonly next?: string }> {
   const bucket = mustBucket(view, sweep.bucket);
@@ -65,18 +65,18 @@ export async function dueKeys(
       continue;
     }
     steps += 1;
-    if (found.key > from && (steps > limits.listPageDefault || removals.length >= limits.s3RemovalsAtOnce))
+    if (found.key > from && (steps > limits.listPageDefault || removals.length >= limits.s3RemovalBatchMax))
       return { removals, next: found.key };
-    const operations = found.isFound ? await dueAt(view, sweep, rules, found) : [];
+    const operations = found.isFound ? await expirationsFor(view, sweep, rules, found) : [];
     if (operations.length > 0) removals.push(operations);
   }
   return { removals };
 }
 
 /** One page of uploads, starting after the name `after`. */
-export async function dueUploads(
+export async function expiredUploads(
   view: PinnedView,
-  { bucket: name, nowMs }: Sweep,
+  { bucket: name, nowMs }: SweepContext,
   after: string,
 ): Promise<{ readonly removals: Removals; readonly next?: string | undefined }> {
   const bucket = mustBucket(view, name);
@@ -96,7 +96,7 @@ export async function dueUploads(
         path: pathIn(name, [reserved.uploads, each.name]),
         what: 'tree',
         follow: 'none',
-        expect: same(each.node),
+        expect: expectUnchanged(each.node),
       },
     ]);
   return { removals, next };
@@ -121,59 +121,59 @@ export function isAbandoned(node: NodeInfo, parent: NodeInfo | undefined, before
   );
 }
 
-async function dueAt(
+async function expirationsFor(
   view: PinnedView,
-  sweep: Sweep,
+  sweep: SweepContext,
   rules: readonly LifecycleRule[],
-  { key: binary, current, shelf }: FoundKey,
+  { key: binary, current, versionsDirectory }: FoundKey,
 ): Promise<readonly GroupedOperation[]> {
   const { bucket, actor, nowMs } = sweep;
   const key = readUtf8(binary, 0);
-  if (!isKey(key)) return [];
-  const aging = (node: NodeInfo, sinceMs: number): Aging => ({
+  if (!isValidKey(key)) return [];
+  const toCandidate = (node: NodeInfo, sinceMs: number): LifecycleObject => ({
     key,
     bytes: node.bytes,
     tags: objectRecordOf(node)?.tags ?? [],
     sinceMs,
   });
   const stateAt = async (version?: string) => {
-    const place = await placeOf(view, { bucket, key, version }, actor);
-    return keyStateOf({ bucket, key, place, settings: bucketRecordOf(place.bucket) }, objectRecordOf);
+    const lookup = await resolveKey(view, { bucket, key, version }, actor);
+    return keyStateOf({ bucket, key, place: lookup, settings: bucketRecordOf(lookup.bucket) }, objectRecordOf);
   };
   // S3 must not remove an empty directory that a user created.
-  const isOurs = current !== undefined && (!isMarker(key) || hasAttribute(current, s3Attributes.object));
+  const isRemovable = current !== undefined && (!isFolderMarker(key) || hasAttribute(current, s3Attributes.object));
   const expires = (node: NodeInfo, sinceMs: number): boolean =>
-    (expiryOf(rules, aging(node, sinceMs))?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs;
+    (expiryOf(rules, toCandidate(node, sinceMs))?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs;
   const currentSinceMs = (node: NodeInfo): number =>
     node.kind === 'file'
       ? arrivalMs(view, bucket, [...namesOf(key), reserved.self])
       : Math.max(arrivalMs(view, bucket, namesOf(key)), objectRecordOf(node)?.writtenMs ?? 0);
   // Most keys match no rule at any age, and their paths need not be read.
-  if (isOurs && expires(current, 0) && expires(current, currentSinceMs(current)))
+  if (isRemovable && expires(current, 0) && expires(current, currentSinceMs(current)))
     return deleteKey(await stateAt(), sweep.random).operations;
-  const due: string[] = [];
+  const expired: string[] = [];
   let [successor, newer] = [current, 0];
-  for await (const { name, ino } of shelf === undefined ? [] : olderVersions(view, shelf.ino)) {
+  for await (const { name, ino } of versionsDirectory === undefined ? [] : olderVersions(view, versionsDirectory.ino)) {
     const node = describe(view, ino);
     // A version becomes noncurrent when S3 moves it here. A delete marker is written here, and becomes noncurrent when
     // its successor is written.
-    const recordedMs = recordedArrivalMs(view, bucket, [...olderNames(key), name]);
+    const recordedMs = recordedArrivalMs(view, bucket, [...versionsDirectoryNames(key), name]);
     const replacedMs = recordedMs === undefined || isDeleteMarker(name) ? successor?.ctimeMs : undefined;
-    const version = aging(node, Math.max(recordedMs ?? node.ctimeMs, replacedMs ?? 0));
-    const isDue =
+    const version = toCandidate(node, Math.max(recordedMs ?? node.ctimeMs, replacedMs ?? 0));
+    const isExpired =
       successor === undefined
-        ? isDeleteMarker(name) && shelf?.children === 1 && isMarkerDue(rules, version, nowMs)
-        : isOlderDue(rules, { ...version, newer }, nowMs) && !isLocked(lockOf(node), nowMs);
-    if (isDue && due.push(name) >= limits.s3WayOperationsMax) break;
+        ? isDeleteMarker(name) && versionsDirectory?.children === 1 && isMarkerDue(rules, version, nowMs)
+        : isNoncurrentDue(rules, { ...version, newer }, nowMs) && !isLocked(lockOf(node), nowMs);
+    if (isExpired && expired.push(name) >= limits.s3MkdirOperationsMax) break;
     [successor, newer] = [node, newer + (successor === undefined ? 0 : 1)];
   }
-  const [first, ...more] = due;
+  const [first, ...more] = expired;
   if (first === undefined) return [];
   const state = await stateAt(versionIdOf(first));
-  const shelfPath = state.older[0]?.path.replace(/[^/]*$/, '') ?? '';
+  const versionsPath = state.older[0]?.path.replace(/[^/]*$/, '') ?? '';
   return [
     ...deleteVersion(state, versionIdOf(first)).operations,
-    ...more.map((name) => ({ kind: 'remove', path: shelfPath + name, what: 'file', follow: 'none' }) as const),
+    ...more.map((name) => ({ kind: 'remove', path: versionsPath + name, what: 'file', follow: 'none' }) as const),
   ];
 }
 

@@ -6,7 +6,7 @@ import { runs } from '../../../../test/support/properties.ts';
 import { compareUtf8 } from '../../../base/utf8.ts';
 import { reserved } from '../../../model/s3.ts';
 import { deleteKey, deleteVersion } from '../../../s3/core/changes.ts';
-import { isKey } from '../../../s3/core/keys.ts';
+import { isValidKey } from '../../../s3/core/keys.ts';
 import { isDeleteMarker, versionIdOf } from '../../../s3/core/versions.ts';
 import { listKeys } from './key-list.ts';
 import { mustBucket } from './place.ts';
@@ -16,7 +16,7 @@ const textOf = (maxLength: number) =>
   fc
     .array(fc.constantFrom('a', 'a', 'b', '/', '/', '-', '!', '0', '\uff5e', '😀'), { maxLength })
     .map((characters) => characters.join(''));
-const key = textOf(5).filter(isKey);
+const key = textOf(5).filter(isValidKey);
 const query = fc.record({
   prefix: textOf(2),
   delimiter: fc.constantFrom('', '/', '/', '-', 'a/'),
@@ -116,7 +116,7 @@ test('the versions of each key form a stack under any sequence of writes, delete
         );
         assert.equal(
           (await world.list()).map((row) => row.key),
-          sorted.filter(([, [top]]) => top !== undefined && top.bytes !== 'marker').map(([name]) => name),
+          sorted.filter(([, [root]]) => root !== undefined && root.bytes !== 'marker').map(([name]) => name),
         );
       },
     ),

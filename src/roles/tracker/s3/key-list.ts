@@ -14,15 +14,15 @@ import {
   type S3KeysQuery,
 } from '../../../protocol/s3-api.ts';
 import { bytesOf, etagOf, modifiedMsOf } from '../../../s3/core/key-state.ts';
-import { currentVersionName, orderOf, versionIdOf, versionNameForm } from '../../../s3/core/versions.ts';
+import { currentVersionName, sortKeyOf, versionIdOf, versionNamePattern } from '../../../s3/core/versions.ts';
 import { describe } from '../../../storage/meta/core/namespace/describe.ts';
 import { fromBytes, readUtf8, toBytes, u64, utf8 } from '../../../storage/meta/core/records/key.ts';
 import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
-import { type Pause, type Step, type WalkPlan, walkKeys } from './key-walk.ts';
+import { type KeyWalkPause, type KeyWalkStep, type KeyWalkPlan, walkKeys } from './key-walk.ts';
 
 /**
- * One key, merged from both trees. `shelf`: the directory of its older versions. If `isFound` is false, it only marks
+ * One key, merged from both trees. `versionsDirectory`: the directory of its older versions. If `isFound` is false, it only marks
  * the walk's position.
  */
 export interface FoundKey {
@@ -30,35 +30,35 @@ export interface FoundKey {
   readonly key: string;
   readonly isFound: boolean;
   readonly current: NodeInfo | undefined;
-  readonly shelf: NodeInfo | undefined;
+  readonly versionsDirectory: NodeInfo | undefined;
 }
 
 export async function listKeys(
   view: PinnedView,
   bucket: NodeInfo,
   query: S3KeysQuery,
-  mayList: WalkPlan['mayList'],
+  mayList: KeyWalkPlan['mayList'],
 ): Promise<S3KeysAnswer> {
   const [prefix, delimiter] = [utf8(query.prefix), utf8(query.delimiter)];
   const after = query.after === undefined ? undefined : utf8(query.after);
-  const commonOf = (key: string): string | undefined => {
+  const commonPrefixOf = (key: string): string | undefined => {
     const at = delimiter === '' || !key.startsWith(prefix) ? -1 : key.indexOf(delimiter, prefix.length);
     return at < 0 ? undefined : key.slice(0, at + delimiter.length);
   };
-  const behind =
+  const startKey =
     after === undefined
       ? ''
-      : commonOf(after) === after
-        ? beyond(after)
+      : commonPrefixOf(after) === after
+        ? prefixEnd(after)
         : query.afterVersion === undefined
           ? bodyBehind(after)
           : after;
   const resumed = fromBytes(fromBase64Url(query.from ?? '') ?? new Uint8Array(0));
-  const cursor = { from: [prefix, behind, resumed].sort().at(-1) ?? prefix };
+  const cursor = { from: [prefix, startKey, resumed].sort().at(-1) ?? prefix };
   const rows: KeyRow[] = [];
   let steps = 0;
   for (const found of findKeys(
-    { view, prefix, cursor, foldsDirectories: delimiter === '/', wanted: query.limit + 1, mayList },
+    { view, prefix, cursor, foldsDirectories: delimiter === '/', sizeHint: query.limit + 1, mayList },
     bucket,
     query.versions ?? 'newest',
   )) {
@@ -67,12 +67,13 @@ export async function listKeys(
       continue;
     }
     steps += 1;
-    if (steps > limits.s3KeyStepsMax && found.key > cursor.from) return { rows, next: toBase64Url(toBytes(found.key)) };
+    if (steps > limits.s3ScannedEntriesMax && found.key > cursor.from)
+      return { rows, next: toBase64Url(toBytes(found.key)) };
     if (!found.isFound || !found.key.startsWith(prefix)) continue;
-    const common = commonOf(found.key);
+    const common = commonPrefixOf(found.key);
     if (common !== undefined) {
       rows.push({ key: readUtf8(common, 0) });
-      cursor.from = beyond(common);
+      cursor.from = prefixEnd(common);
     } else if (query.versions === undefined && found.current !== undefined) rows.push(toRow(found.key, found.current));
     else
       rows.push(
@@ -87,57 +88,61 @@ export async function listKeys(
 }
 
 export function* findKeys(
-  plan: Omit<WalkPlan, 'tree'>,
+  plan: Omit<KeyWalkPlan, 'tree'>,
   bucket: NodeInfo,
   versions: 'all' | 'newest',
-): Generator<FoundKey | Pause, void, undefined> {
-  const top =
+): Generator<FoundKey | KeyWalkPause, void, undefined> {
+  const versionsRoot =
     versions === 'all' ? plan.view.get(direntTable, { parent: bucket.ino, name: reserved.versions }) : undefined;
   const objects = walkKeys({ ...plan, tree: 'objects' }, bucket.ino);
-  const shelves =
-    top?.kind === 'directory' && plan.mayList(describe(plan.view, top.ino))
-      ? walkKeys({ ...plan, tree: 'older' }, top.ino)
+  const olderWalk =
+    versionsRoot?.kind === 'directory' && plan.mayList(describe(plan.view, versionsRoot.ino))
+      ? walkKeys({ ...plan, tree: 'older' }, versionsRoot.ino)
       : undefined;
   let object = objects();
-  let older = shelves?.();
+  let older = olderWalk?.();
   while (object !== undefined || older !== undefined) {
     if (object?.kind === 'pause') {
       yield object;
       object = objects();
     } else if (older?.kind === 'pause') {
       yield older;
-      older = shelves?.();
+      older = olderWalk?.();
     } else {
       const found = firstOf(object, older);
       if (found.key >= plan.cursor.from) yield found;
       if (object?.key === found.key) object = objects();
-      if (older?.key === found.key) older = shelves?.();
+      if (older?.key === found.key) older = olderWalk?.();
     }
   }
 }
 
-function firstOf(object: Step | undefined, older: Step | undefined): FoundKey {
+function firstOf(object: KeyWalkStep | undefined, older: KeyWalkStep | undefined): FoundKey {
   const key = older === undefined || (object !== undefined && object.key < older.key) ? (object?.key ?? '') : older.key;
-  const one = object?.key === key ? object : undefined;
-  const other = older?.key === key ? older : undefined;
-  const current = one?.kind === 'key' ? one.node : undefined;
-  const shelf = other?.kind === 'key' && other.node.children !== 0 ? other.node : undefined;
-  const isFound = current !== undefined || shelf !== undefined || one?.kind === 'folded' || other?.kind === 'folded';
-  return { kind: 'key', key, isFound, current, shelf };
+  const objectStep = object?.key === key ? object : undefined;
+  const olderStep = older?.key === key ? older : undefined;
+  const current = objectStep?.kind === 'key' ? objectStep.node : undefined;
+  const versionsDirectory = olderStep?.kind === 'key' && olderStep.node.children !== 0 ? olderStep.node : undefined;
+  const isFound =
+    current !== undefined ||
+    versionsDirectory !== undefined ||
+    objectStep?.kind === 'folded' ||
+    olderStep?.kind === 'folded';
+  return { kind: 'key', key, isFound, current, versionsDirectory };
 }
 
 /** Newest first, starting at the name `from`. */
 export async function* olderVersions(
   view: PinnedView,
-  shelf: Ino,
+  versionsDirectory: Ino,
   from = '',
 ): AsyncGenerator<{ readonly name: string; readonly ino: Ino }, void, undefined> {
-  const head = u64(shelf);
-  for (let [start, size] = [head + from, 4]; ; size = Math.min(8 * size, limits.listPageDefault)) {
-    const page = await view.scan(direntTable, { from: start, to: u64(shelf + 1) }, size);
+  const keyPrefix = u64(versionsDirectory);
+  for (let [start, size] = [keyPrefix + from, 4]; ; size = Math.min(8 * size, limits.listPageDefault)) {
+    const page = await view.scan(direntTable, { from: start, to: u64(versionsDirectory + 1) }, size);
     for (const { body, row } of page) {
-      const name = body.slice(head.length);
-      if (row.kind === 'file' && versionNameForm.test(name)) yield { name, ino: row.ino };
+      const name = body.slice(keyPrefix.length);
+      if (row.kind === 'file' && versionNamePattern.test(name)) yield { name, ino: row.ino };
     }
     const last = page.at(-1);
     if (last === undefined || page.length < size) return;
@@ -146,21 +151,25 @@ export async function* olderVersions(
 }
 
 /** The newest `count` older versions, optionally starting at the name `from`. */
-export async function someOlder(
+export async function listOlderVersions(
   view: PinnedView,
-  shelf: Ino,
+  versionsDirectory: Ino,
   count: number,
   from = '',
 ): Promise<readonly DirectoryEntry[]> {
   const entries: DirectoryEntry[] = [];
-  for await (const { name, ino } of olderVersions(view, shelf, from))
+  for await (const { name, ino } of olderVersions(view, versionsDirectory, from))
     if (entries.push({ name, node: describe(view, ino) }) >= count) break;
   return entries;
 }
 
 /** Finds an older version by id. The version `null` can be at any position. */
-export async function olderWith(view: PinnedView, shelf: Ino, id: string): Promise<DirectoryEntry | undefined> {
-  for await (const { name, ino } of olderVersions(view, shelf, id === 'null' ? '' : id)) {
+export async function findOlderVersion(
+  view: PinnedView,
+  versionsDirectory: Ino,
+  id: string,
+): Promise<DirectoryEntry | undefined> {
+  for await (const { name, ino } of olderVersions(view, versionsDirectory, id === 'null' ? '' : id)) {
     if (versionIdOf(name) === id) return { name, node: describe(view, ino) };
     if (id !== 'null') break;
   }
@@ -170,17 +179,21 @@ export async function olderWith(view: PinnedView, shelf: Ino, id: string): Promi
 async function versionRows(
   view: PinnedView,
   bucket: NodeInfo,
-  { key, current, shelf }: FoundKey,
+  { key, current, versionsDirectory }: FoundKey,
   page: { readonly after: string | undefined; readonly limit: number },
 ): Promise<readonly KeyRow[]> {
-  const newest = shelf && (await someOlder(view, shelf.ino, 1))[0]?.name;
+  const newest = versionsDirectory && (await listOlderVersions(view, versionsDirectory.ino, 1))[0]?.name;
   const name = current && currentVersionName(current, objectRecordOf(current), bucketRecordOf(bucket), newest);
-  const named = page.after === 'null' && shelf !== undefined ? await olderWith(view, shelf.ino, 'null') : undefined;
-  const after = page.after === 'null' ? (named?.name ?? name ?? '') : page.after;
+  const nullVersion =
+    page.after === 'null' && versionsDirectory !== undefined
+      ? await findOlderVersion(view, versionsDirectory.ino, 'null')
+      : undefined;
+  const after = page.after === 'null' ? (nullVersion?.name ?? name ?? '') : page.after;
   // `~` sorts after the suffixes of a name.
-  const from = after === undefined || after === '' ? '' : `${orderOf(after)}~`;
+  const from = after === undefined || after === '' ? '' : `${sortKeyOf(after)}~`;
   const first = current === undefined || name === undefined || name < from ? [] : [{ name, node: current }];
-  const older = shelf === undefined ? [] : await someOlder(view, shelf.ino, page.limit, from);
+  const older =
+    versionsDirectory === undefined ? [] : await listOlderVersions(view, versionsDirectory.ino, page.limit, from);
   return [...first, ...older].slice(0, page.limit).map((each) => ({
     ...toRow(key, each.node),
     version: { name: each.name, isLatest: each.name === (name ?? newest) },
@@ -202,6 +215,6 @@ function toRow(key: string, node: NodeInfo): KeyRow {
 }
 
 /** Sorts after every key with this prefix, because UTF-8 never contains the byte 255. */
-function beyond(common: string): string {
+function prefixEnd(common: string): string {
   return `${common}\xff`;
 }

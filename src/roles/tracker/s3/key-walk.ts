@@ -13,7 +13,7 @@ import { readUtf8, u64 } from '../../../storage/meta/core/records/key.ts';
 import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { bodyAfter, bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
 
-export interface WalkPlan {
+export interface KeyWalkPlan {
   readonly view: PinnedView;
   /** `older`: the tree of older versions, where each key is the directory that contains its versions. */
   readonly tree: 'objects' | 'older';
@@ -23,17 +23,17 @@ export interface WalkPlan {
   /** If true, a directory below the prefix that is known to contain a key is reported as one step. */
   readonly foldsDirectories: boolean;
   /** An estimate of how many entries of the prefix's own directory the reader will consume. */
-  readonly wanted?: number;
+  readonly sizeHint?: number;
   readonly mayList: (directory: NodeInfo) => boolean;
 }
 
 /** `folded`: keys with this prefix exist. `passed`: the walk has reached this position without finding a key. */
-export type Step =
+export type KeyWalkStep =
   | { readonly kind: 'key'; readonly key: string; readonly node: NodeInfo }
   | { readonly kind: 'folded'; readonly key: string }
   | { readonly kind: 'passed'; readonly key: string };
 
-interface Waiting {
+interface PendingDirectory {
   /** Ends with a slash. */
   readonly key: string;
   readonly ino: Ino;
@@ -43,20 +43,20 @@ interface Waiting {
  * The walk must read from the store: await `done` before the next step. Async generators would allocate promises for
  * every key.
  */
-export interface Pause {
+export interface KeyWalkPause {
   readonly kind: 'pause';
   readonly done: Promise<unknown>;
 }
 
 /** The steps of one directory, and the walks of the directories in it. */
-type Walk = Generator<Step | Pause | { readonly kind: 'descend'; readonly walk: Walk }, void, undefined>;
+type Walk = Generator<KeyWalkStep | KeyWalkPause | { readonly kind: 'descend'; readonly walk: Walk }, void, undefined>;
 
 /**
  * Keeps its own stack: with nested generators, every step would pass through each level above it. The iterator returns
  * undefined at the end.
  */
-export function walkKeys(plan: WalkPlan, top: Ino): () => Step | Pause | undefined {
-  const stack = [walkDirectory(plan, top, '')];
+export function walkKeys(plan: KeyWalkPlan, root: Ino): () => KeyWalkStep | KeyWalkPause | undefined {
+  const stack = [walkDirectory(plan, root, '')];
   return () => {
     for (let walk = stack.at(-1); walk !== undefined; walk = stack.at(-1)) {
       const next = walk.next();
@@ -68,7 +68,7 @@ export function walkKeys(plan: WalkPlan, top: Ino): () => Step | Pause | undefin
   };
 }
 
-function* awaited<Value>(promise: Promise<Value>): Generator<Pause, Value, undefined> {
+function* awaited<Value>(promise: Promise<Value>): Generator<KeyWalkPause, Value, undefined> {
   const results: Value[] = [];
   const done = promise.then((value) => results.push(value));
   // A listing of versions runs two walks. When one fails, the other is never awaited.
@@ -78,35 +78,36 @@ function* awaited<Value>(promise: Promise<Value>): Generator<Pause, Value, undef
 }
 
 /** `base`: the prefix of the keys in this directory. */
-function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Walk {
+function* walkDirectory(plan: KeyWalkPlan, directory: Ino, base: string): Walk {
   const { view, prefix, cursor } = plan;
-  const head = u64(directory);
+  const rowPrefix = u64(directory);
   const rest = (): string => (cursor.from.startsWith(base) ? cursor.from.slice(base.length) : '');
-  const waiting = waitingAt(view, directory, { base, rest: rest() });
-  let from = head;
+  const pending = pendingAt(view, directory, { base, rest: rest() });
+  let from = rowPrefix;
   const ownPrefix = prefix.startsWith(base) ? prefix.slice(base.length) : undefined;
-  const end = bodyAfter(head + (ownPrefix ?? ''));
+  const end = bodyAfter(rowPrefix + (ownPrefix ?? ''));
   // Names contain no slash, so above the prefix's directory the walk only needs to descend.
   const isAbove = ownPrefix?.includes('/') === true;
-  const firstSize = ownPrefix === undefined ? 16 : (plan.wanted ?? 16);
+  const firstSize = ownPrefix === undefined ? 16 : (plan.sizeHint ?? 16);
   for (
     let size = firstSize;
     !isAbove && !isPast(cursor.from, base);
     size = Math.min(4 * size, limits.listPageDefault)
   ) {
-    if (from < head + rest()) from = head + rest();
+    if (from < rowPrefix + rest()) from = rowPrefix + rest();
     const page =
       end !== undefined && from >= end
         ? []
         : yield* awaited(view.scan(direntTable, { from, ...(end === undefined ? {} : { to: end }) }, size));
     for (const { body, row } of page) {
-      const name = body.slice(head.length);
+      const name = body.slice(rowPrefix.length);
       const key = base + name;
-      while (waiting[0] !== undefined && waiting[0].key < key) yield* below(plan, waiting.shift() as Waiting);
+      while (pending[0] !== undefined && pending[0].key < key)
+        yield* walkSubdirectory(plan, pending.shift() as PendingDirectory);
       if (isPast(cursor.from, base)) return;
       const isHidden = name.startsWith(reservedPrefix) || key.length > limits.s3KeyBytesMax;
       if (!isHidden && row.kind === 'directory')
-        waiting.splice(placeFor(waiting, `${key}/`), 0, { key: `${key}/`, ino: row.ino });
+        pending.splice(insertionIndex(pending, `${key}/`), 0, { key: `${key}/`, ino: row.ino });
       if (key < cursor.from) continue;
       const ino = isHidden ? undefined : objectAt(plan, row);
       yield ino === undefined ? { kind: 'passed', key } : { kind: 'key', key, node: describe(view, ino) };
@@ -115,10 +116,10 @@ function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Walk {
     if (last === undefined || page.length < size) break;
     from = bodyBehind(last.body);
   }
-  for (const each of waiting) yield* below(plan, each);
+  for (const each of pending) yield* walkSubdirectory(plan, each);
 }
 
-function* below(plan: WalkPlan, { key, ino }: Waiting): Walk {
+function* walkSubdirectory(plan: KeyWalkPlan, { key, ino }: PendingDirectory): Walk {
   const { view, tree, prefix, cursor } = plan;
   if (
     isPast(cursor.from, key) ||
@@ -127,23 +128,24 @@ function* below(plan: WalkPlan, { key, ino }: Waiting): Walk {
   )
     return;
   const node = describe(view, ino);
-  const isWanted = key >= cursor.from;
-  if (isWanted) yield tree === 'objects' && isKeyDirectory(node) ? { kind: 'key', key, node } : { kind: 'passed', key };
+  const isInRange = key >= cursor.from;
+  if (isInRange)
+    yield tree === 'objects' && isKeyDirectory(node) ? { kind: 'key', key, node } : { kind: 'passed', key };
   if (
-    isWanted &&
+    isInRange &&
     plan.foldsDirectories &&
     key.length > prefix.length &&
     !isPast(cursor.from, key) &&
-    surelyHasKeys(plan, node)
+    isKnownToHaveKeys(plan, node)
   )
     yield { kind: 'folded', key };
   if (node.children !== 0 && plan.mayList(node)) yield { kind: 'descend', walk: walkDirectory(plan, ino, key) };
 }
 
 /** A directory with bytes contains a file, and so a key. A directory that S3 wrote as an object is a key itself. */
-function surelyHasKeys({ view, tree }: WalkPlan, directory: NodeInfo): boolean {
-  const own = view.get(direntTable, { parent: directory.ino, name: reserved.self });
-  const self = own === undefined ? undefined : describe(view, own.ino);
+function isKnownToHaveKeys({ view, tree }: KeyWalkPlan, directory: NodeInfo): boolean {
+  const selfEntry = view.get(direntTable, { parent: directory.ino, name: reserved.self });
+  const self = selfEntry === undefined ? undefined : describe(view, selfEntry.ino);
   return (
     (directory.treeBytes ?? 0) > (self?.treeBytes ?? self?.bytes ?? 0) ||
     (tree === 'objects' && hasAttribute(directory, s3Attributes.object))
@@ -151,7 +153,7 @@ function surelyHasKeys({ view, tree }: WalkPlan, directory: NodeInfo): boolean {
 }
 
 function objectAt(
-  { view, tree }: WalkPlan,
+  { view, tree }: KeyWalkPlan,
   entry: { readonly ino: Ino; readonly kind: NodeInfo['kind'] },
 ): Ino | undefined {
   if (entry.kind !== 'directory') return tree === 'objects' && entry.kind === 'file' ? entry.ino : undefined;
@@ -163,21 +165,21 @@ function objectAt(
  * The directories whose names sort before `rest` but whose keys may not: prefixes of `rest`, and the directory that
  * represents an empty segment.
  */
-function waitingAt(
+function pendingAt(
   view: PinnedView,
   parent: Ino,
   { base, rest }: { readonly base: string; readonly rest: string },
-): Waiting[] {
+): PendingDirectory[] {
   const segmentEnd = rest.includes('/') ? rest.indexOf('/') : rest.length - 1;
-  const waiting: Waiting[] = [];
+  const pending: PendingDirectory[] = [];
   for (let length = 0; length <= Math.min(Math.max(0, segmentEnd), limits.nameBytesMax); length += 1) {
     if ((rest[length] ?? '') > '/') continue;
     const name = length === 0 ? reserved.empty : nameIn(rest, length);
     const found = name === undefined ? undefined : view.get(direntTable, { parent, name });
     const key = `${base}${rest.slice(0, length)}/`;
-    if (found?.kind === 'directory') waiting.splice(placeFor(waiting, key), 0, { key, ino: found.ino });
+    if (found?.kind === 'directory') pending.splice(insertionIndex(pending, key), 0, { key, ino: found.ino });
   }
-  return waiting;
+  return pending;
 }
 
 function nameIn(rest: string, length: number): string | undefined {
@@ -188,8 +190,8 @@ function nameIn(rest: string, length: number): string | undefined {
   }
 }
 
-function placeFor(waiting: readonly Waiting[], key: string): number {
-  return waiting.filter((each) => each.key < key).length;
+function insertionIndex(pending: readonly PendingDirectory[], key: string): number {
+  return pending.filter((each) => each.key < key).length;
 }
 
 /** Whether all keys that begin with `start` are before `from`. */

@@ -12,13 +12,13 @@ import { direntTable, inodeTable } from '../../../storage/meta/core/records/reco
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import { linksOf } from '../../../storage/meta/core/namespace/names.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
-import type { Caller } from '../../http/gate.ts';
+import type { RouteCaller } from '../../http/gate.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
 
 type Raft = Pick<TrackerRaft, 'machine' | 'leadership' | 'status' | 'isLeader'>;
 
-export function withExpectation(request: BatchRequest, { by, actor }: Caller, raft: Raft): BatchRequest {
+export function resolvePrecondition(request: BatchRequest, { by, actor }: RouteCaller, raft: Raft): BatchRequest {
   const [operation, other] = request.operations;
   if (by?.kind !== 's3' || other !== undefined || (operation?.kind !== 'publish' && operation?.kind !== 'remove'))
     return request;
@@ -28,14 +28,14 @@ export function withExpectation(request: BatchRequest, { by, actor }: Caller, ra
   const names = splitText(operation.path.slice(bucketsPath.length + 1), '/');
   const parent = unchangedDirectory(rows, names, request.directories ?? []);
   if (parent === undefined) return request;
-  const expecting = (expect: Expect): BatchRequest => ({ ...request, operations: [{ ...operation, expect }] });
+  const withPrecondition = (expect: Expect): BatchRequest => ({ ...request, operations: [{ ...operation, expect }] });
   const ino = rows.get(direntTable, { parent, name: names.at(-1) ?? '' })?.ino;
-  if (ino === undefined) return operation.kind === 'publish' ? expecting({ kind: 'absent' }) : request;
+  if (ino === undefined) return operation.kind === 'publish' ? withPrecondition({ kind: 'absent' }) : request;
   const inode = rows.get(inodeTable, ino);
   if (inode?.kind !== 'file') return request;
   // An object belongs to its writer, and a file's other hard links must keep their content.
   if (operation.kind === 'publish' && (inode.uid !== actor?.uid || linksOf(rows, ino, inode) !== 1)) return request;
-  return expecting({ kind: 'version', version: inode.since.index, ino });
+  return withPrecondition({ kind: 'version', version: inode.since.index, ino });
 }
 
 /**
@@ -45,10 +45,10 @@ export function withExpectation(request: BatchRequest, { by, actor }: Caller, ra
 function unchangedDirectory(
   rows: Rows,
   names: readonly string[],
-  seen: NonNullable<BatchRequest['directories']>,
+  expectedDirectories: NonNullable<BatchRequest['directories']>,
 ): Ino | undefined {
-  let parent = seen.length === names.length - 1 ? bucketsIno(rows) : undefined;
-  for (const [depth, { ino, version }] of seen.entries()) {
+  let parent = expectedDirectories.length === names.length - 1 ? bucketsIno(rows) : undefined;
+  for (const [depth, { ino, version }] of expectedDirectories.entries()) {
     parent = parent && rows.get(direntTable, { parent, name: names[depth] ?? '' })?.ino;
     if (parent !== ino || rows.get(inodeTable, ino as Ino)?.since.index !== version) return undefined;
   }

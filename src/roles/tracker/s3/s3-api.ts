@@ -22,18 +22,18 @@ import {
   type S3TicketRequest,
   s3TicketRequest,
 } from '../../../protocol/s3-api.ts';
-import { isKey, namesOf, pathIn } from '../../../s3/core/keys.ts';
+import { isValidKey, namesOf, pathIn } from '../../../s3/core/keys.ts';
 import { isSameSecret, signingKeyOf, signV2, signV4 } from '../../../security/s3-signature.ts';
-import { shownScopes } from '../../../storage/meta/access/lists.ts';
+import { scopesWithPaths } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
-import { denied, May } from '../../../storage/meta/core/access/may.ts';
-import { mustUnderstandPolicy } from '../../../storage/meta/core/bucket-policy/denials.ts';
+import { denied, PermissionChecker } from '../../../storage/meta/core/access/may.ts';
+import { mustSupportPolicy } from '../../../storage/meta/core/bucket-policy/denials.ts';
 import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { rootIno } from '../../../storage/meta/core/namespace/resolve.ts';
-import type { Look } from '../../../storage/meta/core/leases/tree-reach.ts';
+import type { PathLookup } from '../../../storage/meta/core/leases/tree-reach.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answer, answerJson, frameOf, jsonAnswer, mount, readJson, readQuery } from '../../http/exchange.ts';
-import { type DeskDeps, nowOf, readRows } from '../access/desk.ts';
+import { type AccessRouteDeps, nowOf, readRows } from '../access/desk.ts';
 import type { S3Secrets } from '../access/s3-secrets.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { mustLead } from '../must-lead.ts';
@@ -41,32 +41,32 @@ import type { TreeRecalls } from '../tree-recalls.ts';
 import { toWireContent } from '../api/namespace.ts';
 import { resultOf } from '../shared-result.ts';
 import { listKeys } from './key-list.ts';
-import { mustBucket, Places, placeOf } from './place.ts';
+import { mustBucket, KeyResolver, resolveKey } from './place.ts';
 
-export interface S3ApiDeps extends DeskDeps {
+export interface S3ApiDeps extends AccessRouteDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'beginReads' | 'change'>;
   readonly s3Secrets: S3Secrets;
   readonly drawSecret: () => string;
 }
 
-type SentPlace = NonNullable<S3PlacesAnswer['results'][number]['value']>;
-type PackedPlace = { -readonly [Field in keyof SentPlace]: SentPlace[Field] };
+type WireKeyLookup = NonNullable<S3PlacesAnswer['results'][number]['value']>;
+type PackedKeyLookup = { -readonly [Field in keyof WireKeyLookup]: WireKeyLookup[Field] };
 
 export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   mount(app, 's3Ticket', async (c, signal) => {
     const request = await readJson(c, s3TicketRequest, 8 * limits.headersBytesMax, signal);
     mustLead(deps.raft);
     const found = await readRows(deps, signal, (view) => ticketFor(view, request, deps));
-    if (found.ticket !== undefined) await makeBucketsDirectory(deps, signal);
+    if (found.ticket !== undefined) await ensureBucketsDirectory(deps, signal);
     return answerJson(c, found);
   });
   mount(app, 's3Place', async (c, signal) => {
     const query = readQuery(c, s3PlaceQuery);
     return answerJson(
       c,
-      await readAs(c, deps, lookOf(query), signal, async (view, actor): Promise<S3Place> => {
-        if (actor !== undefined) mustUnderstandPolicy(view, mustBucket(view, query.bucket), query);
-        return { ...(await placeOf(view, query, actor)), ...scopesOf(c, view, deps) };
+      await readAs(c, deps, keyLookupOf(query), signal, async (view, actor): Promise<S3Place> => {
+        if (actor !== undefined) mustSupportPolicy(view, mustBucket(view, query.bucket), query);
+        return { ...(await resolveKey(view, query, actor)), ...scopesOf(c, view, deps) };
       }),
     );
   });
@@ -76,18 +76,24 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
     const readAll = deps.recalls.beginReads(undefined, signal);
     const { places: queries, cached } = await readJson(c, s3PlacesRequest, limits.jsonBodyBytesMax, signal);
     const { by } = frameOf(c).caller;
-    const response = await readAll(async (view, isFree) => {
-      const places = new Places(view, by && mustActor(view, by, nowOf(deps)));
+    const response = await readAll(async (view, isUnleased) => {
+      const resolver = new KeyResolver(view, by && mustActor(view, by, nowOf(deps)));
       const positions = new Map<NodeInfo, number>();
-      const at = (node: NodeInfo): number => positions.get(node) ?? positions.set(node, positions.size).size - 1;
+      const positionOf = (node: NodeInfo): number =>
+        positions.get(node) ?? positions.set(node, positions.size).size - 1;
       const find = async (query: S3PlacesQuery) => {
-        if (!isFree(() => lookOf(query))) return undefined;
-        const place = await places.find(query);
-        const file = query.open && query.key !== undefined ? await places.manifest(query.key, place) : undefined;
-        const { storageClass, isOpen, arrivedMs, olderWay, older } = place;
-        const packed: PackedPlace = { storageClass, isOpen, bucket: at(place.bucket), way: place.way.map(at) };
+        if (!isUnleased(() => keyLookupOf(query))) return undefined;
+        const resolved = await resolver.find(query);
+        const file = query.open && query.key !== undefined ? await resolver.manifest(query.key, resolved) : undefined;
+        const { storageClass, isOpen, arrivedMs, olderWay, older } = resolved;
+        const packed: PackedKeyLookup = {
+          storageClass,
+          isOpen,
+          bucket: positionOf(resolved.bucket),
+          way: resolved.way.map(positionOf),
+        };
         if (arrivedMs !== undefined) packed.arrivedMs = arrivedMs;
-        if (olderWay.length > 0) packed.olderWay = olderWay.map(at);
+        if (olderWay.length > 0) packed.olderWay = olderWay.map(positionOf);
         if (older.length > 0) packed.older = older;
         if (file !== undefined) packed.content = toWireContent(file, 0);
         return packed;
@@ -95,24 +101,28 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
       const results: S3PlacesAnswer['results'][number][] = [];
       incarnation ??= deps.drawSecret().slice(0, 16);
       const stateTag = `${incarnation} ${view.index}`;
-      const wanted = cached?.stateTag === stateTag ? queries.slice(0, cached.from) : queries;
-      for (const query of wanted) results.push(await resultOf(() => find(query)));
-      const common = { ...places.common, ...scopesOf(c, view, deps) };
+      const uncached = cached?.stateTag === stateTag ? queries.slice(0, cached.from) : queries;
+      for (const query of uncached) results.push(await resultOf(() => find(query)));
+      const common = { ...resolver.common, ...scopesOf(c, view, deps) };
       return jsonAnswer({ common, stateTag, nodes: [...positions.keys()], results } satisfies S3PlacesAnswer);
     });
     return answer(c, response);
   });
   mount(app, 's3Keys', async (c, signal) => {
     const query = readQuery(c, s3KeysQuery);
-    return answerJson(c, await readAs(c, deps, treeOf(query), signal, (view, actor) => pageOf(view, query, actor)));
+    return answerJson(
+      c,
+      await readAs(c, deps, bucketLookupOf(query), signal, (view, actor) => pageOf(view, query, actor)),
+    );
   });
   mount(app, 's3Pages', async (c, signal) => {
     const readAll = deps.recalls.beginReads(undefined, signal);
     const { pages } = await readJson(c, s3PagesRequest, limits.jsonBodyBytesMax, signal);
     const { by } = frameOf(c).caller;
-    const results = await readAll((view, isFree) => {
+    const results = await readAll((view, isUnleased) => {
       const actor = by && mustActor(view, by, nowOf(deps));
-      const list = async (query: S3KeysQuery) => (isFree(() => treeOf(query)) ? pageOf(view, query, actor) : undefined);
+      const list = async (query: S3KeysQuery) =>
+        isUnleased(() => bucketLookupOf(query)) ? pageOf(view, query, actor) : undefined;
       return Promise.all(pages.map((query) => resultOf(() => list(query))));
     });
     return answerJson(c, { results });
@@ -121,18 +131,18 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
 
 function pageOf(view: PinnedView, query: S3KeysQuery, actor: Actor | undefined): Promise<S3KeysAnswer> {
   const bucket = mustBucket(view, query.bucket);
-  const may = actor && new May(view, actor);
-  if (may?.canList(bucket.ino) !== true) throw denied(pathIn(query.bucket));
-  return listKeys(view, bucket, query, (directory) => may.has(directory, 'rx'));
+  const permissions = actor && new PermissionChecker(view, actor);
+  if (permissions?.canList(bucket.ino) !== true) throw denied(pathIn(query.bucket));
+  return listKeys(view, bucket, query, (directory) => permissions.has(directory, 'rx'));
 }
 
-function treeOf({ bucket }: S3KeysQuery): Look {
+function bucketLookupOf({ bucket }: S3KeysQuery): PathLookup {
   return { path: pathIn(bucket), extent: 'tree', follow: 'none' };
 }
 
-function lookOf({ bucket, key }: S3PlaceQuery): Look {
+function keyLookupOf({ bucket, key }: S3PlaceQuery): PathLookup {
   return {
-    path: pathIn(bucket, key !== undefined && isKey(key) ? namesOf(key) : []),
+    path: pathIn(bucket, key !== undefined && isValidKey(key) ? namesOf(key) : []),
     extent: 'itself',
     follow: 'none',
   };
@@ -141,11 +151,11 @@ function lookOf({ bucket, key }: S3PlaceQuery): Look {
 function scopesOf(c: Context, view: PinnedView, deps: S3ApiDeps): Pick<S3Place, 'scopes'> {
   const { by } = frameOf(c).caller;
   if (by?.kind !== 's3' || by.id === '') return {};
-  return { scopes: shownScopes(view, mustActor(view, { kind: 'key', id: by.id }, nowOf(deps)).scopes) };
+  return { scopes: scopesWithPaths(view, mustActor(view, { kind: 'key', id: by.id }, nowOf(deps)).scopes) };
 }
 
 /** Like `/tmp`, the directory lets every user create buckets. An existing directory is left unchanged. */
-export async function makeBucketsDirectory(
+export async function ensureBucketsDirectory(
   {
     raft,
     recalls,
@@ -174,7 +184,7 @@ function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketReque
   return {
     ticket: {
       user: { name, uid, gid, groups },
-      scopes: shownScopes(view, scopes),
+      scopes: scopesWithPaths(view, scopes),
       proof,
       ...(signingKey === undefined ? {} : { signingKey }),
     },
@@ -184,14 +194,14 @@ function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketReque
 async function readAs<Value>(
   c: Context,
   deps: S3ApiDeps,
-  look: Look,
+  lookup: PathLookup,
   signal: AbortSignal,
   read: (view: PinnedView, actor: Actor | undefined) => Promise<Value>,
 ): Promise<Value> {
   const { by } = frameOf(c).caller;
-  const looking = { holder: undefined, reach: { looks: [look] } };
+  const scope = { holder: undefined, reach: { looks: [lookup] } };
   return (
-    await deps.recalls.read(looking, signal, (queries) =>
+    await deps.recalls.read(scope, signal, (queries) =>
       queries.pinned((view) => read(view, by && mustActor(view, by, nowOf(deps)))),
     )
   ).value;

@@ -5,13 +5,13 @@
 import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
-import type { YieldableChange } from '../../../storage/meta/query-yieldable.ts';
+import type { ReclaimableChange } from '../../../storage/meta/query-yieldable.ts';
 
 export class HistoryShares {
   readonly #clock: Clock;
   readonly #bytes = new Map<string, number>();
-  #counted: string | undefined;
-  #beganMs = Number.NEGATIVE_INFINITY;
+  #cursor: string | undefined;
+  #lastRecountMs = Number.NEGATIVE_INFINITY;
   #shareBytes = 0;
 
   constructor(clock: Clock) {
@@ -22,23 +22,23 @@ export class HistoryShares {
    * Adds the changes since the last count. History also expires and is thinned, so the count periodically starts over.
    */
   async count(queries: MetaQueries, capacityBytes: number): Promise<void> {
-    const isStale = this.#clock.monotonicMs() - this.#beganMs >= limits.historyCountMs;
+    const isStale = this.#clock.monotonicMs() - this.#lastRecountMs >= limits.historyCountMs;
     if (isStale) {
       this.#bytes.clear();
-      this.#counted = undefined;
+      this.#cursor = undefined;
     }
     for (let isDone = false; !isDone; ) {
-      const { changes, last, next } = await queries.yieldable(this.#counted, limits.listPageMax);
+      const { changes, last, next } = await queries.yieldable(this.#cursor, limits.listPageMax);
       for (const { user, bytes } of changes) if (bytes > 0) this.#add(user, bytes);
-      this.#counted = last ?? this.#counted;
+      this.#cursor = last ?? this.#cursor;
       isDone = next === undefined;
     }
-    if (isStale) this.#beganMs = this.#clock.monotonicMs();
+    if (isStale) this.#lastRecountMs = this.#clock.monotonicMs();
     this.#shareBytes = (capacityBytes * limits.historyReserveShare) / Math.max(1, this.#bytes.size);
   }
 
   /** Whether the change may be discarded. If so, it is deducted from its user's count. */
-  take({ user, bytes }: YieldableChange): boolean {
+  tryDeduct({ user, bytes }: ReclaimableChange): boolean {
     if ((this.#bytes.get(user) ?? 0) <= this.#shareBytes) return false;
     this.#add(user, -bytes);
     return true;

@@ -2,8 +2,8 @@
 // key (in an open cluster) cannot be told apart, and share all slots.
 
 import { accountsOf, FairPool } from '../../../async/fair-pool.ts';
-import { askerName } from '../../../model/access.ts';
-import type { Caller } from '../../http/gate.ts';
+import { requesterName } from '../../../model/access.ts';
+import type { RouteCaller } from '../../http/gate.ts';
 
 export class RequestSlots {
   readonly #pool: FairPool;
@@ -13,8 +13,8 @@ export class RequestSlots {
   }
 
   /** Throws `overloaded`, which clients retry. */
-  async hold<Value>({ user, by }: Pick<Caller, 'user' | 'by'>, work: () => Promise<Value>): Promise<Value> {
-    const release = this.#pool.mustTake(by === undefined ? [] : accountsOf(user ?? '', askerName(by)));
+  async hold<Value>({ user, by }: Pick<RouteCaller, 'user' | 'by'>, work: () => Promise<Value>): Promise<Value> {
+    const release = this.#pool.mustTake(by === undefined ? [] : accountsOf(user ?? '', requesterName(by)));
     try {
       return await work();
     } finally {

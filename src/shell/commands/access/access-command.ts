@@ -9,13 +9,13 @@ import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { readPasted } from '../../text/pasted-text.ts';
 
-export interface Verb {
+export interface Subcommand {
   /** The syntax as shown in the help: `add NAME`. Upper-case words are operands, and those in brackets are optional. */
   readonly form: string;
   readonly run: (...operands: string[]) => Promise<unknown>;
 }
 
-const otherNames: Readonly<Record<string, string>> = { list: 'ls', rm: 'remove' };
+const aliases: Readonly<Record<string, string>> = { list: 'ls', rm: 'remove' };
 
 export abstract class AccessCommand extends ShellCommand {
   static override readonly side = 'none';
@@ -27,16 +27,18 @@ export abstract class AccessCommand extends ShellCommand {
   }
 
   /** Runs the first subcommand if the user gave none. */
-  protected async runVerb(verbs: readonly [Verb, ...Verb[]]): Promise<number> {
+  protected async runSubcommand(subcommands: readonly [Subcommand, ...Subcommand[]]): Promise<number> {
     const [typed, ...operands] = this.words.map((word) => this.literal(word));
-    const nameOf = ({ form }: Verb): string => form.split(' ')[0] ?? '';
-    const verb = typed === undefined ? verbs[0] : verbs.find((each) => nameOf(each) === (otherNames[typed] ?? typed));
-    if (verb === undefined) throw new UsageProblem(`the subcommand must be one of ${verbs.map(nameOf).join(', ')}`);
-    const slots = verb.form.split(' ').slice(1);
-    const needed = slots.filter((slot) => !slot.startsWith('[')).length;
-    if (operands.length < needed || operands.length > slots.length)
-      throw new UsageProblem(`usage: ${this.run.name} ${verb.form}`);
-    const status = await verb.run(...operands);
+    const nameOf = ({ form }: Subcommand): string => form.split(' ')[0] ?? '';
+    const subcommand =
+      typed === undefined ? subcommands[0] : subcommands.find((each) => nameOf(each) === (aliases[typed] ?? typed));
+    if (subcommand === undefined)
+      throw new UsageProblem(`the subcommand must be one of ${subcommands.map(nameOf).join(', ')}`);
+    const placeholders = subcommand.form.split(' ').slice(1);
+    const requiredCount = placeholders.filter((placeholder) => !placeholder.startsWith('[')).length;
+    if (operands.length < requiredCount || operands.length > placeholders.length)
+      throw new UsageProblem(`usage: ${this.run.name} ${subcommand.form}`);
+    const status = await subcommand.run(...operands);
     return typeof status === 'number' ? status : exitStatus.ok;
   }
 
@@ -44,20 +46,20 @@ export abstract class AccessCommand extends ShellCommand {
   protected async table<Row extends object>(
     type: string,
     rows: readonly Row[],
-    heads: readonly string[],
+    headers: readonly string[],
     cells: (row: Row) => readonly string[],
   ): Promise<void> {
     if (this.json) for (const row of rows) await this.jsonLine({ type, ...row });
     else if (rows.length === 0) await this.note(`There are no ${type}s`);
     else
       for (const line of toTable(
-        [heads, ...rows.map(cells)],
-        heads.map(() => 'left'),
+        [headers, ...rows.map(cells)],
+        headers.map(() => 'left'),
       ))
         await this.line(this.safe(line));
   }
 
-  protected async done(
+  protected async reportSuccess(
     fields: { readonly type: string } & Readonly<Record<string, unknown>>,
     text: string,
   ): Promise<void> {
@@ -68,7 +70,7 @@ export abstract class AccessCommand extends ShellCommand {
     return wallMs === undefined ? '-' : this.timeText(wallMs);
   }
 
-  protected mustTime(option: string, typed: string, msMax: number): number {
+  protected mustDuration(option: string, typed: string, msMax: number): number {
     if (isBareNumber(typed)) throw new UsageProblem(`${option} ${typed}: add a unit, such as ${typed}h or ${typed}d`);
     const ms = parseDuration(typed);
     if (ms === undefined || ms < 1 || ms > msMax)
@@ -85,7 +87,7 @@ export abstract class AccessCommand extends ShellCommand {
     return text;
   }
 
-  protected async isAgreed(question: string, yes: boolean): Promise<boolean> {
+  protected async isConfirmed(question: string, yes: boolean): Promise<boolean> {
     if (yes) return true;
     if (!this.session.options.stdin.isTerminal) throw new UsageProblem('this command requires --yes in a script');
     return this.confirm(`${question} (y/N)`);

@@ -2,10 +2,10 @@
 
 import { limits } from '../../../base/limits.ts';
 import { nodeRoles } from '../../../model/access.ts';
-import { type GuestRole, guestRoles } from '../../../model/access-strings.ts';
+import { type InviteeRole, inviteeRoles } from '../../../model/access-strings.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { leaveFirstKey } from '../../cluster/first-key.ts';
+import { replaceFirstKey } from '../../cluster/first-key.ts';
 import { AccessCommand } from './access-command.ts';
 
 export class Invite extends AccessCommand {
@@ -24,31 +24,32 @@ An invitation can be used once. To accept it, run \`offshore join\` on the new n
     ],
   } as const;
 
-  lasts = Option.String('--for', { description: 'How long the invitation is valid, such as 1d' });
+  validFor = Option.String('--for', { description: 'How long the invitation is valid, such as 1d' });
 
   execute(): Promise<number> {
-    return this.runVerb([
+    return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
-      ...guestRoles.map((role) => ({
+      ...inviteeRoles.map((role) => ({
         form: `${role} NAME`,
         run: (name: string) => this.#invite(role, mustNodeName(name)),
       })),
-      { form: 'remove NAME', run: (name) => this.#withdraw(mustNodeName(name)) },
+      { form: 'remove NAME', run: (name) => this.#revoke(mustNodeName(name)) },
     ]);
   }
 
   async #list(): Promise<void> {
-    const open = await (await this.access()).invitations(this.signal);
-    await this.table('invitation', open, ['ROLE', 'NAME', 'EXPIRES'], ({ role, name, endsMs }) => [
+    const pending = await (await this.access()).invitations(this.signal);
+    await this.table('invitation', pending, ['ROLE', 'NAME', 'EXPIRES'], ({ role, name, endsMs }) => [
       role,
       name,
       this.timeText(endsMs),
     ]);
   }
 
-  async #invite(role: GuestRole, name: string): Promise<void> {
-    const usual = role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault;
-    const lastsMs = this.lasts === undefined ? usual : this.mustTime('--for', this.lasts, limits.invitationMsMax);
+  async #invite(role: InviteeRole, name: string): Promise<void> {
+    const defaultMs = role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault;
+    const lastsMs =
+      this.validFor === undefined ? defaultMs : this.mustDuration('--for', this.validFor, limits.invitationMsMax);
     const { invitation, endsMs } = await (await this.access()).invite({ role, name, lastsMs }, this.signal);
     if (this.json) return this.jsonLine({ type: 'invitation', role, name, invitation, endsMs });
     await this.line(invitation);
@@ -57,9 +58,9 @@ An invitation can be used once. To accept it, run \`offshore join\` on the new n
     );
   }
 
-  async #withdraw(name: string): Promise<void> {
+  async #revoke(name: string): Promise<void> {
     await (await this.access()).withdraw(name, this.signal);
-    await this.done({ type: 'invitation-removed', name }, `Revoked all pending invitations for ${name}`);
+    await this.reportSuccess({ type: 'invitation-removed', name }, `Revoked all pending invitations for ${name}`);
   }
 }
 
@@ -78,7 +79,7 @@ node remove NAME  revoke the key of a gateway, a stolen seeder or a node that wa
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
 
   execute(): Promise<number> {
-    return this.runVerb([
+    return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
       { form: 'remove NAME', run: (name) => this.#remove(mustNodeName(name)) },
     ]);
@@ -104,11 +105,11 @@ node remove NAME  revoke the key of a gateway, a stolen seeder or a node that wa
     const role = nodeRoles.find((each) => each === this.role);
     if (this.role !== undefined && role === undefined)
       throw new UsageProblem(`--role must be one of ${nodeRoles.join(', ')}`);
-    if (!(await this.isAgreed(`Revoke the key of ${name}? It will need a new invitation to rejoin.`, this.yes)))
+    if (!(await this.isConfirmed(`Revoke the key of ${name}? It will need a new invitation to rejoin.`, this.yes)))
       return exitStatus.failed;
-    await leaveFirstKey(this.session, this.signal);
+    await replaceFirstKey(this.session, this.signal);
     await (await this.access()).removeNode({ name, ...(role === undefined ? {} : { role }) }, this.signal);
-    await this.done({ type: 'node-removed', name }, `Revoked the key of ${name}`);
+    await this.reportSuccess({ type: 'node-removed', name }, `Revoked the key of ${name}`);
     return exitStatus.ok;
   }
 }

@@ -3,7 +3,7 @@
 
 import { limits } from '../../../base/limits.ts';
 import { type Right, rights } from '../../../model/access.ts';
-import { keyIdForm, keyString } from '../../../model/access-strings.ts';
+import { keyIdPattern, keyString } from '../../../model/access-strings.ts';
 import type { KeyInfo } from '../../../protocol/access-api.ts';
 import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
@@ -47,7 +47,7 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
   execute(): Promise<number> {
     if (this.words[0] !== 'add' && (this.pathOptions.length > 0 || (this.rights ?? this.expires) !== undefined))
       throw new UsageProblem('--path, --rights and --expires apply only to key add');
-    return this.runVerb([
+    return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
       { form: 'add [NAME]', run: (name = 'program') => this.#add(name) },
       { form: 'remove ID', run: (id) => this.#remove(id) },
@@ -62,7 +62,7 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
       this.timeText(key.madeMs),
       this.timeOrDash(key.endsMs),
       this.timeOrDash(key.usedMs),
-      reachOf(key) + (key.s3 === true ? ', S3 enabled' : ''),
+      rightsText(key) + (key.s3 === true ? ', S3 enabled' : ''),
     ]);
   }
 
@@ -72,37 +72,37 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
       throw new UsageProblem('--rights metrics cannot be combined with --path');
     if (use === 'metrics' && (this.s3 || this.webdav))
       throw new UsageProblem('--rights metrics cannot be combined with --s3 or --webdav');
-    const given = use === 'metrics' || this.rights === undefined ? undefined : rightsIn(this.rights);
+    const granted = use === 'metrics' || this.rights === undefined ? undefined : parseRights(this.rights);
     const paths =
-      this.pathOptions.length === 0 && given !== undefined
+      this.pathOptions.length === 0 && granted !== undefined
         ? ['/']
         : this.pathOptions.map((path) => this.remotePath(this.literal(path)));
-    const lasts =
-      this.expires === undefined ? {} : { lastsMs: this.mustTime('--expires', this.expires, limits.keyMsMax) };
-    const { id, secret, hash } = await this.session.deps.logins.drawKey();
+    const lifetime =
+      this.expires === undefined ? {} : { lastsMs: this.mustDuration('--expires', this.expires, limits.keyMsMax) };
+    const { id, secret, hash } = await this.session.deps.logins.generateKey();
     const owner = this.#user === undefined ? {} : { user: this.#user };
-    const scopes = paths.map((path) => ({ path, rights: given ?? rights }));
+    const scopes = paths.map((path) => ({ path, rights: granted ?? rights }));
     const { user, authority, trackers, endsMs } = await (await this.access()).addKey(
-      { key: { id, hash }, ...owner, name, use, scopes, ...lasts, ...(this.s3 ? { s3Secret: secret } : {}) },
+      { key: { id, hash }, ...owner, name, use, scopes, ...lifetime, ...(this.s3 ? { s3Secret: secret } : {}) },
       this.signal,
     );
     const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
     if (this.json)
       return this.jsonLine({ type: 'key', id, user, name, key, ...(this.s3 || this.webdav ? { secret } : {}), endsMs });
-    const pair = this.s3
+    const credentialLines = this.s3
       ? [`AWS_ACCESS_KEY_ID=${id}`, `AWS_SECRET_ACCESS_KEY=${secret}`]
       : [`user name: ${id}`, `password: ${secret}`];
-    for (const line of this.s3 || this.webdav ? pair : [key]) await this.line(line);
+    for (const line of this.s3 || this.webdav ? credentialLines : [key]) await this.line(line);
     await this.note(
       `Created key ${id} for ${user}${endsMs === undefined ? '' : `, valid until ${this.timeText(endsMs)}`}. Save it now: it cannot be shown again.`,
     );
   }
 
   async #remove(id: string): Promise<void> {
-    if (!keyIdForm.test(id)) throw new UsageProblem('invalid key ID: use the 20-character ID shown by key ls');
-    const answer = await (await this.access()).removeKey(id, this.signal);
-    await this.done({ type: 'key-removed', id, ...answer }, `Revoked key ${id}`);
-    for (const key of this.json ? [] : (answer.made ?? []))
+    if (!keyIdPattern.test(id)) throw new UsageProblem('invalid key ID: use the 20-character ID shown by key ls');
+    const response = await (await this.access()).removeKey(id, this.signal);
+    await this.reportSuccess({ type: 'key-removed', id, ...response }, `Revoked key ${id}`);
+    for (const key of this.json ? [] : (response.made ?? []))
       await this.note(
         this.safe(
           `It was used to create the key "${key.name}" for ${key.user}, which is still valid. To revoke it: key remove ${key.id}`,
@@ -115,7 +115,7 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
   }
 }
 
-function rightsIn(text: string): readonly Right[] {
+function parseRights(text: string): readonly Right[] {
   const words = text.split(',').map((word) => word.trim());
   const known = rights.filter((right) => words.includes(right));
   if (known.length !== new Set(words).size)
@@ -123,9 +123,9 @@ function rightsIn(text: string): readonly Right[] {
   return known;
 }
 
-export function reachOf({ use, scopes }: Pick<KeyInfo, 'use' | 'scopes'>): string {
+export function rightsText({ use, scopes }: Pick<KeyInfo, 'use' | 'scopes'>): string {
   if (use === 'metrics') return 'metrics';
   return scopes.length === 0
     ? 'all rights of the user'
-    : scopes.map(({ path = '(removed)', rights: given }) => `${given.join(',')} in ${path}`).join('; ');
+    : scopes.map(({ path = '(removed)', rights: granted }) => `${granted.join(',')} in ${path}`).join('; ');
 }

@@ -4,10 +4,10 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { type Credential, invitationString, keyString, secretString } from '../../../model/access-strings.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { leaveFirstKey } from '../../cluster/first-key.ts';
+import { replaceFirstKey } from '../../cluster/first-key.ts';
 import { keyVariables } from '../../options/variable-names.ts';
 import { AccessCommand } from './access-command.ts';
-import { reachOf } from './key.ts';
+import { rightsText } from './key.ts';
 
 export class Login extends AccessCommand {
   static override readonly names = ['login'];
@@ -31,22 +31,22 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
 
   async execute(): Promise<number> {
     // A string that a mail program wrapped arrives as several words.
-    const given = this.words.length === 0 ? undefined : this.words.map((word) => this.literal(word)).join(' ');
-    if (given !== undefined && this.data !== undefined)
+    const argument = this.words.length === 0 ? undefined : this.words.map((word) => this.literal(word)).join(' ');
+    if (argument !== undefined && this.data !== undefined)
       throw new UsageProblem('--data cannot be combined with an invitation or key');
-    if (given !== undefined && secretString.parse(given) !== undefined)
+    if (argument !== undefined && secretString.parse(argument) !== undefined)
       throw new UsageProblem(
         'the secret cannot be passed as an argument, because ps would show it. Run login and paste it',
       );
     const { logins } = this.session.deps;
     const credential = await (this.data === undefined
-      ? this.#credentialOf(given ?? (await this.readSecret('the invitation')))
-      : this.#fromFolder(this.data));
+      ? this.#credentialOf(argument ?? (await this.readSecret('the invitation')))
+      : this.#fromDataDirectory(this.data));
     const user = await logins.check(credential, this.signal);
-    const file = await logins.keep(credential);
+    const file = await logins.save(credential);
     await this.#useTrackers(credential.trackers);
-    await leaveFirstKey(this.session, this.signal);
-    await this.done(
+    await replaceFirstKey(this.session, this.signal);
+    await this.reportSuccess(
       { type: 'login', user, trackers: credential.trackers, file },
       `Logged in as ${user}. The key is saved in ${file}`,
     );
@@ -66,7 +66,7 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     const key = keyString.parse(text);
     if (key !== undefined) return key;
     // The secret's number is unknown here. The key that replaces root's first key gets the correct number.
-    const secret = await logins.openSecret(text, 0);
+    const secret = await logins.deriveFromSecret(text, 0);
     if (secret === undefined)
       throw new OffshoreError(
         'bad-option',
@@ -76,8 +76,8 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     return { ...secret.firstKey, authority: secret.authority, trackers: await this.session.trackers() };
   }
 
-  async #fromFolder(typed: string): Promise<Credential> {
-    const key = await this.session.deps.logins.firstKeyIn(this.localPath(this.literal(typed)));
+  async #fromDataDirectory(typed: string): Promise<Credential> {
+    const key = await this.session.deps.logins.readFirstKey(this.localPath(this.literal(typed)));
     if (key === undefined) throw new OffshoreError('not-found', {}, { message: `No secret found in ${typed}/secrets` });
     return { ...key, trackers: await this.session.trackers() };
   }
@@ -88,9 +88,9 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
    */
   async #useTrackers(trackers: readonly string[]): Promise<void> {
     const { configuration } = this.session.options;
-    const known = await this.session.trackers();
+    const currentTrackers = await this.session.trackers();
     await this.session.useTrackers(trackers);
-    if (known.some((url) => trackers.includes(url)) && configuration.options.has('tracker')) return;
+    if (currentTrackers.some((url) => trackers.includes(url)) && configuration.options.has('tracker')) return;
     if (configuration.options.has('tracker'))
       await this.note(`Your profile points to another cluster. To use this one, add: --tracker ${trackers.join(',')}`);
     else await configuration.change('tracker', trackers.join(','));
@@ -109,9 +109,9 @@ export class Logout extends AccessCommand {
 
   async execute(): Promise<number> {
     if (this.words.length > 0) throw new UsageProblem('logout takes no arguments');
-    const wasKept = await this.session.deps.logins.forget(await this.session.trackers());
+    const wasKept = await this.session.deps.logins.remove(await this.session.trackers());
     await this.session.close();
-    await this.done(
+    await this.reportSuccess(
       { type: 'logout', wasKept },
       wasKept ? 'Logged out: the key was removed from this machine' : 'Not logged in to this cluster',
     );
@@ -145,7 +145,7 @@ export class Whoami extends AccessCommand {
         .map(({ name }) => name)
         .join(', ')}`,
     );
-    await this.line(this.safe(`key ${me.key}: ${reachOf({ use: 'files', scopes: me.scopes })}`));
+    await this.line(this.safe(`key ${me.key}: ${rightsText({ use: 'files', scopes: me.scopes })}`));
     return exitStatus.ok;
   }
 }

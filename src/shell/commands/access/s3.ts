@@ -36,16 +36,16 @@ S3 clients sign requests with a key from \`key add --s3\`. Objects are ordinary 
   } as const;
 
   execute(): Promise<number> {
-    return this.runVerb([
+    return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
       { form: 'add BUCKET', run: (name) => this.#add(name) },
       {
         form: 'public BUCKET read|off',
-        run: (name, what) => this.#set(name, { open: choice(what, 'read', 'off') ? true : undefined }),
+        run: (name, mode) => this.#set(name, { open: parseToggle(mode, 'read', 'off') ? true : undefined }),
       },
       {
         form: 'etag BUCKET md5|fast',
-        run: (name, kind) => this.#set(name, { etag: choice(kind, 'fast', 'md5') ? 'fast' : undefined }),
+        run: (name, kind) => this.#set(name, { etag: parseToggle(kind, 'fast', 'md5') ? 'fast' : undefined }),
       },
     ]);
   }
@@ -84,21 +84,21 @@ S3 clients sign requests with a key from \`key add --s3\`. Objects are ordinary 
       { kind: 'make-directory', path: bucketsPath, mode: 0o1777, parents: 'make' },
       { kind: 'make-directory', path, mode: 0o2771, parents: 'must-exist' },
     ]);
-    await this.done({ type: 'bucket-added', name, path }, `Created bucket ${name} at ${path}`);
+    await this.reportSuccess({ type: 'bucket-added', name, path }, `Created bucket ${name} at ${path}`);
   }
 
-  async #set(name: string, changed: BucketRecord): Promise<void> {
+  async #set(name: string, changes: BucketRecord): Promise<void> {
     const path = pathOf(name);
     const node = await (await this.remote()).stat(path, 'never', this.signal);
     if (node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
     const record = toAttribute(
       s3Attributes.bucket,
-      JSON.stringify({ createdMs: Math.max(0, Math.floor(node.ctimeMs)), ...bucketRecordOf(node), ...changed }),
+      JSON.stringify({ createdMs: Math.max(0, Math.floor(node.ctimeMs)), ...bucketRecordOf(node), ...changes }),
     );
     await this.#run(path, [
       { kind: 'set-extended', path, ...record, follow: 'never', expect: { kind: 'version', version: node.version } },
     ]);
-    await this.done({ type: 'bucket-changed', name }, `Updated bucket ${name}`);
+    await this.reportSuccess({ type: 'bucket-changed', name }, `Updated bucket ${name}`);
   }
 
   async #run(path: string, operations: readonly GroupedOperation[]): Promise<void> {
@@ -113,7 +113,7 @@ function pathOf(name: string): string {
   return `${bucketsPath}/${name}`;
 }
 
-function choice(word: string, yes: string, no: string): boolean {
+function parseToggle(word: string, yes: string, no: string): boolean {
   if (word !== yes && word !== no) throw new UsageProblem(`the last argument must be ${yes} or ${no}`);
   return word === yes;
 }

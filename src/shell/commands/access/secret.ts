@@ -5,7 +5,7 @@ import { mustExist } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus } from '../../failure.ts';
-import { leaveFirstKey } from '../../cluster/first-key.ts';
+import { replaceFirstKey } from '../../cluster/first-key.ts';
 import { AccessCommand } from './access-command.ts';
 
 export class Secret extends AccessCommand {
@@ -30,11 +30,11 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
 
   execute(): Promise<number> {
-    return this.runVerb([
+    return this.runSubcommand([
       { form: 'status', run: () => this.#status() },
       {
         form: 'make',
-        run: async () => this.#print({ number: 1, secret: await this.session.deps.logins.drawSecret() }),
+        run: async () => this.#print({ number: 1, secret: await this.session.deps.logins.generateSecret() }),
       },
       { form: 'show', run: async () => this.#print(await (await this.access()).secret(this.signal)) },
       { form: 'check', run: () => this.#check() },
@@ -42,14 +42,14 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
     ]);
   }
 
-  async #present(): Promise<{ readonly number: number; readonly copy: 'saved' | 'unsaved' }> {
+  async #current(): Promise<{ readonly number: number; readonly copy: 'saved' | 'unsaved' }> {
     const { secret } = await (await this.remote()).status(this.signal);
     if (secret === undefined) throw new OffshoreError('no-secret');
     return secret;
   }
 
   async #status(): Promise<void> {
-    const { number, copy } = await this.#present();
+    const { number, copy } = await this.#current();
     if (this.json) await this.jsonLine({ type: 'secret', number, copy });
     else
       await this.line(
@@ -62,7 +62,7 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
   }
 
   async #check(): Promise<void> {
-    const copy = await this.session.deps.logins.openSecret(await this.readSecret('your copy of the secret'), 0);
+    const copy = await this.session.deps.logins.deriveFromSecret(await this.readSecret('your copy of the secret'), 0);
     if (copy === undefined)
       throw new OffshoreError(
         'bad-option',
@@ -70,26 +70,26 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
         { message: 'The input is not a valid secret' },
       );
     await (await this.access()).checkSecret(copy.authority.key, this.signal);
-    await this.done({ type: 'secret-checked' }, 'Your copy matches the cluster secret');
+    await this.reportSuccess({ type: 'secret-checked' }, 'Your copy matches the cluster secret');
   }
 
   async #rotate(): Promise<number> {
-    const { number: replaces } = await this.#present();
+    const { number: replaces } = await this.#current();
     if (
       this.stolen &&
-      !(await this.isAgreed('Revoke all keys, links and invitations? Remove the stolen tracker first.', this.yes))
+      !(await this.isConfirmed('Revoke all keys, links and invitations? Remove the stolen tracker first.', this.yes))
     )
       return exitStatus.failed;
-    if (!this.stolen) await leaveFirstKey(this.session, this.signal);
+    if (!this.stolen) await replaceFirstKey(this.session, this.signal);
     const next = await (await this.access()).rotate({ replaces, why: this.stolen ? 'stolen' : 'planned' }, this.signal);
     await this.#print(next);
     if (this.stolen) {
       const { logins } = this.session.deps;
       const { authority, firstKey } = mustExist(
-        await logins.openSecret(next.secret, next.number),
+        await logins.deriveFromSecret(next.secret, next.number),
         'a rotation must return a valid secret',
       );
-      await logins.keep({ ...firstKey, authority, trackers: await this.session.trackers() });
+      await logins.save({ ...firstKey, authority, trackers: await this.session.trackers() });
       await this.session.close();
     }
     if (!this.json) await this.note(`This is secret number ${next.number}. Save it, then run: secret check`);

@@ -21,7 +21,7 @@ Every node must have a key before the cluster can be closed. No downtime is requ
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
 
   execute(): Promise<number> {
-    return this.runVerb([
+    return this.runSubcommand([
       { form: 'status', run: () => this.#status() },
       { form: 'on', run: () => this.#close() },
       { form: 'off', run: () => this.#open() },
@@ -41,11 +41,11 @@ Every node must have a key before the cluster can be closed. No downtime is requ
     if (isReady) {
       // Any machine could add nodes and rules while the cluster was open, so show them for review.
       const { users } = await remote.access.users(this.signal);
-      const { usual, rules } = await remote.retentions(undefined, this.signal);
+      const { usual: defaultRetention, rules } = await remote.retentions(undefined, this.signal);
       await this.note(`Nodes: ${survey.nodes.map(({ role, name }) => `${role} ${name}`).join(', ')}`);
       await this.note(`Users: ${users.map(({ name }) => name).join(', ')}`);
       await this.note(
-        `History retention: ${[retentionText(usual), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`,
+        `History retention: ${[retentionText(defaultRetention), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`,
       );
       await this.note(
         `Machines that changed files without a key in the last hour: ${survey.keylessClients}. These machines, and gateways without a key, will lose access.`,
@@ -53,30 +53,31 @@ Every node must have a key before the cluster can be closed. No downtime is requ
       await this.note(
         'Most files belong to root with mode 644: all users can read them, but only root can write. To change the owner: chown -R USER PATH',
       );
-      if (!(await this.isAgreed('Close the cluster? All links will be revoked.', this.yes))) return exitStatus.failed;
+      if (!(await this.isConfirmed('Close the cluster? All links will be revoked.', this.yes)))
+        return exitStatus.failed;
     }
     await remote.access.setAccess('closed', this.signal);
-    await this.done({ type: 'access', access: 'closed' }, 'The cluster is closed: authentication is required');
+    await this.reportSuccess({ type: 'access', access: 'closed' }, 'The cluster is closed: authentication is required');
     return exitStatus.ok;
   }
 
   async #open(): Promise<number> {
     if (
-      !(await this.isAgreed(
+      !(await this.isConfirmed(
         'Open the cluster? Any machine that can connect will be able to read, change and delete everything.',
         this.yes,
       ))
     )
       return exitStatus.failed;
     await (await this.access()).setAccess('open', this.signal);
-    await this.done({ type: 'access', access: 'open' }, 'The cluster is open');
+    await this.reportSuccess({ type: 'access', access: 'open' }, 'The cluster is open');
     return exitStatus.ok;
   }
 }
 
 function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
   if (access === 'closed') return ['closed: authentication is required'];
-  const open = 'OPEN: any machine that can reach these addresses has full access.';
+  const openWarning = 'OPEN: any machine that can reach these addresses has full access.';
   const keyless = (role: string): string =>
     nodes
       .filter((node) => node.role === role && node.identity === 'keyless')
@@ -87,29 +88,29 @@ function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
       ? []
       : ['Generate a secret and keep a copy: offshore secret make'];
     return [
-      open,
+      openWarning,
       ...first,
       'Write the secret to these files, and restart the trackers one at a time:',
       ...nodes
         .filter(({ role, identity }) => role === 'tracker' && identity === 'keyless')
-        .map(({ name, secretFile }) => `  ${name}: ${secretFile ?? inDataFolder('tracker', 'secrets/1')}`),
+        .map(({ name, secretFile }) => `  ${name}: ${secretFile ?? inDataDirectory('tracker', 'secrets/1')}`),
     ];
   }
   if (secret === undefined)
     return [
-      open,
+      openWarning,
       'All trackers have a secret, and the leader is comparing them. If this message persists, the secrets differ or a tracker runs an older version.',
     ];
   const login = 'Log in as root if you have not already: offshore login (paste the secret).';
   if (keyless('seeder') === '')
-    return [open, login, 'Invite the gateways, and add users: offshore user add NAME. Then: offshore secure on'];
+    return [openWarning, login, 'Invite the gateways, and add users: offshore user add NAME. Then: offshore secure on'];
   return [
-    open,
+    openWarning,
     login,
-    `Restart ${keyless('seeder')}, each with the output of "offshore invite seeder NAME" in ${inDataFolder('seeder', 'invitation')}`,
+    `Restart ${keyless('seeder')}, each with the output of "offshore invite seeder NAME" in ${inDataDirectory('seeder', 'invitation')}`,
   ];
 }
 
-function inDataFolder(role: string, file: string): string {
+function inDataDirectory(role: string, file: string): string {
   return `DATA/${file}, or DATA/${role}/${file} if its process has several roles (DATA is its --data)`;
 }

@@ -1,7 +1,7 @@
 // user: manages the cluster's users and their groups.
 
 import { limits } from '../../../base/limits.ts';
-import { userNameForm, userNameRule } from '../../../model/access.ts';
+import { userNamePattern, userNameRule } from '../../../model/access.ts';
 import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
@@ -32,12 +32,15 @@ Members of the group operators can restart and drain nodes, run jobs and change 
   execute(): Promise<number> {
     if (this.words[0] !== 'add' && (this.groups.length > 0 || this.uid !== undefined))
       throw new UsageProblem('--group and --uid apply only to user add. To change groups: user groups NAME A,B');
-    return this.runVerb([
+    return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
       { form: 'add NAME', run: (name) => this.#add(mustName(name)) },
-      { form: 'groups NAME [GROUPS]', run: (name, groups = '') => this.#setGroups(mustName(name), namesIn([groups])) },
-      { form: 'off NAME', run: (name) => this.#switch(mustName(name), 'off') },
-      { form: 'on NAME', run: (name) => this.#switch(mustName(name), 'on') },
+      {
+        form: 'groups NAME [GROUPS]',
+        run: (name, groups = '') => this.#setGroups(mustName(name), parseNames([groups])),
+      },
+      { form: 'off NAME', run: (name) => this.#setState(mustName(name), 'off') },
+      { form: 'on NAME', run: (name) => this.#setState(mustName(name), 'on') },
     ]);
   }
 
@@ -55,7 +58,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     if (this.uid !== undefined && !/^[1-9]\d{0,8}$/.test(this.uid))
       throw new UsageProblem('--uid must be an integer from 1 to 999999999');
     const access = await this.access();
-    const groups = namesIn(this.groups.map((each) => this.literal(each)));
+    const groups = parseNames(this.groups.map((each) => this.literal(each)));
     const home = await access.changeUser(
       { kind: 'add', name, groups, ...(this.uid === undefined ? {} : { uid: Number(this.uid) }) },
       this.signal,
@@ -75,15 +78,15 @@ Members of the group operators can restart and drain nodes, run jobs and change 
 
   async #setGroups(name: string, groups: readonly string[]): Promise<void> {
     await (await this.access()).changeUser({ kind: 'groups', name, groups }, this.signal);
-    await this.done(
+    await this.reportSuccess(
       { type: 'user', name, groups },
       groups.length === 0 ? `${name} has no supplementary groups` : `${name} is now a member of ${groups.join(', ')}`,
     );
   }
 
-  async #switch(name: string, state: 'on' | 'off'): Promise<void> {
+  async #setState(name: string, state: 'on' | 'off'): Promise<void> {
     await (await this.access()).changeUser({ kind: 'state', name, state }, this.signal);
-    await this.done(
+    await this.reportSuccess(
       { type: 'user', name, state },
       state === 'on'
         ? `Enabled ${name}`
@@ -92,7 +95,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
   }
 }
 
-function namesIn(lists: readonly string[]): readonly string[] {
+function parseNames(lists: readonly string[]): readonly string[] {
   return lists
     .flatMap((list) => list.split(','))
     .filter((name) => name !== '')
@@ -102,6 +105,6 @@ function namesIn(lists: readonly string[]): readonly string[] {
 /** Validates a name and converts it to lower case: `Anna` becomes `anna`. */
 export function mustName(typed: string): string {
   const name = typed.trim().toLowerCase();
-  if (!userNameForm.test(name)) throw new UsageProblem(`the name of a user or group ${userNameRule}`);
+  if (!userNamePattern.test(name)) throw new UsageProblem(`the name of a user or group ${userNameRule}`);
   return name;
 }

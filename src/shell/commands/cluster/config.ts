@@ -6,7 +6,7 @@ import type { Setting } from '../../../protocol/settings-api.ts';
 import { Option } from '../../framework/base-command.ts';
 import { isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { mayShorten, secondsWould } from '../history/shortening.ts';
+import { confirmShortening, missingUnitWarning } from '../history/shortening.ts';
 import { OwnConfigCommand } from './own-config-command.ts';
 
 export class Config extends OwnConfigCommand {
@@ -77,11 +77,11 @@ config edit                    open the configuration file in your editor`,
     const { expires: loss } = plan;
     // A person who types `history-age 30` means days, and would give up all history after 30 seconds. Programs have always told seconds so.
     const lacksUnit = isBareNumber(value) && Number(value) !== 0 && /^\d+(?:ms|s|m)$/.test(plan.after.value) && /[hd]$/.test(plan.before.value);
-    if (this.run.stderr.isTerminal && lacksUnit) throw new UsageProblem(`${name} ${value}: add a unit, such as ${value}h or ${value}d${secondsWould(value, loss)}`);
+    if (this.run.stderr.isTerminal && lacksUnit) throw new UsageProblem(`${name} ${value}: add a unit, such as ${value}h or ${value}d${missingUnitWarning(value, loss)}`);
     if (loss !== undefined) {
       const what = `${plan.after.name} from ${plan.before.value} to ${plan.after.value}`;
       const mode = this.session.options.stdin.isTerminal && !this.yes && !this.dryRun ? 'ask' : 'warn';
-      if (!(await mayShorten({ what, loss, mode }, { confirm: (question) => this.confirm(question), warn: (text) => this.warn(text) }))) return exitStatus.failed;
+      if (!(await confirmShortening({ what, loss, mode }, { confirm: (question) => this.confirm(question), warn: (text) => this.warn(text) }))) return exitStatus.failed;
     }
     const { before, after } = this.dryRun ? plan : await settings.change({ name, value, mode: 'run' }, this.signal);
     if (this.json) await this.jsonLine({ type: 'setting', ...after, before: before.value, dryRun: this.dryRun, expires: loss });

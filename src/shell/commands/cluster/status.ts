@@ -7,7 +7,7 @@ import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { wrapWords } from '../../../base/wrap-words.ts';
 import { fitTable } from '../../core/fit-table.ts';
 import { formatSize } from '../../core/format.ts';
-import { historyNote, isMuch } from '../../reports/history-note.ts';
+import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
 import { classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
 import { byName, trackerRow } from '../../reports/tracker-rows.ts';
 
@@ -63,12 +63,12 @@ Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer 
       seeder.freeBytes === undefined ? '' : `${formatSize(seeder.freeBytes, 'binary')} free`, `${seeder.url} zone ${seeder.zone}`,
     ]);
     // Without applied, term and commit; without chunks.
-    const lines = [...fitTable(trackers, { width, spare: [4, 2, 3] }), ...fitTable(seeders, { width, spare: [3] })];
+    const lines = [...fitTable(trackers, { width, optionalColumns: [4, 2, 3] }), ...fitTable(seeders, { width, optionalColumns: [3] })];
     for (const line of lines) await this.line(this.#tinted(line));
     for (const health of status.classes) for (const line of classLines(health)) await tell(line);
     await this.line(`${size(status.bytes)} in ${status.inodes} files and directories`);
     const kept = historyBytes(status);
-    if (isMuch(kept)) await tell(historyNote(kept));
+    if (isWorthReporting(kept)) await tell(historyNote(kept));
   }
 
   #tinted(line: string): string {

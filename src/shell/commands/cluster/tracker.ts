@@ -11,7 +11,7 @@ import { exitStatus, UsageProblem } from '../../failure.ts';
 import { parseTrackers } from '../../cluster/trackers.ts';
 import { TrackerBackup } from './tracker-backup.ts';
 import { byName, remarks } from '../../reports/tracker-rows.ts';
-import { leaveFirstKey } from '../../cluster/first-key.ts';
+import { replaceFirstKey } from '../../cluster/first-key.ts';
 
 export class Tracker extends TrackerBackup {
   static override readonly names = ['tracker'];
@@ -129,7 +129,7 @@ A change is rejected with exit status 7 if the trackers that are currently reach
     }
     const rotates = change.kind !== 'add' && !this.erased && (await (await this.remote()).access.me(this.signal)) !== undefined;
     if (rotates) {
-      await leaveFirstKey(this.session, this.signal);
+      await replaceFirstKey(this.session, this.signal);
       ({ trackers } = await this.remote());
     }
     let shown = '';

@@ -4,7 +4,7 @@
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { shellWord } from '../../../base/shell-word.ts';
-import { indexBeforeRemoval, partsOf, removedTrees } from '../../../client/history/removed-trees.ts';
+import { indexBeforeRemoval, removedPartsOf, removedTrees } from '../../../client/history/removed-trees.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import type { RemovedNode } from '../../../model/history.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
@@ -79,7 +79,7 @@ PATH can also be inside a removed directory.
       ({ nodes } = await remote.history.copy({ path: inside.path, when }, path, { ...options, times: 'kept', replace: 'never' }).catch(explain));
     } else if (!this.dryRun) {
       const parent = parentOf(path);
-      const parts = await partsOf(node, remote.history, this.signal);
+      const parts = await removedPartsOf(node, remote.history, this.signal);
       await remote.history.runWhole([
         ...(parent === '/' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' } as const]),
         ...parts.map((part): GroupedOperation => ({ kind: 'attach', ino: part.ino, path: `${path}${part.below}`, replace: 'never' })),

@@ -9,8 +9,8 @@ import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base
 import { parseOwner } from '../../core/accounts.ts';
 import { parseMode } from '../../core/mode.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { realRemote } from '../../files/remote-real-path.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { remoteRealPath } from '../../files/remote-real-path.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 import { walkRemote } from '../../files/remote-walk.ts';
 
 /** `shown`: the path below the operand as it was typed. */
@@ -29,7 +29,7 @@ abstract class AttributeCommand extends ShellCommand {
   protected async apply(operands: readonly Operand[], what: string): Promise<void> {
     const remote = await this.remote();
     await this.each(operands, what, async (operand) => {
-      await mustBeAsTyped(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
       if (!this.recursive) return this.#run(remote, [{ shown: operand.path, operation: await this.#operation(remote, operand.path) }]);
       const top = await this.#realTop(remote, operand.path);
       let batch: Planned[] = [];
@@ -53,7 +53,7 @@ abstract class AttributeCommand extends ShellCommand {
    * Undefined without a key, where there are no other users and the cluster may be too old for that.
    */
   async #realTop(remote: RemoteFiles, path: string): Promise<string | undefined> {
-    return (await remote.access.me(this.signal)) === undefined ? undefined : realRemote(remote, path, this.signal);
+    return (await remote.access.me(this.signal)) === undefined ? undefined : remoteRealPath(remote, path, this.signal);
   }
 
   async #operation(remote: RemoteFiles, path: string): Promise<Operation> {

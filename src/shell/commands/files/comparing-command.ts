@@ -2,7 +2,7 @@
 
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 import { splitSide, type SidedPath } from '../../transfer/sided-path.ts';
 
 /** With the name that it was given by. */
@@ -32,7 +32,7 @@ export abstract class ComparingCommand extends ShellCommand {
     const { side, typed } = splitSide(this.literal(given));
     if (side === 'local') return { side, typed: this.literal(given), path: this.localPath(typed) };
     const path = side === 'remote' ? this.remotePath(typed) : (await this.oneRemote(given)).path;
-    await mustBeAsTyped(await this.remote(), { typed, path }, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+    await checkTrailingSlash(await this.remote(), { typed, path }, { follow: 'final-symlink', missing: 'refused' }, this.signal);
     return { side: 'remote', typed, path };
   }
 }

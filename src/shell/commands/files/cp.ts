@@ -12,10 +12,10 @@ import { mustOk, Option, type Operand } from '../../framework/base-command.ts';
 import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { walkRemote } from '../../files/remote-walk.ts';
-import { realRemote } from '../../files/remote-real-path.ts';
-import { FreshNames, mustBeAsTyped, saysDirectory } from '../../files/remote-typed.ts';
+import { remoteRealPath } from '../../files/remote-real-path.ts';
+import { CreatedNames, checkTrailingSlash, requiresDirectory } from '../../files/remote-typed.ts';
 import { mustTake, placeOf, remoteTarget, type RemoteTarget } from '../../files/target.ts';
-import { MergedTree } from './merged-tree.ts';
+import { MergeChecker } from './merged-tree.ts';
 import { PlacingCommand } from './placing-command.ts';
 
 export class Cp extends PlacingCommand {
@@ -35,7 +35,7 @@ Use local:PATH or file:///PATH for a local path. cp then uploads like put, or do
   recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Copy directories recursively' });
   preserve = Option.Boolean('-p,--preserve', false, { description: 'Preserve mode, owner and modification time (implied for uploads and downloads)' });
 
-  readonly #fresh = new FreshNames();
+  readonly #fresh = new CreatedNames();
   readonly #copied = new Set<string>();
 
   async execute(): Promise<number> {
@@ -57,16 +57,16 @@ Use local:PATH or file:///PATH for a local path. cp then uploads like put, or do
   }
 
   async #copy(remote: RemoteFiles, source: Operand, place: RemoteTarget): Promise<void> {
-    await mustBeAsTyped(remote, source, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+    await checkTrailingSlash(remote, source, { follow: 'final-symlink', missing: 'refused' }, this.signal);
     const to = placeOf(place, source);
     // Without -r a link stands for what it leads to, with -r for itself, unless a directory was said (GNU).
-    const node = await remote.stat(source.path, this.recursive && !saysDirectory(source.typed) ? 'never' : 'final-symlink', this.signal);
+    const node = await remote.stat(source.path, this.recursive && !requiresDirectory(source.typed) ? 'never' : 'final-symlink', this.signal);
     mustTake(place, node.kind);
     if (node.kind === 'directory') {
       if (!this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. Use -r to copy it recursively' });
       // The target itself may be a link that was named; in it, a link is in the way.
       const there = await statIfThere(remote, to, place.kind === 'into' && to === place.directory ? 'final-symlink' : 'never', this.signal);
-      const real = { from: await realRemote(remote, source.path, this.signal), to: await realRemote(remote, there?.kind === 'directory' ? to : parentOf(to), this.signal) };
+      const real = { from: await remoteRealPath(remote, source.path, this.signal), to: await remoteRealPath(remote, there?.kind === 'directory' ? to : parentOf(to), this.signal) };
       if (there?.kind === 'directory' && real.from === real.to) throw new UsageProblem(`${quoteName(source.typed)} and ${quoteName(to)} are the same file`);
       if (isWithin(real.from, there === undefined ? joinPath(real.to, baseName(to)) : real.to)) throw new OffshoreError('into-itself', {}, { message: `Cannot copy a directory into itself, ${quoteName(to)}` });
       if (there === undefined) return this.#whole(remote, { ...source, path: real.from }, to);
@@ -123,11 +123,11 @@ Use local:PATH or file:///PATH for a local path. cp then uploads like put, or do
   async #tree(remote: RemoteFiles, source: Operand, to: string): Promise<void> {
     let batch: Step[] = [];
     const directories: Operation[] = [];
-    const merging = new MergedTree(remote, this.signal);
+    const merging = new MergeChecker(remote, this.signal);
     const walk = walkRemote(remote, source.path, { signal: this.signal, onError: (path, error) => this.failWith(`cannot open directory ${quoteName(path)}`, path, error) });
     for await (const { path, below, node } of walk) {
       const target = below === '' ? to : joinPath(to, below);
-      const way = below === '' ? 'exists' : await merging.wayTo(target, node.kind);
+      const way = below === '' ? 'exists' : await merging.checkTarget(target, node.kind);
       if (way === 'parent-conflict') continue;
       if (way instanceof OffshoreError) {
         await this.failWith(`cannot copy ${quoteName(path)} to ${quoteName(target)}`, path, way);

@@ -5,7 +5,7 @@ import { defaultClass, parseStorageClass } from '../../../model/storage-class.ts
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { counted, formatSize, toTable, type SizeStyle } from '../../core/format.ts';
 import { size } from '../../reports/health-text.ts';
-import { historyNote, isMuch } from '../../reports/history-note.ts';
+import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
 import { percentUsed } from '../../reports/quota-text.ts';
 
 export class Df extends ShellCommand {
@@ -61,7 +61,7 @@ Each directory with a quota is listed on its own row. With -v, so is each seeder
     }
     for (const line of toTable([['Name', this.human || this.si ? 'Size' : this.exact ? 'Bytes' : '1K-blocks', 'Used', 'Free', 'Use%'], ...table], ['left', 'right', 'right', 'right', 'right'])) await this.line(line);
     if (this.verbose === 0 && !this.quiet) await this.note(`${size(status.bytes)} in ${counted(status.inodes, 'file or directory', 'files and directories')}`);
-    if (!this.quiet && isMuch(kept)) await this.note(historyNote(kept));
+    if (!this.quiet && isWorthReporting(kept)) await this.note(historyNote(kept));
     return 0;
   }
 

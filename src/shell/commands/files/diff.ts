@@ -13,7 +13,7 @@ import { readableText } from '../../core/looks-like-text.ts';
 import { PathFilter } from '../../core/path-filter.ts';
 import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
-import { DiskLabels } from '../../transfer/disk-labels.ts';
+import { LocalXattrs } from '../../transfer/disk-labels.ts';
 import { hasSameS3Metadata } from '../../transfer/s3/s3-labels.ts';
 import { isSameFile } from '../../transfer/same-file.ts';
 import { pairTrees, type Pair } from '../../transfer/tree-pairs.ts';
@@ -58,7 +58,7 @@ The exit status is 0 if the inputs are identical and 1 if they differ.`,
 
   #sideOf(remote: RemoteFiles, { side, path }: NamedPath, how?: 'labelled'): TreeSide {
     if (side === 'remote') return new RemoteSide(path, remote);
-    const labels = how === undefined ? {} : { labels: new DiskLabels(this.session.deps) };
+    const labels = how === undefined ? {} : { labels: new LocalXattrs(this.session.deps) };
     return new LocalSide(path, { files: remote, ...labels, onBadName: (name, error) => this.failWith(`cannot compare ${quoteName(name)}`, name, error) });
   }
 

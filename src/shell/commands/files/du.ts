@@ -7,7 +7,7 @@ import { formatSize, type SizeStyle } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 import { walkRemote, type WalkedNode } from '../../files/remote-walk.ts';
 
 export class Du extends LookCommand {
@@ -42,7 +42,7 @@ export class Du extends LookCommand {
     let sum = 0;
     const remote = await this.remote();
     await this.each(await this.remoteOperands(given), 'cannot access', async (operand) => {
-      await mustBeAsTyped(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
       const usage = { ...await remote.usage(operand.path, this.signal) };
       const hasDetails = !this.summarise && this.depth !== '0';
       // Trackers count what readers see.

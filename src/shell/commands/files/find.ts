@@ -12,7 +12,7 @@ import { parseFind, type FindPlan, type FindWorld } from '../../core/find-expres
 import { unescapeGlob } from '../../core/glob.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 import { nodeJson } from '../../reports/node-view.ts';
 
 /** Paths that one command of `-exec … +` gets. */
@@ -58,7 +58,7 @@ Actions: -print (default), -print0, -delete and -exec. -exec COMMAND {} \\; runs
     const remote = await this.remote();
     const { test, minDepth, maxDepth } = plan;
     await this.each(await this.remoteOperands(starts), 'cannot access', async (operand) => {
-      await mustBeAsTyped(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
       const doomed: Found[] = [];
       const chosen: string[] = [];
       const question = { test, shownAs: operand.typed, minDepth, ...(maxDepth === Infinity ? {} : { maxDepth }) };

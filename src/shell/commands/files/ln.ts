@@ -7,7 +7,7 @@ import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { FreshNames, mustBeAsTyped } from '../../files/remote-typed.ts';
+import { CreatedNames, checkTrailingSlash } from '../../files/remote-typed.ts';
 import { mustTake, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 
 export class Ln extends ShellCommand {
@@ -30,7 +30,7 @@ With -sf, an existing symbolic link to a directory is replaced rather than follo
   noDereference = Option.Boolean('-T,--no-target-directory', false, { description: 'Treat LINK as the new name, even if it is a directory' });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
-  readonly #fresh = new FreshNames();
+  readonly #fresh = new CreatedNames();
 
   async execute(): Promise<number> {
     const remote = await this.remote();
@@ -51,7 +51,7 @@ With -sf, an existing symbolic link to a directory is replaced rather than follo
   async #link(remote: RemoteFiles, { target, path, place }: { readonly target: Operand; readonly path: string; readonly place: RemoteTarget }): Promise<void> {
     if (target.typed === '') throw new UsageProblem('the link target must not be empty');
     mustTake(place, 'file');
-    if (!this.symbolic) await mustBeAsTyped(remote, target, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+    if (!this.symbolic) await checkTrailingSlash(remote, target, { follow: 'final-symlink', missing: 'refused' }, this.signal);
     if (place.kind === 'into') this.#fresh.add(path, target.typed);
     // -f would remove the file first, and leave a link to itself.
     if (this.symbolic && this.force && this.remotePath(target.typed) === path && await statIfThere(remote, path, 'never', this.signal) !== undefined) throw sameFile(target.typed, path);

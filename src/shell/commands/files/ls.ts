@@ -10,7 +10,7 @@ import { parentOf } from '../../core/remote-path.ts';
 import { formatSize, timeStyles, toColumns, toTable, type SizeStyle, type TimeStyle } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 import { kindMark, modeText, nodeJson, shortId } from '../../reports/node-view.ts';
 
 interface Shown {
@@ -71,7 +71,7 @@ An abbreviated content id can be used in place of a path: \`get 3fa9c\`, \`previ
     const directories: Operand[] = [];
     const files: Shown[] = [];
     await this.each(operands, 'cannot access', async (operand) => {
-      await mustBeAsTyped(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
       const itself = operand.node ?? await remote.stat(operand.path, 'never', this.signal);
       // A link on the command line is followed to a directory unless -l or -d asks about the link (POSIX).
       const isLinkToDirectory = itself.kind === 'symlink' && !this.long && !this.directory && await this.#leadsToDirectory(operand.path);

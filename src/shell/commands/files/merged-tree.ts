@@ -11,47 +11,50 @@ import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { quoteName } from '../../failure.ts';
 
 /** `free`: the path can be created. `exists`: a directory to merge into, or a file to overwrite. */
-export type Way = 'free' | 'exists' | 'parent-conflict' | OffshoreError;
+export type MergeTargetState = 'free' | 'exists' | 'parent-conflict' | OffshoreError;
 
-export class MergedTree {
+export class MergeChecker {
   readonly #files: RemoteFiles;
   readonly #signal: AbortSignal;
   /** Newly created directories, which cannot contain conflicts. */
-  readonly #fresh = new Set<string>();
-  readonly #refused: string[] = [];
+  readonly #created = new Set<string>();
+  readonly #conflicts: string[] = [];
   /** The cached listing of the most recently queried directory. */
-  #listed: { readonly directory: string; readonly kinds: ReadonlyMap<string, NodeKind> } | undefined;
+  #cachedListing: { readonly directory: string; readonly kinds: ReadonlyMap<string, NodeKind> } | undefined;
 
   constructor(files: RemoteFiles, signal: AbortSignal) {
     this.#files = files;
     this.#signal = signal;
   }
 
-  async wayTo(path: string, kind: NodeKind): Promise<Way> {
-    if (this.#refused.some((top) => isWithin(top, path))) return 'parent-conflict';
+  async checkTarget(path: string, kind: NodeKind): Promise<MergeTargetState> {
+    if (this.#conflicts.some((root) => isWithin(root, path))) return 'parent-conflict';
     const directory = parentOf(path);
-    const there = this.#fresh.has(directory) ? undefined : (await this.#kindsIn(directory)).get(baseName(path));
+    const existingKind = this.#created.has(directory)
+      ? undefined
+      : (await this.#kindsIn(directory)).get(baseName(path));
     if (kind === 'directory') {
-      if (there === undefined) this.#fresh.add(path);
-      if (there === undefined || there === 'directory') return there === undefined ? 'free' : 'exists';
-      this.#refused.push(path);
+      if (existingKind === undefined) this.#created.add(path);
+      if (existingKind === undefined || existingKind === 'directory')
+        return existingKind === undefined ? 'free' : 'exists';
+      this.#conflicts.push(path);
       return new OffshoreError('not-a-directory', {}, { message: `${quoteName(path)} exists and is not a directory` });
     }
-    if (kind === 'file' && there === 'symlink' && !(await this.#leadsOn(path))) {
+    if (kind === 'file' && existingKind === 'symlink' && !(await this.#linkTargetExists(path))) {
       return new OffshoreError('not-found', {}, { message: `Not writing through dangling symlink ${quoteName(path)}` });
     }
-    return there === undefined ? 'free' : 'exists';
+    return existingKind === undefined ? 'free' : 'exists';
   }
 
   async #kindsIn(directory: string): Promise<ReadonlyMap<string, NodeKind>> {
-    if (this.#listed?.directory === directory) return this.#listed.kinds;
+    if (this.#cachedListing?.directory === directory) return this.#cachedListing.kinds;
     const kinds = new Map<string, NodeKind>();
     for await (const { name, node } of this.#files.list(directory, this.#signal)) kinds.set(name, node.kind);
-    this.#listed = { directory, kinds };
+    this.#cachedListing = { directory, kinds };
     return kinds;
   }
 
-  async #leadsOn(path: string): Promise<boolean> {
+  async #linkTargetExists(path: string): Promise<boolean> {
     return (await statIfThere(this.#files, path, 'final-symlink', this.#signal)) !== undefined;
   }
 }

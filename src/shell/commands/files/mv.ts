@@ -7,7 +7,7 @@ import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
 import { mustOk, type Operand } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { endsInDots, FreshNames, mustBeAsTyped } from '../../files/remote-typed.ts';
+import { endsInDots, CreatedNames, checkTrailingSlash } from '../../files/remote-typed.ts';
 import { mustTake, placeIn, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 import { PlacingCommand } from './placing-command.ts';
 
@@ -41,14 +41,14 @@ export class Mv extends PlacingCommand {
     const place = await this.#place(target, mode);
     if (place === undefined) return this.statusFor(1);
     const wanted: Move[] = [];
-    const fresh = new FreshNames();
+    const fresh = new CreatedNames();
     const sourceOf = new Map<string, string>();
     await this.each(sources, 'cannot move', async ({ path, typed }) => {
       const to = placeIn(place, baseName(path));
       // -n replaces nothing, whatever it is.
       if (this.noClobber && (endsInDots(typed) || path === to) && await this.#exists(to)) return;
       if (endsInDots(typed)) throw new OffshoreError('busy', {}, { message: "The path must not end in '.' or '..'" });
-      await mustBeAsTyped(remote, { path, typed }, { follow: 'never', missing: 'fine' }, this.signal);
+      await checkTrailingSlash(remote, { path, typed }, { follow: 'never', missing: 'fine' }, this.signal);
       // The root is refused whatever the target is.
       if (place.kind === 'at' && path !== '/') await this.#mustFit(remote, { path, typed }, place);
       if (path === to) throw new UsageProblem(`${quoteName(typed)} and ${quoteName(target.typed)} are the same file`);

@@ -5,7 +5,7 @@ import { joinPath } from '../../../base/fs-path.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { quoteName } from '../../failure.ts';
-import { endsInDots, mustBeAsTyped } from '../../files/remote-typed.ts';
+import { endsInDots, checkTrailingSlash } from '../../files/remote-typed.ts';
 import { limits } from '../../../base/limits.ts';
 
 export class Rm extends ShellCommand {
@@ -49,7 +49,7 @@ export class Rm extends ShellCommand {
       return false;
     }
     try {
-      await mustBeAsTyped(await this.remote(), operand, { follow: 'never', missing: 'fine' }, this.signal);
+      await checkTrailingSlash(await this.remote(), operand, { follow: 'never', missing: 'fine' }, this.signal);
     } catch (error) {
       if (!this.#isAbsent(error)) await this.failWith(`cannot remove ${quoteName(operand.typed)}`, operand.path, error);
       return false;

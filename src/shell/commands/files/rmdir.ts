@@ -4,7 +4,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName } from '../../failure.ts';
-import { endsInDots, mustBeAsTyped } from '../../files/remote-typed.ts';
+import { endsInDots, checkTrailingSlash } from '../../files/remote-typed.ts';
 
 export class Rmdir extends ShellCommand {
   static override readonly names = ['rmdir'];
@@ -21,7 +21,7 @@ export class Rmdir extends ShellCommand {
     const remote = await this.remote();
     await this.each(await this.remoteOperands(this.operands), 'failed to remove', async (operand) => {
       if (endsInDots(operand.typed)) throw new OffshoreError('bad-request', {}, { message: "The path must not end in '.' or '..'" });
-      await mustBeAsTyped(remote, operand, { follow: 'never', missing: 'fine' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'never', missing: 'fine' }, this.signal);
       const top = operand.typed.startsWith('/') ? '/' : this.session.cwd;
       for (let path = operand.path; ; path = parentOf(path)) {
         if (!this.dryRun) mustOk((await remote.run([{ kind: 'remove', path, what: 'empty-directory' }], { signal: this.signal, operationId: this.run.operationId }))[0]);

@@ -6,7 +6,7 @@ import { Option } from '../../framework/base-command.ts';
 import { nameOf, parseAccounts } from '../../core/accounts.ts';
 import { counted } from '../../core/format.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 import { modeText, nodeJson } from '../../reports/node-view.ts';
 import { quotaText } from '../../reports/quota-text.ts';
 import { retentionText } from '../../reports/retention-text.ts';
@@ -47,7 +47,7 @@ export class Stat extends LookCommand {
     const remote = await this.remote();
     this.#accounts = await this.session.accounts(this.signal);
     const status = await this.each(await this.remoteOperands(this.operands), 'cannot stat', async (operand) => {
-      await mustBeAsTyped(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
       const node = await remote.stat(operand.path, this.dereference ? 'final-symlink' : 'never', this.signal);
       if (this.json) await this.jsonLine(nodeJson(operand.path, node));
       else if (this.format !== undefined) await this.line(this.#formatted(this.format, operand.typed, node));

@@ -6,7 +6,7 @@ import { emptyBytes } from '../../../base/bytes.ts';
 import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseStamp, parseTime } from '../../core/parse-time.ts';
 import { UsageProblem } from '../../failure.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 
 export class Touch extends ShellCommand {
   static override readonly names = ['touch'];
@@ -30,7 +30,7 @@ export class Touch extends ShellCommand {
     const remote = await this.remote();
     const mtimeMs = await this.#time();
     await this.each(await this.remoteOperands(this.operands), 'cannot touch', async ({ path, typed }) => {
-      await mustBeAsTyped(remote, { path, typed }, { follow: 'final-symlink', missing: this.noCreate ? 'fine' : 'refused' }, this.signal);
+      await checkTrailingSlash(remote, { path, typed }, { follow: 'final-symlink', missing: this.noCreate ? 'fine' : 'refused' }, this.signal);
       if (this.verbose > 0 || this.dryRun) await this.line(`touch ${this.safe(typed)}`);
       if (this.dryRun) return;
       const [outcome] = await remote.run([{ kind: 'set-attributes', path, change: { mtimeMs }, follow: 'final-symlink' }], { signal: this.signal, operationId: this.run.operationId });

@@ -5,7 +5,7 @@ import type { DirectoryEntry } from '../../../model/node-info.ts';
 import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/remote-typed.ts';
 import { nodeJson } from '../../reports/node-view.ts';
 
 interface Branch {
@@ -36,7 +36,7 @@ export class Tree extends LookCommand {
     if (this.level !== undefined && !/^[1-9]\d{0,5}$/.test(this.level)) throw new UsageProblem('-L must be a positive integer');
     const given = this.operands.length === 0 ? ['.'] : this.operands;
     const status = await this.each(await this.remoteOperands(given), 'cannot access', async (operand) => {
-      await mustBeAsTyped(await this.remote(), operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(await this.remote(), operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
       const node = await (await this.remote()).stat(operand.path, 'final-symlink', this.signal);
       if (this.json) await this.jsonLine(nodeJson(operand.path, node));
       else await this.line(this.safe(operand.typed));

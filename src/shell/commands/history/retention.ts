@@ -6,7 +6,7 @@ import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { counted, isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { retentionText } from '../../reports/retention-text.ts';
-import { mayShorten } from './shortening.ts';
+import { confirmShortening } from './shortening.ts';
 
 /** Parts as they were named; absent ones stay as they are. */
 type Wish = { readonly [Part in keyof Kept]?: number | 'none' };
@@ -71,7 +71,7 @@ Only root can shorten retention. Doing so prompts for confirmation on a terminal
         const what = `the retention of ${quoteName(path)} to ${retention === undefined ? 'the inherited value' : retentionText(retention)}`;
         const mode = this.session.options.stdin.isTerminal && !this.yes && !this.dryRun ? 'ask' : 'warn';
         const dialogue = { confirm: (question: string) => this.confirm(question), warn: (text: string) => this.warn(text) };
-        if (!(await mayShorten({ what, loss, mode }, dialogue))) return this.fail(`the retention of ${quoteName(path)} was not changed`, { path });
+        if (!(await confirmShortening({ what, loss, mode }, dialogue))) return this.fail(`the retention of ${quoteName(path)} was not changed`, { path });
       }
       if (!this.dryRun) {
         const operation = { kind: 'set-retention', path, expect: { kind: 'version', version, ino }, ...(retention === undefined ? {} : { retention }) } as const;

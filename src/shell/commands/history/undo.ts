@@ -3,7 +3,7 @@
 import { isErrorCode } from '../../../base/error-codes.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
-import { planLast } from '../../../client/history/last-operation.ts';
+import { planLastUndo } from '../../../client/history/last-operation.ts';
 import type { UndoConflict, UndoPlan, UndoTarget } from '../../../model/history.ts';
 import type { OperationId } from '../../../model/operation.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
@@ -39,7 +39,7 @@ An undo is itself a command, and can be reverted with \`undo INDEX\`.`,
   async execute(): Promise<number> {
     const { history } = await this.remote();
     const target = this.#target();
-    const plan = target === undefined ? await planLast(history, { ...this.session.origin, user: (await (await this.remote()).access.me(this.signal))?.name }, this.signal) : await history.plan(target, this.signal);
+    const plan = target === undefined ? await planLastUndo(history, { ...this.session.origin, user: (await (await this.remote()).access.me(this.signal))?.name }, this.signal) : await history.plan(target, this.signal);
     const obstacle = plan.conflicts.find(({ code }) => code !== undefined);
     const isBlocked = plan.conflicting > 0 && !this.force;
     if (this.json && (this.dryRun || isBlocked)) await this.jsonLine({ type: 'undo', dryRun: true, ...plan });

@@ -15,7 +15,7 @@ import { size } from '../../reports/health-text.ts';
 import { findLocal } from '../../files/local-files.ts';
 import { atHelp, filesAsOf } from '../../framework/look-command.ts';
 import { findNamed } from '../../files/remote-open.ts';
-import { endsInDots, FreshNames } from '../../files/remote-typed.ts';
+import { endsInDots, CreatedNames } from '../../files/remote-typed.ts';
 import { DownloadCarrier } from '../../transfer/download-carrier.ts';
 import { fetchFile, type FetchDeps, type Fetched } from '../../transfer/fetch-file.ts';
 import { LeftPartials } from '../../transfer/left-partials.ts';
@@ -66,7 +66,7 @@ To resume an interrupted download, run the command again. Only missing data is f
   removeSource = Option.Boolean('--remove-source', false, { description: 'Remove files from the cluster after verifying their local copies' });
   at = Option.String('--at', atHelp);
 
-  readonly #fresh = new FreshNames();
+  readonly #fresh = new CreatedNames();
   #past: Promise<RemoteFiles> | undefined;
 
   protected override remote(): Promise<RemoteFiles> {

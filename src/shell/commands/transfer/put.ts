@@ -11,11 +11,11 @@ import { escapeControls, formatSize } from '../../core/format.ts';
 import { meansDirectory, parentOf } from '../../core/remote-path.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { realLocal, statLocal, type LocalNode } from '../../files/local-files.ts';
-import { endsInDots, FreshNames } from '../../files/remote-typed.ts';
+import { endsInDots, CreatedNames } from '../../files/remote-typed.ts';
 import { placeIn, placeOf, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 import { LocalMaker } from '../../transfer/local-maker.ts';
 import { attributesOf, RemoteMaker } from '../../transfer/remote-maker.ts';
-import { isUnfitLabel } from '../../transfer/same-labels.ts';
+import { isXattrError } from '../../transfer/same-labels.ts';
 import { isSameFile, type Comparison } from '../../transfer/same-file.ts';
 import { LocalSide, RemoteSide, type TopLink } from '../../transfer/tree-side.ts';
 import type { TreeTally } from '../../transfer/tree-transfer.ts';
@@ -50,7 +50,7 @@ After uploading a file, put reports the number of stored copies on standard erro
   removeSource = Option.Boolean('--remove-source', false, { description: 'Remove local files after verifying their copies in the cluster' });
   durability = Option.String('--durability', { description: 'Wait until every chunk has N durable copies' });
 
-  readonly #fresh = new FreshNames();
+  readonly #fresh = new CreatedNames();
 
   async execute(): Promise<number> {
     const transfers = this.transfersAtOnce;
@@ -166,7 +166,7 @@ After uploading a file, put reports the number of stored copies on standard erro
       try {
         return await remote.upload(opened, to, { ...options, extended: reading });
       } catch (error) {
-        if (!isUnfitLabel(error)) throw error;
+        if (!isXattrError(error)) throw error;
       }
     }
     const receipt = await remote.upload(opened, to, options);

@@ -12,11 +12,11 @@ import { PathFilter } from '../../core/path-filter.ts';
 import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { size } from '../../reports/health-text.ts';
-import { isShared } from '../../shared-failures.ts';
+import { isSharedFailure } from '../../shared-failures.ts';
 import { BegunTrees } from '../../transfer/begun-trees.ts';
 import type { Carrier, Maker } from '../../transfer/carrier.ts';
 import { isPartialName } from '../../transfer/partial-file.ts';
-import { DiskLabels } from '../../transfer/disk-labels.ts';
+import { LocalXattrs } from '../../transfer/disk-labels.ts';
 import { removeMoved, type MovedTree } from '../../transfer/remove-moved.ts';
 import { isS3History } from '../../transfer/s3/s3-labels.ts';
 import type { Comparison } from '../../transfer/same-file.ts';
@@ -52,7 +52,7 @@ export abstract class TransferCommand extends ShellCommand {
   progress = Option.String('--progress', { description: 'Progress format: bars, plain, json or none' });
 
   #view: ProgressView | undefined;
-  #labels: DiskLabels | undefined;
+  #labels: LocalXattrs | undefined;
   /** Files that are there without their extended attributes, and why the first of them is. */
   #unlabelled: { files: number; readonly path: string; readonly reason: string } | undefined;
 
@@ -77,8 +77,8 @@ export abstract class TransferCommand extends ShellCommand {
   }
 
   /** Extended attributes of files here, while something is being transferred. */
-  protected get labels(): DiskLabels {
-    this.#labels ??= new DiskLabels(this.session.deps, (path, reason) => this.unlabelled(path, reason));
+  protected get labels(): LocalXattrs {
+    this.#labels ??= new LocalXattrs(this.session.deps, (path, reason) => this.unlabelled(path, reason));
     return this.#labels;
   }
 
@@ -210,13 +210,13 @@ export abstract class TransferCommand extends ShellCommand {
   }
 
   async #stopsAll({ maker }: TreeJob, error: unknown): Promise<boolean> {
-    if (!isOffshoreError(error) || !isShared(error)) return false;
+    if (!isOffshoreError(error) || !isSharedFailure(error)) return false;
     // The disk here.
     if (error.details['errno'] !== undefined) return true;
     const { tree } = error.details;
     if (error.code === 'quota-exceeded') return typeof tree === 'string' && isWithin(tree, maker.pathOf(''));
     const why = error.row.exit === exitStatus.noSpace ? 'no-space' : 'unavailable';
-    return this.session.trouble.stopsFiles(why, this.signal);
+    return this.session.trouble.blocksAllFiles(why, this.signal);
   }
 
   async #summarise({ source, maker }: TreeJob, tally: TreeTally, newer: ReplacedNewer): Promise<void> {

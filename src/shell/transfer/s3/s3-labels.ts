@@ -8,7 +8,7 @@ import {
   attributeJson,
   attributeText,
   bucketsPath,
-  type Labelled,
+  type WithAttributes,
   reserved,
   s3Attributes,
   toAttribute,
@@ -17,41 +17,49 @@ import { bucketRecordOf, objectRecordOf } from '../../../protocol/s3-api.ts';
 import type { ContentId } from '../../../base/ids.ts';
 
 /** In the order in which they must be set: a bucket's record comes before its lock. */
-const carried: readonly string[] = [s3Attributes.object, s3Attributes.bucket, s3Attributes.implied, s3Attributes.lock];
+const preservedNames: readonly string[] = [
+  s3Attributes.object,
+  s3Attributes.bucket,
+  s3Attributes.implied,
+  s3Attributes.lock,
+];
 const diskPrefix = 'user.offshore.';
 
 /** A user's own `user.offshore.…` is escaped, or root's backup and restore would turn it into a system attribute. */
 export function toDiskName(name: string): string {
-  if (carried.includes(name)) return `user.${name}`;
+  if (preservedNames.includes(name)) return `user.${name}`;
   return name.startsWith(diskPrefix) ? diskPrefix + name : name;
 }
 
 export function fromDiskName(name: string): string {
   if (name.startsWith(diskPrefix + diskPrefix)) return name.slice(diskPrefix.length);
-  return carried.find((each) => name === `user.${each}`) ?? name;
+  return preservedNames.find((each) => name === `user.${each}`) ?? name;
 }
 
-export function s3Labels({ extended = [] }: Labelled): readonly ExtendedAttribute[] {
-  return carried.flatMap((name) => extended.filter((each) => each.name === name));
+export function s3Xattrs({ extended = [] }: WithAttributes): readonly ExtendedAttribute[] {
+  return preservedNames.flatMap((name) => extended.filter((each) => each.name === name));
 }
 
 /**
  * The S3 attributes to set when a local node is uploaded. Existing metadata in the cluster is kept, because an old copy
  * must not reopen or lock a bucket.
  */
-export function restoredS3Labels(node: Labelled, target: Labelled | undefined): readonly ExtendedAttribute[] {
-  if (target !== undefined && s3Labels(target).length > 0) return [];
-  return s3Labels(node).map((label) => {
-    const versioning = label.name === s3Attributes.bucket ? bucketRecordOf(node).versioning : undefined;
-    if (versioning === undefined) return label;
+export function restoredS3Xattrs(
+  node: WithAttributes,
+  target: WithAttributes | undefined,
+): readonly ExtendedAttribute[] {
+  if (target !== undefined && s3Xattrs(target).length > 0) return [];
+  return s3Xattrs(node).map((attribute) => {
+    const versioning = attribute.name === s3Attributes.bucket ? bucketRecordOf(node).versioning : undefined;
+    if (versioning === undefined) return attribute;
     // `since` is a log index, which means nothing in another cluster.
-    const record = { ...(attributeJson(node, label.name) as object), versioning: { ...versioning, since: 0 } };
-    return toAttribute(label.name, JSON.stringify(record));
+    const record = { ...(attributeJson(node, attribute.name) as object), versioning: { ...versioning, since: 0 } };
+    return toAttribute(attribute.name, JSON.stringify(record));
   });
 }
 
 /** The chunk size that gives a multipart object the content id to which its ETag and version id are tied. Undefined for the default. */
-export function restoredChunkBytes(node: Labelled): number | undefined {
+export function restoredChunkBytes(node: WithAttributes): number | undefined {
   const json = attributeJson(node, s3Attributes.object) as { readonly content?: ContentId } | null | undefined;
   if (json?.content === undefined) return undefined;
   const [partBytes = 0] = objectRecordOf({ ...node, contentId: json.content })?.parts?.[0] ?? [];
@@ -59,8 +67,8 @@ export function restoredChunkBytes(node: Labelled): number | undefined {
   return chunkBytes === limits.chunkBytesDefault ? undefined : chunkBytes;
 }
 
-export function hasSameS3Metadata(left: Labelled, right: Labelled): boolean {
-  const describe = (node: Labelled): string => {
+export function hasSameS3Metadata(left: WithAttributes, right: WithAttributes): boolean {
+  const describe = (node: WithAttributes): string => {
     const { versioning, ...bucket } = bucketRecordOf(node);
     const texts = [s3Attributes.object, s3Attributes.lock].map((name) => attributeText(node, name));
     return JSON.stringify([...texts, bucket, versioning?.status]);
@@ -70,6 +78,6 @@ export function hasSameS3Metadata(left: Labelled, right: Labelled): boolean {
 
 /** Whether a path in the cluster holds a bucket's older versions or open uploads, which only S3 requests remove. */
 export function isS3History(path: string): boolean {
-  const [, top, , name] = path.split('/');
-  return `/${top}` === bucketsPath && (name === reserved.versions || name === reserved.uploads);
+  const [, firstComponent, , name] = path.split('/');
+  return `/${firstComponent}` === bucketsPath && (name === reserved.versions || name === reserved.uploads);
 }

@@ -2,12 +2,12 @@
 // caller.
 
 import { limits } from '../../../base/limits.ts';
-import type { Moment, Scope, Trust } from '../../../model/access.ts';
+import type { LeaderTime, Scope, Trust } from '../../../model/access.ts';
 import { liveKey, liveLink } from '../core/access/actor.ts';
 import {
   type AccessFact,
-  type DeedRow,
-  deedTable,
+  type AuditRow,
+  auditTable,
   type KeyRow,
   type LinkRow,
   linkTable,
@@ -26,7 +26,7 @@ export function trustOf(rows: Rows, { changed, access, chunks, authority }: Acce
 }
 
 /** The user's valid keys, each with its id. */
-export function keysOfUser(rows: Rows, user: string, now: Moment): readonly (readonly [string, KeyRow])[] {
+export function keysOfUser(rows: Rows, user: string, now: LeaderTime): readonly (readonly [string, KeyRow])[] {
   return (rows.get(userTable, user)?.keys ?? []).flatMap((id) => {
     const key = liveKey(rows, id, now);
     return key === undefined ? [] : [[id, key] as const];
@@ -34,7 +34,7 @@ export function keysOfUser(rows: Rows, user: string, now: Moment): readonly (rea
 }
 
 /** A scope whose directory was removed has no path. */
-export function shownScopes(
+export function scopesWithPaths(
   view: PinnedView,
   scopes: readonly Scope[],
 ): readonly { readonly path?: string; readonly rights: Scope['rights'] }[] {
@@ -49,7 +49,7 @@ export interface LinkPage {
   readonly next?: string;
 }
 
-export async function linkPage(view: PinnedView, after: string | undefined, now: Moment): Promise<LinkPage> {
+export async function linkPage(view: PinnedView, after: string | undefined, now: LeaderTime): Promise<LinkPage> {
   const rows = await view.scan(
     linkTable,
     after === undefined ? {} : { from: bodyBehind(hex(after)) },
@@ -67,7 +67,7 @@ export async function linkPage(view: PinnedView, after: string | undefined, now:
 export async function linksToSweep(
   view: PinnedView,
   after: string | undefined,
-  now: Moment,
+  now: LeaderTime,
 ): Promise<{ readonly ids: readonly string[]; readonly next: string | undefined }> {
   const { links, next } = await linkPage(view, after, now);
   const binds = (view.get(foundedFact, 'only')?.level ?? 0) >= 5;
@@ -76,12 +76,12 @@ export async function linksToSweep(
 }
 
 /** Newest first. */
-export async function deeds(
+export async function listAuditRecords(
   view: PinnedView,
   before: number | undefined,
-): Promise<readonly (DeedRow & { readonly number: number })[]> {
+): Promise<readonly (AuditRow & { readonly number: number })[]> {
   const rows = await view.scan(
-    deedTable,
+    auditTable,
     { ...(before === undefined ? {} : { to: u64(before) }), order: 'descending' },
     limits.listPageDefault,
   );

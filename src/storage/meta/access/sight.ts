@@ -9,7 +9,7 @@ import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Follow } from '../../../model/operation.ts';
 import { owns } from '../../../model/permission.ts';
 import { lastPathOf } from '../core/access/folders.ts';
-import { denied, May, type Place } from '../core/access/may.ts';
+import { denied, PermissionChecker, type TreeLocation } from '../core/access/may.ts';
 import { isDeniedByPolicy } from '../core/bucket-policy/denials.ts';
 import type { ChangeRow } from '../core/records/records-change.ts';
 import { type DirentName, historyPrefix, historyTable, type Inode, inodeTable } from '../core/records/records-names.ts';
@@ -17,27 +17,28 @@ import { snapshotsFact } from '../core/records/records-snapshots.ts';
 import { rootIno } from '../core/namespace/resolve.ts';
 import { below, mustInodeAt, type PastView, pastView, resolveAt } from '../past-view.ts';
 import type { PinnedView } from '../pinned-view.ts';
-import { once } from '../read-once.ts';
+import { memoizeRows } from '../read-once.ts';
 
-export class Sight {
-  readonly may: May;
+export class ReadFilter {
+  readonly permissions: PermissionChecker;
   readonly #view: PinnedView;
   /** Cached, because a page of changes refers to a few directories many times. */
   readonly #listable = new Map<Ino | string, boolean>();
 
   constructor(view: PinnedView, actor: Actor) {
     this.#view = view;
-    this.may = new May(once(view), actor);
+    this.permissions = new PermissionChecker(memoizeRows(view), actor);
   }
 
   /** Whether the user may read the file, or list the directory, at this place. */
-  canRead(node: NodeInfo, place: Place): boolean {
-    return this.may.has(node, 'r') && this.may.grants(place, rightFor(node));
+  canRead(node: NodeInfo, place: TreeLocation): boolean {
+    return this.permissions.has(node, 'r') && this.permissions.grants(place, rightFor(node));
   }
 
   /** Returns the node, without the fields that reveal its content unless the user may read it or owns it. */
-  shown(node: NodeInfo, place: Place): NodeInfo {
-    return this.canRead(node, place) || (owns(this.may.actor, node) && this.may.grants(place, rightFor(node)))
+  redact(node: NodeInfo, place: TreeLocation): NodeInfo {
+    return this.canRead(node, place) ||
+      (owns(this.permissions.actor, node) && this.permissions.grants(place, rightFor(node)))
       ? node
       : withoutContents(node);
   }
@@ -46,52 +47,58 @@ export class Sight {
    * Resolves a path at a point in time. Throws `permission-denied` if it was inaccessible then or is now, or if a
    * bucket policy denies `right` at that path, even if the node has since moved out of the policy's reach.
    */
-  async reachAt(past: PastView, path: string, follow: Follow, right?: Right): Promise<Ino> {
-    const { may } = this;
+  async resolveInHistory(history: PastView, path: string, follow: Follow, right?: Right): Promise<Ino> {
+    const { permissions } = this;
     const oldNames = new Map<Ino, readonly DirentName[]>();
-    const ino = await resolveAt(past, path, follow, async (parent, name, found) => {
+    const ino = await resolveAt(history, path, follow, async (parent, name, found) => {
       if (found !== undefined) oldNames.set(found, [{ parent, name }]);
-      const isOpen = may.has((await mustInodeAt(past, parent)).row, 'x') && may.has(await this.#last(parent), 'x');
-      const isOpenNow = may.inode(parent) === undefined || may.canEnter(parent);
-      if (!isOpen || !isOpenNow || !may.sees({ parent, name, ...(found === undefined ? {} : { ino: found }) }))
+      const wasSearchable =
+        permissions.has((await mustInodeAt(history, parent)).row, 'x') &&
+        permissions.has(await this.#latestInode(parent), 'x');
+      const isSearchableNow = permissions.inode(parent) === undefined || permissions.canTraverse(parent);
+      if (
+        !wasSearchable ||
+        !isSearchableNow ||
+        !permissions.canSee({ parent, name, ...(found === undefined ? {} : { ino: found }) })
+      )
         throw denied(path);
     });
-    if (may.inode(ino) !== undefined && !may.canReach(ino)) throw denied(path);
-    const then = { actor: may.actor, namesOf: (each: Ino) => oldNames.get(each) ?? [] };
-    if (right !== undefined && isDeniedByPolicy(this.#view, then, { ...then.namesOf(ino)[0], ino }, right))
+    if (permissions.inode(ino) !== undefined && !permissions.canReach(ino)) throw denied(path);
+    const historical = { actor: permissions.actor, namesOf: (each: Ino) => oldNames.get(each) ?? [] };
+    if (right !== undefined && isDeniedByPolicy(this.#view, historical, { ...historical.namesOf(ino)[0], ino }, right))
       throw denied(path);
     return ino;
   }
 
   /** Whether the user may read a version that was reached through a historical path. */
-  async canReadOld(node: NodeInfo): Promise<boolean> {
-    const { may } = this;
-    if (!may.has(node, 'r') || !may.has(await this.#last(node.ino), 'r')) return false;
-    return may.inode(node.ino) === undefined
-      ? may.actor.scopes.length === 0 && may.actor.link === undefined
-      : may.canReach(node.ino, rightFor(node));
+  async canReadVersion(node: NodeInfo): Promise<boolean> {
+    const { permissions } = this;
+    if (!permissions.has(node, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;
+    return permissions.inode(node.ino) === undefined
+      ? permissions.actor.scopes.length === 0 && permissions.actor.link === undefined
+      : permissions.canReach(node.ino, rightFor(node));
   }
 
-  async shownOld(node: NodeInfo): Promise<NodeInfo> {
-    return (await this.canReadOld(node)) ? node : withoutContents(node);
+  async redactVersion(node: NodeInfo): Promise<NodeInfo> {
+    return (await this.canReadVersion(node)) ? node : withoutContents(node);
   }
 
   /**
    * Authorizes a version that is requested by number. The user must own it, or must have been able to reach it by the
    * node's path while it was current.
    */
-  async wasOpen(
+  async wasAccessible(
     ino: Ino,
     version: Pick<Inode, 'uid'>,
     { from, through }: { readonly from: LogIndex; readonly through: LogIndex },
   ): Promise<boolean> {
-    if (owns(this.may.actor, version)) return true;
+    if (owns(this.permissions.actor, version)) return true;
     const path = lastPathOf(this.#view, ino);
-    const kept = (this.#view.get(snapshotsFact, 'only') ?? [])
+    const snapshotIndexes = (this.#view.get(snapshotsFact, 'only') ?? [])
       .map(({ index }) => index)
       .filter((index) => index >= from && index <= through);
-    for (const at of path === undefined ? [] : [through, ...kept]) {
-      const found = await this.#reachOrNothing(at, path ?? '/');
+    for (const at of path === undefined ? [] : [through, ...snapshotIndexes]) {
+      const found = await this.#tryResolve(at, path ?? '/');
       if (found === ino) return true;
     }
     return false;
@@ -101,23 +108,28 @@ export class Sight {
    * A change reveals paths, so the user must be able to list the directories that it touched, and the directories that
    * its paths refer to now.
    */
-  seesChange({ user, records, paths }: ChangeRow): boolean {
-    const { may } = this;
-    if (user === may.actor.name && may.actor.scopes.length === 0 && may.actor.link === undefined) return true;
-    const isTouchedOpen = records.every((record) =>
+  canSeeChange({ user, records, paths }: ChangeRow): boolean {
+    const { permissions } = this;
+    if (
+      user === permissions.actor.name &&
+      permissions.actor.scopes.length === 0 &&
+      permissions.actor.link === undefined
+    )
+      return true;
+    const canListTouched = records.every((record) =>
       record.kind === 'dirent'
         ? this.#canList(record.parent)
-        : record.ino === rootIno || may.namesOf(record.ino).some(({ parent }) => this.#canList(parent)),
+        : record.ino === rootIno || permissions.namesOf(record.ino).some(({ parent }) => this.#canList(parent)),
     );
-    return isTouchedOpen && paths.every((path) => this.seesPath(path));
+    return canListTouched && paths.every((path) => this.canSeePath(path));
   }
 
   /** Whether the user may list the directory that contains, or would contain, this path. */
-  seesPath(path: string): boolean {
+  canSeePath(path: string): boolean {
     const directory = path.slice(0, Math.max(1, path.lastIndexOf('/')));
-    return this.#remembered(directory, () => {
+    return this.#memoize(directory, () => {
       try {
-        const found = this.may.reach(directory, 'final-symlink');
+        const found = this.permissions.resolve(directory, 'final-symlink');
         return this.#canList(
           found.kind === 'root' ? rootIno : found.kind === 'entry' ? found.dirent.ino : found.parent,
         );
@@ -129,13 +141,13 @@ export class Sight {
   }
 
   /** Whether the user may see a removed file or tree. */
-  seesRemoved(ino: Ino): boolean {
-    return this.may.namesOf(ino).some(({ parent }) => this.#canList(parent));
+  canSeeRemoved(ino: Ino): boolean {
+    return this.permissions.namesOf(ino).some(({ parent }) => this.#canList(parent));
   }
 
-  async #reachOrNothing(at: LogIndex, path: string): Promise<Ino | undefined> {
+  async #tryResolve(at: LogIndex, path: string): Promise<Ino | undefined> {
     try {
-      return await this.reachAt(pastView(this.#view, at), path, 'never');
+      return await this.resolveInHistory(pastView(this.#view, at), path, 'never');
     } catch (error) {
       if (isOffshoreError(error) && error.row.status < 500) return undefined;
       throw error;
@@ -143,19 +155,19 @@ export class Sight {
   }
 
   #canList(directory: Ino): boolean {
-    return this.#remembered(directory, () => this.may.canList(directory));
+    return this.#memoize(directory, () => this.permissions.canList(directory));
   }
 
-  #remembered(name: Ino | string, ask: () => boolean): boolean {
-    const known = this.#listable.get(name) ?? ask();
-    this.#listable.set(name, known);
-    return known;
+  #memoize(name: Ino | string, compute: () => boolean): boolean {
+    const cached = this.#listable.get(name) ?? compute();
+    this.#listable.set(name, cached);
+    return cached;
   }
 
   /** The current inode or, if only a snapshot has the node, its last version. */
-  async #last(ino: Ino): Promise<Inode | undefined> {
-    const present = this.may.inode(ino);
-    if (present !== undefined) return present;
+  async #latestInode(ino: Ino): Promise<Inode | undefined> {
+    const current = this.permissions.inode(ino);
+    if (current !== undefined) return current;
     const [newest] = await this.#view.scan(
       historyTable,
       { ...below(historyPrefix({ kind: 'inode', ino })), order: 'descending' },

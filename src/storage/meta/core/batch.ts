@@ -3,7 +3,7 @@
 
 import { unreachable } from '../../../base/assert.ts';
 import { levelOfOperation, type GroupedOperation, type Operation, type Outcome, type SingleOperation } from '../../../model/operation.ts';
-import type { DoneBefore } from '../../../model/tree-lease.ts';
+import type { WriteBackInfo } from '../../../model/tree-lease.ts';
 import { attach, copyNode } from './namespace/attach.ts';
 import { setPolicy } from './namespace/attributes.ts';
 import type { BatchCommand, SessionMark } from './command.ts';
@@ -23,15 +23,15 @@ import { setRetention } from './retention/set-retention.ts';
 import { checkQuotas, setQuota, weighReturned } from './namespace/tree-quota.ts';
 import { dropSnapshot, makeSnapshot } from './history/snapshots.ts';
 import { takeBack } from './history/take-back.ts';
-import { beginTelling, checkTold, endTelling, prepareTold, type Telling } from './leases/telling.ts';
+import { beginWriteBack, checkWriteBackOperation, endWriteBack, prepareWriteBackOperation, type WriteBackLeases } from './leases/telling.ts';
 import { checkUnleased, dropLease, renewLease, takeLease } from './leases/tree-leases.ts';
 import { closeUpload, openUpload, stage } from './content/uploads.ts';
-import { isAlmighty } from '../../../model/permission.ts';
-import { judge } from './access/judge.ts';
-import { May } from './access/may.ts';
+import { isUnrestrictedRoot } from '../../../model/permission.ts';
+import { authorizeOperation } from './access/judge.ts';
+import { PermissionChecker } from './access/may.ts';
 import { rowsToAuthorize } from './s3/hidden-rights.ts';
 import { setAttributesMasked } from './s3/private-modes.ts';
-import { applyBucketRules, startRunning } from './s3/rules.ts';
+import { applyBucketRules, beginOperationTracking } from './s3/rules.ts';
 import { markUnreadMoves } from './access/unread-moves.ts';
 import { editLock } from './leases/edit-locks.ts';
 
@@ -147,7 +147,7 @@ function refused(error: unknown): Outcome {
 
 /** Each is a change of its own, in the place that it would have in a batch, so that readers of changes need not know of groups. */
 function* performAll(context: Context, batch: BatchCommand, { operations, done }: Extract<Operation, { kind: 'together' }>): Steps<Outcome> {
-  const telling = done === undefined ? undefined : beginTelling(context, batch);
+  const telling = done === undefined ? undefined : beginWriteBack(context, batch);
   let last: Outcome = unstorable('no operation');
   for (const [at, operation] of operations.entries()) {
     if (at > 0) context.position += 1;
@@ -157,14 +157,14 @@ function* performAll(context: Context, batch: BatchCommand, { operations, done }
     if (!last.ok) return { ...last, details: { ...last.details, refused: at } };
     yield;
   }
-  if (telling !== undefined) endTelling(context, telling);
+  if (telling !== undefined) endWriteBack(context, telling);
   return last;
 }
 
-function performTold(context: Context, batch: BatchCommand, operation: GroupedOperation, told: { readonly telling: Telling; readonly done: DoneBefore }): Outcome {
-  prepareTold(context, told.telling, operation, told.done);
+function performTold(context: Context, batch: BatchCommand, operation: GroupedOperation, told: { readonly telling: WriteBackLeases; readonly done: WriteBackInfo }): Outcome {
+  prepareWriteBackOperation(context, told.telling, operation, told.done);
   const outcome = performNoted(context, batch, judged(context, operation, 'unhindered'));
-  checkTold(context);
+  checkWriteBackOperation(context);
   return outcome;
 }
 
@@ -186,14 +186,14 @@ function judged(context: Context, operation: SingleOperation, owners: 'by-mode' 
   const { actor } = context;
   // Root's chown clears set-id bits too; on a mount the kernel has done that.
   const isChown = owners === 'by-mode' && operation.kind === 'set-attributes' && (operation.change.uid ?? operation.change.gid) !== undefined;
-  return actor === undefined || (isAlmighty(actor) && !isChown) ? operation : judge(context, new May(rowsToAuthorize(context, actor, operation), actor, owners), operation);
+  return actor === undefined || (isUnrestrictedRoot(actor) && !isChown) ? operation : authorizeOperation(context, new PermissionChecker(rowsToAuthorize(context, actor, operation), actor, owners), operation);
 }
 
 /** With its row in the table of changes. */
 function performNoted(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
   if (context.touched.size > 0) context.touched = new Map();
   context.moved = undefined;
-  const running = startRunning(context, operation, batch.operation);
+  const running = beginOperationTracking(context, operation, batch.operation);
   context.running = running;
   const outcome = perform(context, batch, operation);
   if (outcome.ok && outcome.ino !== undefined && operation.kind === 'publish' && batch.holder !== undefined) supersedeFile(context, batch, outcome.ino);

@@ -11,19 +11,19 @@ export class ChangeCounts {
   /** Indexed by table number. Singleton rows have their own counters, after the tables. */
   readonly #counts = new Float64Array(tablesMax + 256);
 
-  note(key: Key): void {
+  record(key: Key): void {
     const table = key.charCodeAt(tableAt);
-    const place = table === tableNumbers.facts ? tablesMax + key.charCodeAt(bodyAt) : table;
-    this.#counts[place] = (this.#counts[place] ?? 0) + 1;
+    const slot = table === tableNumbers.facts ? tablesMax + key.charCodeAt(bodyAt) : table;
+    this.#counts[slot] = (this.#counts[slot] ?? 0) + 1;
   }
 
   /** Returns a number that grows whenever a row in one of the tables changes. */
   of(tables: readonly CountedTable[]): number {
-    return tables.reduce((sum, table) => sum + (this.#counts[placeOf(table)] ?? 0), 0);
+    return tables.reduce((sum, table) => sum + (this.#counts[slotOf(table)] ?? 0), 0);
   }
 }
 
-function placeOf({ number, key }: CountedTable): number {
+function slotOf({ number, key }: CountedTable): number {
   // A singleton row's key does not depend on the name.
   return number === tableNumbers.facts ? tablesMax + key('only' as never).charCodeAt(0) : number;
 }

@@ -8,7 +8,7 @@ import type { Ino } from '../../../base/ids.ts';
 import type { ManifestEntry } from '../../../model/manifest.ts';
 import type { ChangeName } from '../../../model/node-info.ts';
 import { type AttributeChange, type Expect, type FileContent, isGrouped, type Operation, singlesOf } from '../../../model/operation.ts';
-import type { DoneBefore } from '../../../model/tree-lease.ts';
+import type { WriteBackInfo } from '../../../model/tree-lease.ts';
 import type { BatchCommand, Command } from './command.ts';
 import { refusal } from './context.ts';
 import { isWellFormed } from '../../../base/utf8.ts';
@@ -132,7 +132,7 @@ function isExpect(expect: Expect | undefined): boolean {
   return expect === undefined || expect.kind === 'absent' || (isCount(expect.version) && isCount(expect.ino ?? 0));
 }
 
-function isDone({ wallMs, ino = 1 as Ino }: DoneBefore): boolean {
+function isDone({ wallMs, ino = 1 as Ino }: WriteBackInfo): boolean {
   return Number.isSafeInteger(wallMs) && isCount(ino) && ino > 0;
 }
 

@@ -11,9 +11,9 @@ import type { ClassCode } from '../../../model/storage-class.ts';
 import type { Since } from './records/record-parts.ts';
 import type { ContentNumber, DirentName, HistoryName } from './records/records-names.ts';
 import type { ReplacedFile } from './retention/retention.ts';
-import type { BriefFile } from './history/thinning.ts';
+import type { TransientFile } from './history/thinning.ts';
 import type { ConfigName } from './settings.ts';
-import type { Asker } from '../../../model/access.ts';
+import type { Requester } from '../../../model/access.ts';
 import type { WitnessedStream } from '../../../model/tree-lease.ts';
 import type { AccessChange } from './access/change.ts';
 
@@ -35,7 +35,7 @@ export interface BatchCommand {
   /** The client, if it holds leases on trees or may do so: its own are not in its way. 32 hex digits. Level 3. */
   readonly holder?: string;
   /** The key or link whose secret the client knew. A closed cluster refuses a batch without one. Level 4. */
-  readonly by?: Asker;
+  readonly by?: Requester;
   readonly operations: readonly Operation[];
 }
 
@@ -129,7 +129,7 @@ export type SystemCommand =
   /** Replaced versions lose their bytes before their change is pruned: more of a file than are kept, or older than its directory keeps them. */
   | { readonly kind: 'give-up'; readonly versions: readonly ReplacedFile[] }
   /** Versions that a program made within moments lose their bytes as they age; so do removed files whose name was taken again soon. Level 2. */
-  | { readonly kind: 'thin'; readonly versions: readonly ReplacedFile[]; readonly files: readonly BriefFile[] }
+  | { readonly kind: 'thin'; readonly versions: readonly ReplacedFile[]; readonly files: readonly TransientFile[] }
   /** What was kept for snapshots that are gone: each is looked at again. */
   | { readonly kind: 'forget-kept'; readonly versions: readonly KeptVersion[] }
   /** `history`: replaced and removed files up to now need not grow old. `chunks`: what nobody references needs no grace, and no quarantine. */
@@ -157,7 +157,7 @@ export type SystemCommand =
   /** Another key for links to gateways in place of the one with this number; 0 where there was none. `secret`: 64 hex digits. */
   | { readonly kind: 'renew-share-key'; readonly replaces: number; readonly secret: string }
   /** Users, keys, nodes, links, the secret. `by`: absent for the cluster's own changes. Level 4. */
-  | { readonly kind: 'access'; readonly by?: Asker; readonly change: AccessChange }
+  | { readonly kind: 'access'; readonly by?: Requester; readonly change: AccessChange }
   | { readonly kind: 'set-config'; readonly setting: ConfigSetting }
   | { readonly kind: 'raise-level'; readonly level: number }
   /** Never proposed: trackers that begin with a backup apply it to the state as of `from`, before their log begins. */

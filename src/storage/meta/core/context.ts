@@ -43,7 +43,7 @@ export interface Context {
   touched: Map<string, RecordName>;
   /** Nodes that the running operation took from a directory, or from the trash, where they were since that removal (`retention/carry.ts`). */
   moved?: { readonly ino: Ino; readonly from: Ino | Since }[] | undefined;
-  /** The credential of the running batch, as `askerName` writes it; undefined without one. */
+  /** The credential of the running batch, as `requesterName` writes it; undefined without one. */
   credential?: string | undefined;
   /** Undefined below level 5, and outside operations. */
   running?: Running | undefined;

@@ -10,7 +10,7 @@ import { bumpVersion, eachPartition } from './placement/layout.ts';
 import { seederTable } from './records/records-cluster.ts';
 import { partitionTable } from './records/records-data.ts';
 import { allocatorsFact, lostFact } from './records/records-facts.ts';
-import { endLeases, leasesOf } from './leases/tree-leases.ts';
+import { revokeLeases, leasesOf } from './leases/tree-leases.ts';
 
 /** First entry after a backup of the state as of `from` was loaded. Every partition is unsettled: all seeders may have its chunks. */
 export function restored(context: Context, from: LogIndex): CommandResult {
@@ -23,7 +23,7 @@ export function restored(context: Context, from: LogIndex): CommandResult {
   });
   bumpVersion(context);
   // Their holders know trees that are gone.
-  endLeases(draft, leasesOf(draft));
+  revokeLeases(draft, leasesOf(draft));
   return { kind: 'done' };
 }
 

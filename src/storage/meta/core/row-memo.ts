@@ -15,8 +15,8 @@ export class RowMemo<Found> {
     const isPlain = isDirent || (typeof name !== 'object' && table.number !== tableNumbers.facts);
     const id = isDirent ? (name as DirentName).name : isPlain ? name : table.key(name);
     const rows = isDirent ? this.#directory((name as DirentName).parent) : this.#table(table.number);
-    const known = rows.get(id);
-    if (known !== undefined) return known;
+    const cached = rows.get(id);
+    if (cached !== undefined) return cached;
     const found = find(table, isPlain ? table.key(name) : (id as string));
     rows.set(id, found);
     return found;
@@ -33,8 +33,8 @@ export class RowMemo<Found> {
   }
 
   #directory(parent: number): Map<unknown, Found> {
-    const known = this.#directories.get(parent);
-    if (known !== undefined) return known;
+    const cached = this.#directories.get(parent);
+    if (cached !== undefined) return cached;
     const names = new Map<unknown, Found>();
     this.#directories.set(parent, names);
     return names;

@@ -2,7 +2,7 @@
 // batch is rolled back, its session does not record it, and the leader proposes it again once the lease is released.
 
 import type { Ino } from '../../../base/ids.ts';
-import { askerName } from '../../../model/access.ts';
+import { requesterName } from '../../../model/access.ts';
 import { singlesOf } from '../../../model/operation.ts';
 import { runBatch } from './batch.ts';
 import type { BatchCommand, CommandResult } from './command.ts';
@@ -25,13 +25,13 @@ export function* applyBatch(context: Context, batch: BatchCommand): Steps<Comman
     if (!(error instanceof Refusal)) throw error;
     return { kind: 'refused', code: error.code, details: error.details };
   }
-  context.credential = batch.by === undefined ? undefined : askerName(batch.by);
+  context.credential = batch.by === undefined ? undefined : requesterName(batch.by);
   context.draft.follower = context.level < 5 ? undefined : context.actor?.uid;
   const leased = context.level < 3 ? noTrees : leasedToOthers(context, batch);
   const result: CommandResult =
     leased.size === 0
       ? { kind: 'batch', outcomes: toDisplayedOutcomes(yield* runBatch(context, batch)) }
-      : yield* applyWhole(context, batch, leased);
+      : yield* applyUnlessLeased(context, batch, leased);
   context.draft.follower = undefined;
   if (result.kind === 'batch' && mayRestore(context, batch)) yield* rebindKeys(context);
   context.credential = undefined;
@@ -39,7 +39,7 @@ export function* applyBatch(context: Context, batch: BatchCommand): Steps<Comman
   return result;
 }
 
-function* applyWhole(context: Context, batch: BatchCommand, leased: ReadonlySet<Ino>): Steps<CommandResult> {
+function* applyUnlessLeased(context: Context, batch: BatchCommand, leased: ReadonlySet<Ino>): Steps<CommandResult> {
   const { draft, feedEvents, position } = context;
   const reached = new Set<Ino>();
   draft.hold();

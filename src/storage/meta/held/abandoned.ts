@@ -2,17 +2,17 @@
 // each one again.
 
 import type { SessionId } from '../../../base/ids.ts';
-import type { Moment } from '../../../model/access.ts';
+import type { LeaderTime } from '../../../model/access.ts';
 import { claimCountTable, claimTable, isRevoked } from '../core/held/claims.ts';
 import { readU64, readUtf8 } from '../core/records/key.ts';
 import { sessionTable } from '../core/records/records-cluster.ts';
 import { foundedFact } from '../core/records/records-facts.ts';
 import { below } from '../past-view.ts';
 import type { PinnedView } from '../pinned-view.ts';
-import { once } from '../read-once.ts';
+import { memoizeRows } from '../read-once.ts';
 import { rowsOf } from './rows-of.ts';
 
-export interface Abandoned {
+export interface AbandonedResources {
   readonly sessions: SessionId[];
   /** Paths of advisory locks and WebDAV locks. */
   readonly paths: string[];
@@ -20,10 +20,10 @@ export interface Abandoned {
 }
 
 /** At most `limit` of each kind. */
-export async function abandoned(view: PinnedView, now: Moment, limit: number): Promise<Abandoned> {
-  const found: Abandoned = { sessions: [], paths: [], uploads: [] };
+export async function findAbandoned(view: PinnedView, now: LeaderTime, limit: number): Promise<AbandonedResources> {
+  const found: AbandonedResources = { sessions: [], paths: [], uploads: [] };
   if ((view.get(foundedFact, 'only')?.level ?? 0) < 5) return found;
-  const rows = once(view);
+  const rows = memoizeRows(view);
   for await (const { body, row } of rowsOf(view, sessionTable))
     if (found.sessions.length < limit && isRevoked(rows, row.user, now))
       found.sessions.push(readU64(body, 0) as SessionId);

@@ -9,24 +9,28 @@ import { readU64 } from '../core/records/key.ts';
 import { sessionTable } from '../core/records/records-cluster.ts';
 import type { Rows } from '../core/records/tables.ts';
 import type { PinnedView } from '../pinned-view.ts';
-import { once } from '../read-once.ts';
+import { memoizeRows } from '../read-once.ts';
 import { rowsOf } from './rows-of.ts';
 
-interface Session {
+interface SessionUsage {
   readonly id: SessionId;
   readonly credential: string;
   readonly usedAge: number;
 }
 
 /** Returns none if the requesting credential is itself the heaviest. */
-export async function crowdingSessions(view: PinnedView, asking: string, limit: number): Promise<readonly SessionId[]> {
-  const all: Session[] = [];
+export async function sessionsToEvict(
+  view: PinnedView,
+  requester: string,
+  limit: number,
+): Promise<readonly SessionId[]> {
+  const all: SessionUsage[] = [];
   for await (const { body, row } of rowsOf(view, sessionTable))
     all.push({ id: readU64(body, 0) as SessionId, credential: row.user, usedAge: row.used });
-  const rows = once(view);
+  const rows = memoizeRows(view);
   const ofUser = largestGroup(all, ({ credential }) => userOf(rows, credential));
   const heaviest = largestGroup(ofUser, ({ credential }) => credential);
-  if (heaviest[0]?.credential === asking) return [];
+  if (heaviest[0]?.credential === requester) return [];
   return heaviest
     .sort((left, right) => left.usedAge - right.usedAge)
     .slice(0, Math.min(limit, Math.ceil(heaviest.length / 2)))
@@ -39,9 +43,9 @@ function userOf(rows: Rows, credential: string): string {
   return isKeyId(credential) ? (rows.get(keyTable, credential)?.user ?? '') : credential;
 }
 
-function largestGroup(sessions: readonly Session[], nameOf: (session: Session) => string): Session[] {
-  const groups = new Map<string, Session[]>();
-  let largest: Session[] = [];
+function largestGroup(sessions: readonly SessionUsage[], nameOf: (session: SessionUsage) => string): SessionUsage[] {
+  const groups = new Map<string, SessionUsage[]>();
+  let largest: SessionUsage[] = [];
   for (const session of sessions) {
     const name = nameOf(session);
     const group = groups.get(name) ?? [];

@@ -1,18 +1,25 @@
 // Resolves the key or link of a request to the user it acts for. Both apply and queries use this, so an expired or
 // revoked key is rejected by both immediately. The tracker's gate verifies the caller's secret.
 
-import { type Actor, type Asker, hasEnded, type Moment, nobody, type Scope } from '../../../../model/access.ts';
-import { isAlmighty } from '../../../../model/permission.ts';
+import {
+  type Actor,
+  type Requester,
+  hasExpired,
+  type LeaderTime,
+  nobody,
+  type Scope,
+} from '../../../../model/access.ts';
+import { isUnrestrictedRoot } from '../../../../model/permission.ts';
 import { refusal } from '../context.ts';
 import type { Rows } from '../records/tables.ts';
-import { boundScope, nowhere, scopeAtPath } from './link-target.ts';
+import { boundScope, emptyScope, scopeAtPath } from './link-target.ts';
 import {
   accessFact,
   type KeyRow,
   keyTable,
   type LinkRow,
   linkTable,
-  peopleFact,
+  accountsFact,
   revocationTable,
   userTable,
 } from './records.ts';
@@ -23,43 +30,48 @@ import { s3Actor } from '../s3/actor.ts';
  * `key-refused`, `link-over`, or `permission-denied` for a request without a key in a closed cluster. Apply passes the
  * format `level`; queries use the newest rules at every level.
  */
-export function actorOf(rows: Rows, asker: Asker | undefined, now: Moment, level = Infinity): Actor | undefined {
-  if (asker !== undefined) return mustActor(rows, asker, now, level);
+export function actorOf(
+  rows: Rows,
+  requester: Requester | undefined,
+  now: LeaderTime,
+  level = Infinity,
+): Actor | undefined {
+  if (requester !== undefined) return mustActor(rows, requester, now, level);
   if (rows.get(accessFact, 'only')?.access === 'closed')
     throw refusal('permission-denied', { reason: 'the cluster is closed and requires a key' });
   return undefined;
 }
 
-export function mustActor(rows: Rows, asker: Asker, now: Moment, level = Infinity): Actor {
-  if (asker.kind === 'link') return actorOfLink(rows, asker.id, now, level);
-  if (asker.kind === 's3') {
-    const caller = asker.id === '' ? undefined : mustActor(rows, { kind: 'key', id: asker.id }, now);
-    return s3Actor(rows, asker, { caller, owner: (uid) => actorWithUid(rows, uid) });
+export function mustActor(rows: Rows, requester: Requester, now: LeaderTime, level = Infinity): Actor {
+  if (requester.kind === 'link') return actorOfLink(rows, requester.id, now, level);
+  if (requester.kind === 's3') {
+    const caller = requester.id === '' ? undefined : mustActor(rows, { kind: 'key', id: requester.id }, now);
+    return s3Actor(rows, requester, { caller, owner: (uid) => actorWithUid(rows, uid) });
   }
-  const key = liveKey(rows, asker.id, now);
+  const key = liveKey(rows, requester.id, now);
   const actor = key !== undefined && key.use !== 'metrics' ? actorNamed(rows, key.user, key.scopes) : undefined;
-  if (actor === undefined) throw refusal('key-refused', { key: asker.id });
-  if (asker.as === undefined) return actor;
-  if (!isAlmighty(actor))
+  if (actor === undefined) throw refusal('key-refused', { key: requester.id });
+  if (requester.as === undefined) return actor;
+  if (!isUnrestrictedRoot(actor))
     throw refusal('permission-denied', { reason: 'acting as another user requires an unrestricted root key' });
-  return actorWithUid(rows, asker.as === 0 ? nobody.uid : asker.as);
+  return actorWithUid(rows, requester.as === 0 ? nobody.uid : requester.as);
 }
 
 /** Returns undefined for an unknown, expired or revoked key. Does not check whether its user is disabled. */
-export function liveKey(rows: Rows, id: string, now: Moment): KeyRow | undefined {
+export function liveKey(rows: Rows, id: string, now: LeaderTime): KeyRow | undefined {
   const key = rows.get(keyTable, id);
   const fact = rows.get(accessFact, 'only');
-  if (key === undefined || fact === undefined || hasEnded(key.ends, now)) return undefined;
+  if (key === undefined || fact === undefined || hasExpired(key.ends, now)) return undefined;
   return key.made >= fact.keysFrom || id === fact.firstKey ? key : undefined;
 }
 
 /** Returns undefined if the link is unknown, expired or revoked, or if the key that created it is no longer valid. */
-export function liveLink(rows: Rows, id: string, now: Moment): LinkRow | undefined {
+export function liveLink(rows: Rows, id: string, now: LeaderTime): LinkRow | undefined {
   const link = rows.get(linkTable, id);
-  if (link === undefined || hasEnded(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0))
+  if (link === undefined || hasExpired(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0))
     return undefined;
-  const isEnded = link.key === undefined ? isRevoked(rows, link) : liveKey(rows, link.key, now) === undefined;
-  return isEnded ? undefined : link;
+  const isKeyInvalid = link.key === undefined ? isRevoked(rows, link) : liveKey(rows, link.key, now) === undefined;
+  return isKeyInvalid ? undefined : link;
 }
 
 function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor | undefined {
@@ -70,7 +82,7 @@ function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor |
 
 /** A uid that is not a user of the cluster belongs only to the group `nobody`. */
 function actorWithUid(rows: Rows, uid: number): Actor {
-  const name = rows.get(peopleFact, 'only')?.users.find(({ id }) => id === uid)?.name;
+  const name = rows.get(accountsFact, 'only')?.users.find(({ id }) => id === uid)?.name;
   if (name === undefined) return { name: `#${uid}`, uid, gid: nobody.uid, groups: [nobody.uid], scopes: [] };
   const actor = actorNamed(rows, name, []);
   if (actor === undefined) throw refusal('key-refused', { user: name });
@@ -78,13 +90,13 @@ function actorWithUid(rows: Rows, uid: number): Actor {
 }
 
 /** A link grants its creator's current permissions, limited to the target that it was created for. */
-function actorOfLink(rows: Rows, id: string, now: Moment, level: number): Actor {
+function actorOfLink(rows: Rows, id: string, now: LeaderTime, level: number): Actor {
   const link = liveLink(rows, id, now);
   const scopes = link?.key === undefined ? [] : (rows.get(keyTable, link.key)?.scopes ?? []);
-  const maker = link === undefined ? undefined : actorNamed(rows, link.user, scopes);
-  if (link === undefined || maker === undefined) throw refusal('link-over');
+  const creator = link === undefined ? undefined : actorNamed(rows, link.user, scopes);
+  if (link === undefined || creator === undefined) throw refusal('link-over');
   const scope = level < 5 ? scopeAtPath(rows, link.share) : boundScope(rows, link);
-  return { ...maker, link: scope ?? nowhere, linkMade: link.made };
+  return { ...creator, link: scope ?? emptyScope, linkMade: link.made };
 }
 
 function isRevoked(rows: Rows, { user, made, madeBy }: LinkRow): boolean {

@@ -6,13 +6,13 @@ import type { LogIndex } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import {
   type Actor,
-  type Asker,
-  askerName,
+  type Requester,
+  requesterName,
   isLoopbackUrl,
   nobody,
   operators,
   rootUser,
-  isFront,
+  isFrontendRole,
 } from '../../../../model/access.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
@@ -20,17 +20,17 @@ import { shareKeyFact } from '../shares.ts';
 import { mustActor } from './actor.ts';
 import { writeAuditRecord } from './audit-log.ts';
 import type { AccessChange, ChangeOf } from './change.ts';
-import { deedText } from './deed-text.ts';
-import { changeFact, momentOf, mustFact } from './fact.ts';
+import { auditText } from './deed-text.ts';
+import { updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { invite, withdraw } from './invitations.ts';
-import { addLink, forgetLinks, noteUse, removeLink } from './links.ts';
+import { addLink, sweepLinks, recordUse, removeLink } from './links.ts';
 import { join, markTracker, removeNode } from './nodes.ts';
 import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './people.ts';
 import {
   accessFact,
   invitationsFact,
   nodesFact,
-  peopleFact,
+  accountsFact,
   userTable,
   keyTable,
   s3KeyFact,
@@ -39,25 +39,25 @@ import {
 
 export function applyAccess(
   context: Context,
-  { by, change }: { readonly by?: Asker; readonly change: AccessChange },
+  { by, change }: { readonly by?: Requester; readonly change: AccessChange },
 ): CommandResult {
-  if (change.kind !== 'begin') mustFact(context);
-  const actor = by === undefined ? undefined : mustActor(context.draft, by, momentOf(context));
-  const what = deedText(context.draft, change);
+  if (change.kind !== 'begin') mustAccessFact(context);
+  const actor = by === undefined ? undefined : mustActor(context.draft, by, leaderTimeOf(context));
+  const what = auditText(context.draft, change);
   perform(context, change, { actor, by });
   const user = actor?.name ?? (change.kind === 'log-in' ? change.user : undefined);
-  if (what !== undefined) writeAuditRecord(context, { user, key: by === undefined ? '' : askerName(by), what });
+  if (what !== undefined) writeAuditRecord(context, { user, key: by === undefined ? '' : requesterName(by), what });
   return { kind: 'done' };
 }
 
 function perform(
   context: Context,
   change: AccessChange,
-  { actor, by }: { readonly actor: Actor | undefined; readonly by: Asker | undefined },
+  { actor, by }: { readonly actor: Actor | undefined; readonly by: Requester | undefined },
 ): void {
   switch (change.kind) {
     case 'begin':
-      begin(context, change);
+      initializeAccess(context, change);
       return;
     case 'set-access':
       setAccess(context, change);
@@ -66,7 +66,7 @@ function perform(
       setChunks(context, change);
       return;
     case 'note-saved':
-      noteSaved(context, change);
+      markSecretSaved(context, change);
       return;
     case 'rotate':
       rotate(context, change);
@@ -79,7 +79,7 @@ function perform(
       return;
     case 'reserve-ids':
       if (context.level < 5) throw refusal('version-unsupported', { level: context.level, needed: 5 });
-      context.draft.update(peopleFact, 'only', (people) => ({ ...people, freeFrom: change.freeFrom }));
+      context.draft.update(accountsFact, 'only', (people) => ({ ...people, freeFrom: change.freeFrom }));
       return;
     case 'change-user':
       changeUser(context, change);
@@ -115,18 +115,18 @@ function perform(
       removeLink(context, change, { actor, by });
       return;
     case 'end-links':
-      changeFact(context, { linksFrom: context.index });
+      updateAccessFact(context, { linksFrom: context.index });
       return;
     case 'forget-links':
-      forgetLinks(context, change);
+      sweepLinks(context, change);
       return;
     case 'note-use':
-      noteUse(context, change);
+      recordUse(context, change);
       return;
     case 'deed':
       return;
     case 'keep-s3-key':
-      if (change.authority === mustFact(context).authority.key)
+      if (change.authority === mustAccessFact(context).authority.key)
         context.draft.put(s3KeyFact, 'only', { authority: change.authority, sealed: change.sealed });
       return;
     case 'keep-s3-secret':
@@ -138,7 +138,7 @@ function perform(
   }
 }
 
-function begin(context: Context, { access, chunks, authority, firstKey }: ChangeOf<'begin'>): void {
+function initializeAccess(context: Context, { access, chunks, authority, firstKey }: ChangeOf<'begin'>): void {
   const { draft, index } = context;
   if (draft.get(accessFact, 'only') !== undefined) throw refusal('exists');
   const none = 0 as LogIndex;
@@ -155,61 +155,61 @@ function begin(context: Context, { access, chunks, authority, firstKey }: Change
     metricsKeys: [],
   });
   const users = [rootUser, nobody].map(({ name, uid }) => ({ name, id: uid }));
-  draft.put(peopleFact, 'only', { users, groups: [...users, { name: operators.name, id: operators.gid }] });
+  draft.put(accountsFact, 'only', { users, groups: [...users, { name: operators.name, id: operators.gid }] });
   for (const { name, id } of users)
     draft.put(userTable, name, { uid: id, groups: [], state: 'on', keys: [], links: 0 });
   draft.put(nodesFact, 'only', []);
   draft.put(invitationsFact, 'only', { open: [], spent: [] });
   putFirstKey(context, firstKey);
-  if (access === 'closed') endLinks(context);
+  if (access === 'closed') revokeAllLinks(context);
 }
 
 /** Anyone could create links while the cluster was open, so closing it revokes them. */
 function setAccess(context: Context, { access }: ChangeOf<'set-access'>): void {
-  if (mustFact(context).access === access) return;
-  changeFact(context, { access, changed: context.index });
-  if (access === 'closed') endLinks(context);
+  if (mustAccessFact(context).access === access) return;
+  updateAccessFact(context, { access, changed: context.index });
+  if (access === 'closed') revokeAllLinks(context);
 }
 
 /**
  * Removing the signing key revokes all signed links. The leader generates a new key only when an open cluster needs
  * one, so backups of a closed cluster contain none.
  */
-function endLinks(context: Context): void {
-  changeFact(context, { linksFrom: context.index });
+function revokeAllLinks(context: Context): void {
+  updateAccessFact(context, { linksFrom: context.index });
   context.draft.remove(shareKeyFact, 'only');
 }
 
 function setChunks(context: Context, { chunks }: ChangeOf<'set-chunks'>): void {
-  const far = context.draft
+  const remoteNode = context.draft
     .get(nodesFact, 'only')
-    ?.find(({ role, state, url }) => !isFront(role) && state !== 'removed' && url !== '' && !isLoopbackUrl(url));
-  if (chunks === 'local' && far !== undefined)
+    ?.find(({ role, state, url }) => !isFrontendRole(role) && state !== 'removed' && url !== '' && !isLoopbackUrl(url));
+  if (chunks === 'local' && remoteNode !== undefined)
     throw refusal('unsafe-change', {
-      node: far.name,
-      hint: `chunks=local requires all trackers and seeders to be on 127.0.0.1, but ${far.name} is at ${far.url}.`,
+      node: remoteNode.name,
+      hint: `chunks=local requires all trackers and seeders to be on 127.0.0.1, but ${remoteNode.name} is at ${remoteNode.url}.`,
     });
-  changeFact(context, { chunks, changed: context.index });
+  updateAccessFact(context, { chunks, changed: context.index });
 }
 
-function noteSaved(context: Context, { number }: ChangeOf<'note-saved'>): void {
-  const { authority, secret } = mustFact(context);
+function markSecretSaved(context: Context, { number }: ChangeOf<'note-saved'>): void {
+  const { authority, secret } = mustAccessFact(context);
   if (authority.number !== number) throw refusal('precondition-failed', { number: authority.number });
-  if (secret === 'unsaved') changeFact(context, { secret: 'saved' });
+  if (secret === 'unsaved') updateAccessFact(context, { secret: 'saved' });
 }
 
 function rotate(context: Context, { replaces, authority, endorsement, firstKey, why }: ChangeOf<'rotate'>): void {
   const { draft, index } = context;
-  const fact = mustFact(context);
+  const fact = mustAccessFact(context);
   if (fact.authority.number !== replaces || authority.number <= replaces)
     throw refusal('precondition-failed', { number: fact.authority.number });
   const endorsements =
     endorsement === undefined ? [] : [endorsement, ...fact.endorsements].slice(0, limits.endorsementsMax);
   dropKey(context, fact.firstKey);
-  changeFact(context, { authority, endorsements, secret: 'unsaved', firstKey: firstKey.id, changed: index });
+  updateAccessFact(context, { authority, endorsements, secret: 'unsaved', firstKey: firstKey.id, changed: index });
   // The old secret no longer admits anyone, so its spent invitations can be forgotten.
   draft.update(invitationsFact, 'only', (before) => ({ ...(why === 'stolen' ? { open: [] } : before), spent: [] }));
-  if (why === 'stolen') changeFact(context, { keysFrom: index, linksFrom: index });
+  if (why === 'stolen') updateAccessFact(context, { keysFrom: index, linksFrom: index });
   putFirstKey(context, firstKey);
 }
 
@@ -223,6 +223,6 @@ function closeRestored(context: Context, { keys }: ChangeOf<'close-restored'>): 
     nodes.map((node) => (node.role === 'tracker' ? { ...node, state: 'removed' as const } : node)),
   );
   draft.update(invitationsFact, 'only', ({ spent }) => ({ open: [], spent }));
-  changeFact(context, { access: 'closed', changed: index, ...(keys === 'root' ? { keysFrom: index } : {}) });
-  endLinks(context);
+  updateAccessFact(context, { access: 'closed', changed: index, ...(keys === 'root' ? { keysFrom: index } : {}) });
+  revokeAllLinks(context);
 }

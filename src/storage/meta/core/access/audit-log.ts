@@ -4,8 +4,8 @@
 import { limits } from '../../../../base/limits.ts';
 import { rootUser } from '../../../../model/access.ts';
 import type { Context } from '../context.ts';
-import { momentOf } from './fact.ts';
-import { type DeedRow, deedRingTable, deedsFact, deedTable } from './records.ts';
+import { leaderTimeOf } from './fact.ts';
+import { type AuditRow, auditRingTable, auditCountFact, auditTable } from './records.ts';
 
 /**
  * A client that repeats a request, or polls the progress of a change, leaves one record. Without a `user`, the change
@@ -13,24 +13,24 @@ import { type DeedRow, deedRingTable, deedsFact, deedTable } from './records.ts'
  */
 export function writeAuditRecord(
   context: Context,
-  { user, key, what }: Pick<DeedRow, 'key' | 'what'> & { readonly user: string | undefined },
+  { user, key, what }: Pick<AuditRow, 'key' | 'what'> & { readonly user: string | undefined },
 ): void {
   const { draft } = context;
-  const { wallMs } = momentOf(context);
-  const count = draft.get(deedsFact, 'only') ?? 0;
-  const last = draft.get(deedTable, count);
-  if (last?.what === what && last.key === key && Math.abs(wallMs - last.wallMs) < limits.deedRepeatMs) return;
-  draft.put(deedsFact, 'only', count + 1);
-  draft.put(deedTable, count + 1, { wallMs, user: user ?? 'cluster', key, what });
+  const { wallMs } = leaderTimeOf(context);
+  const count = draft.get(auditCountFact, 'only') ?? 0;
+  const last = draft.get(auditTable, count);
+  if (last?.what === what && last.key === key && Math.abs(wallMs - last.wallMs) < limits.auditDeduplicationMs) return;
+  draft.put(auditCountFact, 'only', count + 1);
+  draft.put(auditTable, count + 1, { wallMs, user: user ?? 'cluster', key, what });
   if (context.level >= 5) evictOldest(context, user ?? rootUser.name, count + 1);
-  else if (count >= limits.deedsMax) draft.remove(deedTable, count + 1 - limits.deedsMax);
+  else if (count >= limits.auditRecordsMax) draft.remove(auditTable, count + 1 - limits.auditRecordsMax);
 }
 
 function evictOldest({ draft }: Context, user: string, added: number): void {
-  const written = draft.get(deedRingTable, user) ?? 0;
-  const slot = `${user}/${written % (user === rootUser.name ? limits.deedsMax : limits.deedsPerUserMax)}`;
-  const oldest = draft.get(deedRingTable, slot);
-  if (oldest !== undefined) draft.remove(deedTable, oldest);
-  draft.put(deedRingTable, slot, added);
-  draft.put(deedRingTable, user, written + 1);
+  const written = draft.get(auditRingTable, user) ?? 0;
+  const slot = `${user}/${written % (user === rootUser.name ? limits.auditRecordsMax : limits.auditRecordsPerUserMax)}`;
+  const oldest = draft.get(auditRingTable, slot);
+  if (oldest !== undefined) draft.remove(auditTable, oldest);
+  draft.put(auditRingTable, slot, added);
+  draft.put(auditRingTable, user, written + 1);
 }

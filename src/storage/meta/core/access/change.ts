@@ -4,10 +4,10 @@
 import { count, hexOf, kinds, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
 import {
   type Access,
-  type Asker,
+  type Requester,
   type Authority,
   type ChunkTransport,
-  type Moment,
+  type LeaderTime,
   type NodeRole,
   nodeRoles,
   type Scope,
@@ -22,7 +22,7 @@ import {
   invitationShape,
   type KeyRow,
   keyUseShape,
-  momentShape,
+  leaderTimeShape,
   nodeShape,
   scopesShape,
   shareShape,
@@ -83,7 +83,7 @@ export type AccessChange =
       readonly name: string;
       readonly use: KeyRow['use'];
       readonly scopes: readonly Scope[];
-      readonly ends?: Moment;
+      readonly ends?: LeaderTime;
     }
   | { readonly kind: 'remove-key'; readonly id: string }
   | { readonly kind: 'invite'; readonly invitation: InvitationRow }
@@ -106,13 +106,13 @@ export type AccessChange =
       readonly id: string;
       readonly hash: string;
       readonly share: Share;
-      readonly ends: Moment;
+      readonly ends: LeaderTime;
     }
   | { readonly kind: 'remove-link'; readonly id: string }
   | { readonly kind: 'end-links' }
   /** Removes the rows of links that are no longer valid, and binds the others to their targets. */
   | { readonly kind: 'forget-links'; readonly ids: readonly string[] }
-  | { readonly kind: 'note-use'; readonly used: Asker }
+  | { readonly kind: 'note-use'; readonly used: Requester }
   | { readonly kind: 'deed'; readonly what: string }
   /** The key that encrypts the secrets of S3 keys. It is itself encrypted with the cluster secret of this authority. */
   | { readonly kind: 'keep-s3-key'; readonly authority: string; readonly sealed: string }
@@ -121,7 +121,7 @@ export type AccessChange =
   /** New users and groups get ids starting at `freeFrom`. Format level 5. */
   | { readonly kind: 'reserve-ids'; readonly freeFrom: number };
 
-export const askerShape = kinds<Asker>({
+export const requesterShape = kinds<Requester>({
   key: { id: text, as: maybe(count()) },
   link: { id: hexOf(8) },
   s3: { id: text, as: oneOf(['caller', 'owner', 'upkeep']), bucket: maybe(count<Ino>()) },
@@ -156,7 +156,7 @@ export const accessChangeShape = kinds<AccessChange>({
     name: text,
     use: keyUseShape,
     scopes: scopesShape,
-    ends: maybe(momentShape),
+    ends: maybe(leaderTimeShape),
   },
   'remove-key': { id: text },
   invite: { invitation: invitationShape },
@@ -165,11 +165,11 @@ export const accessChangeShape = kinds<AccessChange>({
   join: { admission, node: nodeShape },
   'remove-node': { name: text, role: maybe(oneOf(nodeRoles)) },
   'mark-tracker': { incarnation: text, state: oneOf(['seated', 'erased', 'removed']) },
-  'add-link': { id: linkId, hash: hashShape, share: shareShape, ends: momentShape },
+  'add-link': { id: linkId, hash: hashShape, share: shareShape, ends: leaderTimeShape },
   'remove-link': { id: linkId },
   'end-links': {},
   'forget-links': { ids: listOf(linkId) },
-  'note-use': { used: askerShape },
+  'note-use': { used: requesterShape },
   deed: { what: text },
   'keep-s3-key': { authority: text, sealed: text },
   'keep-s3-secret': { key: hashedKey, sealed: text },

@@ -10,7 +10,7 @@ import { keyTable, nodesFact } from './records.ts';
  * Call before applying the change. Returns undefined for changes that are not audited: single links, and the cluster's
  * own bookkeeping.
  */
-export function deedText(rows: Rows, change: AccessChange): string | undefined {
+export function auditText(rows: Rows, change: AccessChange): string | undefined {
   switch (change.kind) {
     case 'begin':
       return `took secret ${change.authority.number}; the cluster is ${change.access}`;

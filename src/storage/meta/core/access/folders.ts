@@ -26,11 +26,11 @@ export function identityOf(rows: Rows, directory: Ino): Ino {
  * still being built.
  */
 export function lastNamesOf(rows: Rows, ino: Ino): readonly DirentName[] {
-  const standing = rows.get(standingTable, ino);
-  if (standing === undefined) return [];
-  const listed = standing.tally === undefined ? rows.get(namesTable, ino) : undefined;
-  if (standing.parent !== 0) return listed ?? [{ parent: standing.parent as Ino, name: standing.name }];
-  const until = standing.removed;
+  const location = rows.get(standingTable, ino);
+  if (location === undefined) return [];
+  const listed = location.tally === undefined ? rows.get(namesTable, ino) : undefined;
+  if (location.parent !== 0) return listed ?? [{ parent: location.parent as Ino, name: location.name }];
+  const until = location.removed;
   for (const of of until === undefined ? [] : (rows.get(changeTable, until)?.records ?? [])) {
     const stored = of.kind === 'dirent' && until !== undefined ? rows.get(historyTable, { of, until }) : undefined;
     if (of.kind === 'dirent' && stored !== undefined && direntTable.decode(stored).ino === ino)

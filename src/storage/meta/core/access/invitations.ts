@@ -3,31 +3,31 @@
 
 import { unreachable } from '../../../../base/assert.ts';
 import { limits } from '../../../../base/limits.ts';
-import { type Asker, hasEnded } from '../../../../model/access.ts';
-import type { GuestRole } from '../../../../model/access-strings.ts';
+import { type Requester, hasExpired } from '../../../../model/access.ts';
+import type { InviteeRole } from '../../../../model/access-strings.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Admission, ChangeOf } from './change.ts';
-import { momentOf, mustFact } from './fact.ts';
+import { leaderTimeOf, mustAccessFact } from './fact.ts';
 import { type InvitationRow, type InvitationsFact, invitationsFact, userTable } from './records.ts';
 
 /** A new invitation replaces an earlier one for the same guest. */
-export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by: Asker | undefined): void {
+export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by: Requester | undefined): void {
   const { role, name } = invitation;
   if (role === 'user' && context.draft.get(userTable, name) === undefined)
     throw refusal('no-such-user', { user: name });
-  const { open, spent, makers = [] } = present(context);
+  const { open, spent, makers = [] } = currentInvitations(context);
   const others = open.filter((each) => each.role !== role || each.name !== name);
   const isCounted = (each: InvitationRow): boolean => context.level < 5 || each.role !== 'user';
   if (isCounted(invitation) && others.filter(isCounted).length >= limits.invitationsMax)
     throw refusal('too-many', {
       hint: `A cluster cannot have more than ${limits.invitationsMax} pending invitations.`,
     });
-  const maker = context.level < 5 || by === undefined ? [] : [{ hash: invitation.hash, key: by.id }];
-  save(context, { open: [...others, invitation], spent, makers: [...makers, ...maker] });
+  const creator = context.level < 5 || by === undefined ? [] : [{ hash: invitation.hash, key: by.id }];
+  save(context, { open: [...others, invitation], spent, makers: [...makers, ...creator] });
 }
 
 export function withdraw(context: Context, { name }: ChangeOf<'withdraw'>): void {
-  const fact = present(context);
+  const fact = currentInvitations(context);
   save(context, { ...fact, open: fact.open.filter((each) => each.name !== name) });
 }
 
@@ -35,34 +35,34 @@ export function withdraw(context: Context, { name }: ChangeOf<'withdraw'>): void
  * Withdraws the invitations that a revoked key created. Invitations of format level 4 do not record their key, so any
  * invitation for the key's user is withdrawn: it may be that key's device code.
  */
-export function withdrawMadeBy(context: Context, key: { readonly id: string; readonly user: string }): void {
-  const fact = present(context);
-  const makers = new Map(fact.makers?.map((maker) => [maker.hash, maker.key]));
-  const isMade = ({ hash, role, name }: InvitationRow): boolean =>
+export function withdrawCreatedBy(context: Context, key: { readonly id: string; readonly user: string }): void {
+  const fact = currentInvitations(context);
+  const makers = new Map(fact.makers?.map((creator) => [creator.hash, creator.key]));
+  const isCreatedByKey = ({ hash, role, name }: InvitationRow): boolean =>
     makers.has(hash) ? makers.get(hash) === key.id : role === 'user' && name === key.user;
-  save(context, { ...fact, open: fact.open.filter((each) => !isMade(each)) });
+  save(context, { ...fact, open: fact.open.filter((each) => !isCreatedByKey(each)) });
 }
 
 /** The key that created an open invitation, if it is known. */
-export function makerOf(context: Context, admission: Admission): string | undefined {
+export function invitationCreatorOf(context: Context, admission: Admission): string | undefined {
   if (admission.kind !== 'invitation') return undefined;
-  return present(context).makers?.find(({ hash }) => hash === admission.hash)?.key;
+  return currentInvitations(context).makers?.find(({ hash }) => hash === admission.hash)?.key;
 }
 
 /** Consumes the invitation. Throws `invitation-refused` without details, because the caller is unauthenticated. */
 export function admit(
   context: Context,
   admission: Admission,
-  guest: { readonly role: GuestRole; readonly name: string },
+  invitee: { readonly role: InviteeRole; readonly name: string },
 ): void {
-  const fact = present(context);
+  const fact = currentInvitations(context);
   const { open, spent } = fact;
-  const { authority, secret } = mustFact(context);
+  const { authority, secret } = mustAccessFact(context);
   const isCurrent = (number: number): boolean => number === authority.number && secret !== 'exposed';
   switch (admission.kind) {
     case 'invitation': {
       const row = open.find(
-        ({ hash, role, name }) => hash === admission.hash && role === guest.role && name === guest.name,
+        ({ hash, role, name }) => hash === admission.hash && role === invitee.role && name === invitee.name,
       );
       if (row === undefined) throw refusal('invitation-refused');
       save(context, { ...fact, open: open.filter((each) => each !== row) });
@@ -74,16 +74,16 @@ export function admit(
       save(context, { ...fact, spent: [...spent, admission.hash] });
       return;
     case 'holds-secret':
-      if (!isCurrent(admission.number) || guest.role !== 'tracker') throw refusal('invitation-refused');
+      if (!isCurrent(admission.number) || invitee.role !== 'tracker') throw refusal('invitation-refused');
       return;
     default:
       unreachable(admission);
   }
 }
 
-function present(context: Context): InvitationsFact {
+function currentInvitations(context: Context): InvitationsFact {
   const { open = [], spent = [], makers = [] } = context.draft.get(invitationsFact, 'only') ?? {};
-  return { open: open.filter(({ ends }) => !hasEnded(ends, momentOf(context))), spent, makers };
+  return { open: open.filter(({ ends }) => !hasExpired(ends, leaderTimeOf(context))), spent, makers };
 }
 
 function save({ draft }: Context, { open, spent, makers = [] }: InvitationsFact): void {

@@ -17,49 +17,64 @@ import {
   standingTable,
 } from '../records/records-names.ts';
 import { topOf } from '../namespace/tree.ts';
-import type { May } from './may.ts';
+import type { PermissionChecker } from './may.ts';
 
-type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
+type OperationOf<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
 
 /** Users may undo only their own changes, and each step requires the same permissions as doing it by hand. */
-export function judgeTakeBack(context: Context, may: May, { change }: Of<'take-back'>): boolean {
+export function authorizeUndo(
+  context: Context,
+  permissions: PermissionChecker,
+  { change }: OperationOf<'take-back'>,
+): boolean {
   const row = context.draft.get(changeTable, change);
   if (row === undefined) return true;
-  if (row.user !== may.actor.name && may.actor.uid !== 0) return false;
+  if (row.user !== permissions.actor.name && permissions.actor.uid !== 0) return false;
   return row.records.every((record) =>
-    record.kind === 'inode' ? mayRevert(context, may, record.ino, change) : mayPutBack(context, may, record, change),
+    record.kind === 'inode'
+      ? mayRevert(context, permissions, record.ino, change)
+      : mayRestoreEntry(context, permissions, record, change),
   );
 }
 
 /**
  * The leader checks whether the version's directories were accessible at the time, because apply cannot search history.
  */
-export function judgeCopyNode({ draft }: Context, may: May, { source, into }: Of<'copy-node'>): boolean {
+export function authorizeCopyNode(
+  { draft }: Context,
+  permissions: PermissionChecker,
+  { source, into }: OperationOf<'copy-node'>,
+): boolean {
   const stored =
     source.until === undefined
       ? undefined
       : draft.get(historyTable, { of: { kind: 'inode', ino: source.ino }, until: source.until });
-  const present = may.inode(source.ino);
-  const version = stored === undefined ? present : inodeTable.decode(stored);
+  const current = permissions.inode(source.ino);
+  const version = stored === undefined ? current : inodeTable.decode(stored);
   if (version === undefined) return true;
-  const isOpenNow =
-    present === undefined ||
-    (may.has(present, 'r') && may.canReach(source.ino, present.kind === 'directory' ? 'list' : 'read'));
-  if (!may.has(version, 'r') || !isOpenNow) return false;
-  const top = into === undefined ? undefined : topOf(draft, into.directory);
+  const isReadableNow =
+    current === undefined ||
+    (permissions.has(current, 'r') && permissions.canReach(source.ino, current.kind === 'directory' ? 'list' : 'read'));
+  if (!permissions.has(version, 'r') || !isReadableNow) return false;
+  const root = into === undefined ? undefined : topOf(draft, into.directory);
   return (
     into === undefined ||
-    top === undefined ||
-    (may.isOwn(into.directory) && may.isOwn(top) && may.namesOf(top).length === 0)
+    root === undefined ||
+    (permissions.isOwn(into.directory) && permissions.isOwn(root) && permissions.namesOf(root).length === 0)
   );
 }
 
-export function judgeAttach(may: May, { ino, path, follow, replace }: Of<'attach'>): boolean {
-  const found = may.reach(path, follow ?? 'never');
-  if (may.inode(ino) !== undefined && !mayFetch(may, ino)) return false;
-  if (found.kind === 'vacant') return found.rest.length > 0 || may.canMake(found);
+export function authorizeAttach(
+  permissions: PermissionChecker,
+  { ino, path, follow, replace }: OperationOf<'attach'>,
+): boolean {
+  const found = permissions.resolve(path, follow ?? 'never');
+  if (permissions.inode(ino) !== undefined && !mayMoveNode(permissions, ino)) return false;
+  if (found.kind === 'vacant') return found.rest.length > 0 || permissions.canCreate(found);
   return (
-    found.kind === 'root' || replace === 'never' || (may.canMoveAway(found, found.dirent.ino) && may.canMake(found))
+    found.kind === 'root' ||
+    replace === 'never' ||
+    (permissions.canMoveAway(found, found.dirent.ino) && permissions.canCreate(found))
   );
 }
 
@@ -67,34 +82,38 @@ export function judgeAttach(may: May, { ino, path, follow, replace }: Of<'attach
  * Whether the user may move the node from its current or last location. A tree that was built detached belongs to its
  * builder.
  */
-function mayFetch(may: May, ino: Ino): boolean {
-  const [name] = may.namesOf(ino);
-  if (name === undefined) return may.isOwn(ino);
+function mayMoveNode(permissions: PermissionChecker, ino: Ino): boolean {
+  const [name] = permissions.namesOf(ino);
+  if (name === undefined) return permissions.isOwn(ino);
   return (
-    may.canEnter(name.parent) &&
-    may.grants(name, 'read') &&
-    (may.isOwn(ino) ? may.canUnlink(name, ino, 'remove') : may.canMoveAway(name, ino))
+    permissions.canTraverse(name.parent) &&
+    permissions.grants(name, 'read') &&
+    (permissions.isOwn(ino) ? permissions.canUnlink(name, ino, 'remove') : permissions.canMoveAway(name, ino))
   );
 }
 
-function mayRevert({ draft, level }: Context, may: May, ino: Ino, until: Since): boolean {
+function mayRevert({ draft, level }: Context, permissions: PermissionChecker, ino: Ino, until: Since): boolean {
   const stored = draft.get(historyTable, { of: { kind: 'inode', ino }, until });
-  const present = may.inode(ino);
-  if (stored === undefined || present === undefined) return true;
+  const current = permissions.inode(ino);
+  if (stored === undefined || current === undefined) return true;
   const before = inodeTable.decode(stored);
-  const { actor } = may;
-  if (!may.canReach(ino, 'write')) return false;
-  const canExpose = may.canReach(ino, 'read') && (present.kind !== 'directory' || may.canReach(ino, 'list'));
+  const { actor } = permissions;
+  if (!permissions.canReach(ino, 'write')) return false;
+  const canExpose =
+    permissions.canReach(ino, 'read') && (current.kind !== 'directory' || permissions.canReach(ino, 'list'));
   const changesAcl =
-    objectRecordOf(before) !== objectRecordOf(present) &&
+    objectRecordOf(before) !== objectRecordOf(current) &&
     before.kind === 'file' &&
-    present.kind === 'file' &&
-    before.contentId === present.contentId;
-  if (level >= 5 && !canExpose && (widensAccess(present, before) || changesAcl)) return false;
+    current.kind === 'file' &&
+    before.contentId === current.contentId;
+  if (level >= 5 && !canExpose && (widensAccess(current, before) || changesAcl)) return false;
   if (actor.uid === 0) return true;
-  if (before.uid !== present.uid || boundsOf(before) !== boundsOf(present)) return false;
-  if (before.gid !== present.gid && !actor.groups.includes(before.gid)) return false;
-  return owns(actor, present) || (before.mode === present.mode && before.gid === present.gid && may.has(present, 'w'));
+  if (before.uid !== current.uid || quotaAndRetentionOf(before) !== quotaAndRetentionOf(current)) return false;
+  if (before.gid !== current.gid && !actor.groups.includes(before.gid)) return false;
+  return (
+    owns(actor, current) ||
+    (before.mode === current.mode && before.gid === current.gid && permissions.has(current, 'w'))
+  );
 }
 
 function objectRecordOf({ extended }: Inode): string | undefined {
@@ -102,23 +121,34 @@ function objectRecordOf({ extended }: Inode): string | undefined {
 }
 
 /** Quota and retention. Undoing a change to them can shorten history, which only root may do. */
-function boundsOf(inode: Inode): string {
+function quotaAndRetentionOf(inode: Inode): string {
   return inode.kind === 'directory'
     ? [inode.quota?.bytes, inode.quota?.inodes, inode.retention?.ageMs, inode.retention?.versions].join()
     : '';
 }
 
-function mayPutBack({ draft }: Context, may: May, { parent, name }: DirentName, until: Since): boolean {
+function mayRestoreEntry(
+  { draft }: Context,
+  permissions: PermissionChecker,
+  { parent, name }: DirentName,
+  until: Since,
+): boolean {
   const place = { parent, name };
   const stored = draft.get(historyTable, { of: { kind: 'dirent', ...place }, until });
   const before = stored === undefined ? undefined : direntTable.decode(stored).ino;
-  const present = draft.get(direntTable, place)?.ino;
-  if (before === present || draft.get(standingTable, parent) === undefined) return true;
-  if (!may.canEnter(parent)) return false;
+  const current = draft.get(direntTable, place)?.ino;
+  if (before === current || draft.get(standingTable, parent) === undefined) return true;
+  if (!permissions.canTraverse(parent)) return false;
   if (
-    present !== undefined &&
-    !(may.isOwn(present) ? may.canUnlink(place, present, 'remove') : may.canMoveAway(place, present))
+    current !== undefined &&
+    !(permissions.isOwn(current)
+      ? permissions.canUnlink(place, current, 'remove')
+      : permissions.canMoveAway(place, current))
   )
     return false;
-  return before === undefined || may.inode(before) === undefined || (may.canMake(place) && mayFetch(may, before));
+  return (
+    before === undefined ||
+    permissions.inode(before) === undefined ||
+    (permissions.canCreate(place) && mayMoveNode(permissions, before))
+  );
 }

@@ -16,13 +16,13 @@ import type { LinkRow, LinkTarget } from './records.ts';
 /** The fields of a link's row that identify its target. A signed link has no user. */
 export type BoundLink = Pick<LinkRow, 'share' | 'made' | 'target'> & { readonly user?: string };
 
-export const nowhere: Scope = { ino: 0 as Ino, rights: [] };
+export const emptyScope: Scope = { ino: 0 as Ino, rights: [] };
 
 /** The scope that the path currently resolves to, regardless of the link's original target. */
 export function scopeAtPath(rows: Rows, share: Share): Scope {
   const rights = share.kind === 'read' ? (['read', 'list'] as const) : (['write'] as const);
   const found = lookUpShare(rows, share);
-  if (found === undefined) return nowhere;
+  if (found === undefined) return emptyScope;
   if (found.kind === 'root') return { ino: rootIno, rights };
   if (found.kind === 'entry' && found.dirent.kind === 'directory' && share.kind !== 'write')
     return { ino: found.dirent.ino, rights };

@@ -5,13 +5,13 @@ import { limits } from '../../../../base/limits.ts';
 import { type Context, refusal } from '../context.ts';
 import { liveLink, liveKey } from './actor.ts';
 import type { ChangeOf } from './change.ts';
-import { type Asking, momentOf, mustFact } from './fact.ts';
+import { type ChangeRequester, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { mustTrustSymlinks } from './folders.ts';
 import { lookUpShare, targetOf, wasRedirected } from './link-target.ts';
-import { May } from './may.ts';
+import { PermissionChecker } from './may.ts';
 import { isRoot, mustUser } from './people.ts';
 import { keyTable, type LinkRow, type LinkTarget, linkTable, userTable } from './records.ts';
-import { type Actor, later } from '../../../../model/access.ts';
+import { type Actor, timeAfter } from '../../../../model/access.ts';
 import type { Share } from '../../../../model/share.ts';
 import type { Rows } from '../records/tables.ts';
 
@@ -19,7 +19,7 @@ import type { Rows } from '../records/tables.ts';
 export function addLink(
   context: Context,
   { id, hash, share, ends }: ChangeOf<'add-link'>,
-  { actor, by }: Asking,
+  { actor, by }: ChangeRequester,
 ): void {
   const { draft } = context;
   if (actor === undefined || by?.kind !== 'key' || by.as !== undefined) throw refusal('permission-denied');
@@ -34,7 +34,7 @@ export function addLink(
         : `A user cannot have more than ${linksMax} links. To list them: share --list`,
     });
   const key =
-    by.id === mustFact(context).firstKey || draft.get(keyTable, by.id)?.use === 'browser' ? {} : { key: by.id };
+    by.id === mustAccessFact(context).firstKey || draft.get(keyTable, by.id)?.use === 'browser' ? {} : { key: by.id };
   draft.put(linkTable, id, {
     user: actor.name,
     ...key,
@@ -45,7 +45,7 @@ export function addLink(
     share,
     ends,
     made: context.index,
-    madeMs: momentOf(context).wallMs,
+    madeMs: leaderTimeOf(context).wallMs,
   });
   draft.put(userTable, actor.name, { ...user, links: user.links + 1 });
 }
@@ -55,14 +55,14 @@ export function addLink(
  * controls the path to it.
  */
 export function mustTarget(rows: Rows, actor: Actor, share: Share): LinkTarget {
-  new May(rows, actor).reach(share.path, 'final-symlink');
+  new PermissionChecker(rows, actor).resolve(share.path, 'final-symlink');
   mustTrustSymlinks(rows, share.path, [actor.uid]);
   const target = targetOf(rows, share);
   if (target === undefined) throw refusal('not-found', { path: share.path });
   return target;
 }
 
-export function removeLink(context: Context, { id }: ChangeOf<'remove-link'>, { actor, by }: Asking): void {
+export function removeLink(context: Context, { id }: ChangeOf<'remove-link'>, { actor, by }: ChangeRequester): void {
   const link = context.draft.get(linkTable, id);
   const isOwn = link !== undefined && actor?.name === link.user && (actor.scopes.length === 0 || by?.id === link.key);
   if (link === undefined || (!isOwn && !isRoot(actor))) throw refusal('no-such-link', { link: id });
@@ -70,24 +70,24 @@ export function removeLink(context: Context, { id }: ChangeOf<'remove-link'>, { 
 }
 
 /** From format level 5 on it also binds links of earlier levels to their targets. */
-export function forgetLinks(context: Context, { ids }: ChangeOf<'forget-links'>): void {
+export function sweepLinks(context: Context, { ids }: ChangeOf<'forget-links'>): void {
   for (const id of ids) {
     const link = context.draft.get(linkTable, id);
     if (link === undefined) continue;
-    if (liveLink(context.draft, id, momentOf(context)) === undefined) dropLink(context, id, link);
+    if (liveLink(context.draft, id, leaderTimeOf(context)) === undefined) dropLink(context, id, link);
     else if (context.level >= 5 && link.target === undefined) bind(context, id, link);
   }
 }
 
-export function noteUse(context: Context, { used: { kind, id } }: ChangeOf<'note-use'>): void {
+export function recordUse(context: Context, { used: { kind, id } }: ChangeOf<'note-use'>): void {
   const { draft } = context;
-  const usedMs = momentOf(context).wallMs;
-  const key = kind === 'key' ? liveKey(draft, id, momentOf(context)) : undefined;
+  const usedMs = leaderTimeOf(context).wallMs;
+  const key = kind === 'key' ? liveKey(draft, id, leaderTimeOf(context)) : undefined;
   if (key !== undefined)
     draft.put(keyTable, id, {
       ...key,
       usedMs,
-      ...(key.use === 'browser' ? { ends: later(momentOf(context), limits.browserKeyMs) } : {}),
+      ...(key.use === 'browser' ? { ends: timeAfter(leaderTimeOf(context), limits.browserKeyMs) } : {}),
     });
   if (kind === 'link' && draft.get(linkTable, id) !== undefined)
     draft.update(linkTable, id, (row) => ({ ...row, usedMs }));

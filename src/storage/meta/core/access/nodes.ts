@@ -3,45 +3,45 @@
 // knows which key to expect there.
 
 import { limits } from '../../../../base/limits.ts';
-import { isLoopbackUrl, type TrustedNode, isFront } from '../../../../model/access.ts';
+import { isLoopbackUrl, type TrustedNode, isFrontendRole } from '../../../../model/access.ts';
 import { type Context, refusal } from '../context.ts';
 import { seederNameTable, seederTable } from '../records/records-cluster.ts';
 import type { ChangeOf } from './change.ts';
-import { changeFact, mustFact } from './fact.ts';
+import { updateAccessFact, mustAccessFact } from './fact.ts';
 import { admit } from './invitations.ts';
 import { nodesFact } from './records.ts';
 import type { NodeName } from '../../../../base/ids.ts';
 
 export function join(context: Context, { admission, node }: ChangeOf<'join'>): void {
   const nodes = nodesOf(context);
-  const known = nodes.find(({ key }) => key === node.key);
-  if (known?.state === 'removed') throw refusal('member-removed', { name: known.name });
-  if (known?.role === node.role && known.name === node.name && known.incarnation === node.incarnation) {
-    if (context.level >= 5) move(context, known, node.url);
+  const existing = nodes.find(({ key }) => key === node.key);
+  if (existing?.state === 'removed') throw refusal('member-removed', { name: existing.name });
+  if (existing?.role === node.role && existing.name === node.name && existing.incarnation === node.incarnation) {
+    if (context.level >= 5) changeAddress(context, existing, node.url);
     return;
   }
-  if (known !== undefined) throw refusal('invitation-refused');
+  if (existing !== undefined) throw refusal('invitation-refused');
   admit(context, admission, node);
-  mustFitTransport(context, node);
-  if (nodes.filter(isPresent).length >= limits.nodesMax)
+  checkTransport(context, node);
+  if (nodes.filter(isActive).length >= limits.nodesMax)
     throw refusal('too-many', { hint: `A cluster cannot have more than ${limits.nodesMax} nodes.` });
   const others = nodes.map((other): TrustedNode => {
-    const isNamesake = other.role === node.role && other.name === node.name;
+    const hasSameName = other.role === node.role && other.name === node.name;
     // A node that lost its key, or a gateway that lost its data directory, replaces its old entry.
-    if (isNamesake && other.incarnation === node.incarnation) return { ...other, state: 'removed' };
-    if (isNamesake || other.url !== node.url || !isPresent(other) || isFront(node.role)) return other;
+    if (hasSameName && other.incarnation === node.incarnation) return { ...other, state: 'removed' };
+    if (hasSameName || other.url !== node.url || !isActive(other) || isFrontendRole(node.role)) return other;
     if (other.role === 'tracker' && node.role !== 'tracker') throw addressTaken(other);
     return { ...other, url: '' };
   });
-  keep(context, [...others, { ...node, state: 'joined' }]);
+  saveNodes(context, [...others, { ...node, state: 'joined' }]);
 }
 
-/** A listed tracker, gateway or S3 role that joins again has changed its address. Seeders use `noteAddress`. */
-function move(context: Context, own: TrustedNode, url: string): void {
+/** A listed tracker, gateway or S3 role that joins again has changed its address. Seeders use `recordSeederAddress`. */
+function changeAddress(context: Context, own: TrustedNode, url: string): void {
   if (own.role === 'seeder' || own.url === url) return;
   const isDisplaced = (node: TrustedNode): boolean =>
-    own.role === 'tracker' && node.url === url && isPresent(node) && !isFront(node.role);
-  keep(
+    own.role === 'tracker' && node.url === url && isActive(node) && !isFrontendRole(node.role);
+  saveNodes(
     context,
     nodesOf(context).map((node) =>
       node.key === own.key ? { ...node, url } : isDisplaced(node) ? { ...node, url: '' } : node,
@@ -53,53 +53,53 @@ function move(context: Context, own: TrustedNode, url: string): void {
 export function removeNode(context: Context, { name, role }: ChangeOf<'remove-node'>): void {
   const named = nodesOf(context).filter((node) => node.name === name && (role === undefined || node.role === role));
   if (named.length === 0) throw refusal('no-such-node', { name });
-  const going = named.filter(({ state }) => state === 'joined');
-  if (going.length === 0 && named.some(isPresent))
+  const removed = named.filter(({ state }) => state === 'joined');
+  if (removed.length === 0 && named.some(isActive))
     throw refusal('unsafe-change', {
       name,
       hint: `${name} is a tracker of the cluster. Remove it with: tracker remove ${name}`,
     });
-  takeOff(context, (node) => going.some(({ key }) => key === node.key));
+  revokeNodes(context, (node) => removed.some(({ key }) => key === node.key));
 }
 
 export function markTracker(context: Context, { incarnation, state }: ChangeOf<'mark-tracker'>): void {
-  const isMeant = (node: TrustedNode): boolean =>
-    node.role === 'tracker' && node.incarnation === incarnation && isPresent(node);
-  if (state === 'removed') takeOff(context, isMeant);
+  const isTarget = (node: TrustedNode): boolean =>
+    node.role === 'tracker' && node.incarnation === incarnation && isActive(node);
+  if (state === 'removed') revokeNodes(context, isTarget);
   else
     context.draft.put(
       nodesFact,
       'only',
-      nodesOf(context).map((node) => (isMeant(node) ? { ...node, state } : node)),
+      nodesOf(context).map((node) => (isTarget(node) ? { ...node, state } : node)),
     );
 }
 
 /** Revokes the key of a seeder that leaves the cluster permanently. */
-export function endKeyOfSeeder(
+export function revokeSeederKey(
   context: Context,
   { name, incarnation }: Pick<TrustedNode, 'name' | 'incarnation'>,
 ): void {
   if (context.level >= 4)
-    takeOff(context, (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation);
+    revokeNodes(context, (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation);
 }
 
 /** Records a seeder's address when it registers. It cannot take the address of a tracker, or of a seeder that is up. */
-export function noteAddress(
+export function recordSeederAddress(
   context: Context,
   { name, incarnation, url }: Pick<TrustedNode, 'name' | 'incarnation' | 'url'>,
 ): void {
   const nodes = context.level < 4 ? [] : nodesOf(context);
   const own = nodes.find(
-    (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation && isPresent(node),
+    (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation && isActive(node),
   );
   if (own === undefined || own.url === url) return;
-  mustFitTransport(context, { ...own, url });
-  const isThere = (node: TrustedNode): boolean => node.url === url && isPresent(node) && !isFront(node.role);
-  const other = nodes.find((node) => isThere(node) && (node.role === 'tracker' || isUp(context, node)));
+  checkTransport(context, { ...own, url });
+  const hasAddress = (node: TrustedNode): boolean => node.url === url && isActive(node) && !isFrontendRole(node.role);
+  const other = nodes.find((node) => hasAddress(node) && (node.role === 'tracker' || isUp(context, node)));
   if (other !== undefined) throw addressTaken(other);
-  keep(
+  saveNodes(
     context,
-    nodes.map((node) => (node === own ? { ...node, url } : isThere(node) ? { ...node, url: '' } : node)),
+    nodes.map((node) => (node === own ? { ...node, url } : hasAddress(node) ? { ...node, url: '' } : node)),
   );
 }
 
@@ -113,8 +113,8 @@ function addressTaken({ name, url }: TrustedNode): Error {
   return refusal('starting', { name, hint: `The address ${url} is in use by ${name}.` });
 }
 
-function mustFitTransport(context: Context, { role, url }: TrustedNode): void {
-  if (mustFact(context).chunks !== 'local' || isFront(role) || isLoopbackUrl(url)) return;
+function checkTransport(context: Context, { role, url }: TrustedNode): void {
+  if (mustAccessFact(context).chunks !== 'local' || isFrontendRole(role) || isLoopbackUrl(url)) return;
   throw refusal('unsafe-change', {
     url,
     hint: 'This cluster sends chunks unencrypted, so nodes must be on 127.0.0.1. To allow other addresses: offshore config set chunks tls',
@@ -122,32 +122,32 @@ function mustFitTransport(context: Context, { role, url }: TrustedNode): void {
 }
 
 /** Removing a tracker exposes the secret on its disk, unless the administrator has declared the disk erased. */
-function takeOff(context: Context, isMeant: (node: TrustedNode) => boolean): void {
+function revokeNodes(context: Context, isTarget: (node: TrustedNode) => boolean): void {
   const nodes = nodesOf(context);
-  const going = nodes.filter((node) => isPresent(node) && isMeant(node));
-  if (going.length === 0) return;
-  keep(context, [
-    ...nodes.filter((node) => !going.includes(node)),
-    ...going.map((node) => ({ ...node, state: 'removed' as const })),
+  const removed = nodes.filter((node) => isActive(node) && isTarget(node));
+  if (removed.length === 0) return;
+  saveNodes(context, [
+    ...nodes.filter((node) => !removed.includes(node)),
+    ...removed.map((node) => ({ ...node, state: 'removed' as const })),
   ]);
-  if (going.some(({ role, state }) => role === 'tracker' && state !== 'erased'))
-    changeFact(context, { secret: 'exposed' });
+  if (removed.some(({ role, state }) => role === 'tracker' && state !== 'erased'))
+    updateAccessFact(context, { secret: 'exposed' });
 }
 
-function keep(context: Context, nodes: readonly TrustedNode[]): void {
-  const forgotten = new Set(nodes.filter((node) => !isPresent(node)).slice(0, -limits.removedNodesMax));
+function saveNodes(context: Context, nodes: readonly TrustedNode[]): void {
+  const pruned = new Set(nodes.filter((node) => !isActive(node)).slice(0, -limits.removedNodesMax));
   context.draft.put(
     nodesFact,
     'only',
-    nodes.filter((node) => !forgotten.has(node)),
+    nodes.filter((node) => !pruned.has(node)),
   );
-  changeFact(context, { changed: context.index });
+  updateAccessFact(context, { changed: context.index });
 }
 
 function nodesOf({ draft }: Context): readonly TrustedNode[] {
   return draft.get(nodesFact, 'only') ?? [];
 }
 
-function isPresent({ state }: TrustedNode): boolean {
+function isActive({ state }: TrustedNode): boolean {
   return state !== 'removed';
 }

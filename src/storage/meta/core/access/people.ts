@@ -4,37 +4,41 @@
 import { mustExist } from '../../../../base/assert.ts';
 import type { LogIndex } from '../../../../base/ids.ts';
 import { limits, day } from '../../../../base/limits.ts';
-import { type Actor, firstUid, hasEnded, type Moment, rootUser, later } from '../../../../model/access.ts';
-import { isAlmighty } from '../../../../model/permission.ts';
+import { type Actor, firstUid, hasExpired, type LeaderTime, rootUser, timeAfter } from '../../../../model/access.ts';
+import { isUnrestrictedRoot } from '../../../../model/permission.ts';
 import { type Context, refusal } from '../context.ts';
 import { liveKey } from './actor.ts';
 import type { ChangeOf, HashedKey } from './change.ts';
-import { type Asking, changeFact, momentOf, mustFact } from './fact.ts';
-import { admit, makerOf, withdrawMadeBy } from './invitations.ts';
+import { type ChangeRequester, updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
+import { admit, invitationCreatorOf, withdrawCreatedBy } from './invitations.ts';
 import {
   type KeyRow,
   keyTable,
-  type PeopleFact,
-  peopleFact,
+  type AccountsFact,
+  accountsFact,
   type UserRow,
   userTable,
   revocationTable,
   s3SecretTable,
 } from './records.ts';
-import { keyFolderOf } from './restored-keys.ts';
+import { scopeDirectoryOf } from './restored-keys.ts';
 
 type NewKey = Pick<KeyRow, 'user' | 'name' | 'use' | 'scopes' | 'ends' | 'madeBy' | 'folders'>;
 
-export function addUser(context: Context, { name, uid: wished, groups }: ChangeOf<'add-user'>): void {
+export function addUser(context: Context, { name, uid: requestedUid, groups }: ChangeOf<'add-user'>): void {
   const { draft } = context;
-  const people = peopleOf(context);
-  if (people.groups.some((group) => group.name === name))
+  const accounts = accountsOf(context);
+  if (accounts.groups.some((group) => group.name === name))
     throw refusal('exists', { user: name, hint: `A user or group named ${name} already exists.` });
-  const other = people.groups.find(({ id }) => id === wished);
+  const other = accounts.groups.find(({ id }) => id === requestedUid);
   if (other !== undefined)
-    throw refusal('exists', { uid: wished, hint: `The id ${other.id} is already used by ${other.name}.` });
-  const user = { name, id: wished ?? freeId(people) };
-  draft.put(peopleFact, 'only', { ...people, users: [...people.users, user], groups: [...people.groups, user] });
+    throw refusal('exists', { uid: requestedUid, hint: `The id ${other.id} is already used by ${other.name}.` });
+  const user = { name, id: requestedUid ?? freeId(accounts) };
+  draft.put(accountsFact, 'only', {
+    ...accounts,
+    users: [...accounts.users, user],
+    groups: [...accounts.groups, user],
+  });
   draft.put(userTable, name, { uid: user.id, groups: groupIds(context, groups), state: 'on', keys: [], links: 0 });
 }
 
@@ -50,21 +54,25 @@ export function changeUser(context: Context, { name, state, groups }: ChangeOf<'
 }
 
 /** A key cannot create a key that has more rights, or expires later, than itself. */
-export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-key'>, { actor, by }: Asking): void {
-  const isOwn = actor?.name === wish.user && actor.scopes.length === 0 && wish.use === 'files';
+export function addKey(
+  context: Context,
+  { key, ends, ...options }: ChangeOf<'add-key'>,
+  { actor, by }: ChangeRequester,
+): void {
+  const isOwn = actor?.name === options.user && actor.scopes.length === 0 && options.use === 'files';
   if (!isOwn && !isRoot(actor)) throw refusal('permission-denied');
-  const bound = by === undefined ? undefined : fixedEndOf(context.draft.get(keyTable, by.id));
-  const end = earlier(ends, bound);
+  const expiryMax = by === undefined ? undefined : fixedExpiryOf(context.draft.get(keyTable, by.id));
+  const expiry = earlier(ends, expiryMax);
   putKey(context, key, {
-    user: wish.user,
-    name: wish.name,
-    use: wish.use,
-    scopes: wish.scopes,
-    ...(end === undefined ? {} : { ends: end }),
+    user: options.user,
+    name: options.name,
+    use: options.use,
+    scopes: options.scopes,
+    ...(expiry === undefined ? {} : { ends: expiry }),
     ...(context.level < 5 || by === undefined ? {} : { madeBy: by.id }),
-    ...(context.level < 5 || wish.scopes.length === 0
+    ...(context.level < 5 || options.scopes.length === 0
       ? {}
-      : { folders: wish.scopes.map((scope) => keyFolderOf(context.draft, scope)) }),
+      : { folders: options.scopes.map((scope) => scopeDirectoryOf(context.draft, scope)) }),
   });
 }
 
@@ -72,29 +80,31 @@ export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-k
  * A key with scopes may revoke only itself. A browser key that removes itself is a logout, which keeps its links and
  * invitations.
  */
-export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { actor, by }: Asking): void {
+export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { actor, by }: ChangeRequester): void {
   const row = context.draft.get(keyTable, id);
   const isOwn = row !== undefined && actor?.name === row.user && (actor.scopes.length === 0 || by?.id === id);
   if (row === undefined || (!isOwn && !isRoot(actor))) throw refusal('no-such-key', { key: id });
-  if (id === mustFact(context).firstKey)
+  if (id === mustAccessFact(context).firstKey)
     throw refusal('permission-denied', {
       hint: 'This key is derived from the cluster secret. To revoke it: secret rotate',
     });
   dropKey(context, id);
   if (context.level < 5 || (row.use === 'browser' && by?.id === id)) return;
-  withdrawMadeBy(context, { id, user: row.user });
+  withdrawCreatedBy(context, { id, user: row.user });
   if (row.use === 'browser') revokeLinks(context, id, row);
 }
 
 export function logIn(context: Context, { admission, user, key, name, browser }: ChangeOf<'log-in'>): void {
-  const known = context.draft.get(keyTable, key.id);
-  if (known?.hash === key.hash && known.user === user) return;
-  const madeBy = makerOf(context, admission);
+  const existing = context.draft.get(keyTable, key.id);
+  if (existing?.hash === key.hash && existing.user === user) return;
+  const madeBy = invitationCreatorOf(context, admission);
   admit(context, admission, { role: 'user', name: user });
   if (mustUser(context, user).state === 'off') throw refusal('invitation-refused');
   if (context.level >= 5) evictIdleBrowser(context, user);
   const ends =
-    browser === undefined ? {} : { ends: later(momentOf(context), browser === 'day' ? day : limits.browserKeyMs) };
+    browser === undefined
+      ? {}
+      : { ends: timeAfter(leaderTimeOf(context), browser === 'day' ? day : limits.browserKeyMs) };
   putKey(context, key, {
     user,
     name,
@@ -117,7 +127,7 @@ export function dropKey(context: Context, id: string): void {
   if (draft.get(s3SecretTable, id) !== undefined) draft.remove(s3SecretTable, id);
   draft.update(userTable, row.user, (user) => ({ ...user, keys: user.keys.filter((each) => each !== id) }));
   if (row.use === 'metrics')
-    changeFact(context, { metricsKeys: mustFact(context).metricsKeys.filter((each) => each !== id) });
+    updateAccessFact(context, { metricsKeys: mustAccessFact(context).metricsKeys.filter((each) => each !== id) });
 }
 
 export function mustUser({ draft }: Context, name: string): UserRow {
@@ -127,22 +137,22 @@ export function mustUser({ draft }: Context, name: string): UserRow {
 }
 
 /** The key's fixed expiry. A browser key has none, because it stays valid as long as it is in use. */
-export function fixedEndOf(key: KeyRow | undefined): Moment | undefined {
+export function fixedExpiryOf(key: KeyRow | undefined): LeaderTime | undefined {
   return key?.use === 'browser' ? undefined : key?.ends;
 }
 
 export function isRoot(actor: Actor | undefined): boolean {
-  return actor !== undefined && isAlmighty(actor);
+  return actor !== undefined && isUnrestrictedRoot(actor);
 }
 
 /** The links of a browser key outlive the key's row, so its revocation needs a record of its own. */
 function revokeLinks(context: Context, key: string, { user, made }: KeyRow): void {
   const { draft, index } = context;
   if (mustUser(context, user).links === 0) return;
-  const now = momentOf(context);
+  const now = leaderTimeOf(context);
   const all = [
-    ...(draft.get(revocationTable, user) ?? []).filter(({ ends }) => !hasEnded(ends, now)),
-    { key, from: made, to: index, ends: later(now, limits.shareMsMax) },
+    ...(draft.get(revocationTable, user) ?? []).filter(({ ends }) => !hasExpired(ends, now)),
+    { key, from: made, to: index, ends: timeAfter(now, limits.shareMsMax) },
   ];
   const [first, second, ...rest] = all;
   const isFull = all.length > limits.revocationsPerUserMax && first !== undefined && second !== undefined;
@@ -155,71 +165,73 @@ function revokeLinks(context: Context, key: string, { user, made }: KeyRow): voi
 
 /** Browsers that were never logged out must not prevent a user from logging in. */
 function evictIdleBrowser(context: Context, user: string): void {
-  const keys = mustUser(context, user).keys.filter((id) => liveKey(context.draft, id, momentOf(context)) !== undefined);
+  const keys = mustUser(context, user).keys.filter(
+    (id) => liveKey(context.draft, id, leaderTimeOf(context)) !== undefined,
+  );
   if (keys.length < limits.keysPerUserMax) return;
   const browsers = keys.flatMap((id) => {
     const key = context.draft.get(keyTable, id);
     return key?.use === 'browser' ? [{ id, usedMs: key.usedMs ?? key.madeMs }] : [];
   });
-  const [idlest] = browsers.sort((left, right) => left.usedMs - right.usedMs);
-  if (idlest !== undefined) dropKey(context, idlest.id);
+  const [leastRecent] = browsers.sort((left, right) => left.usedMs - right.usedMs);
+  if (leastRecent !== undefined) dropKey(context, leastRecent.id);
 }
 
 /** First drops the user's expired and revoked keys, so that they do not count toward the limit. */
-function putKey(context: Context, { id, hash }: HashedKey, wish: NewKey): void {
+function putKey(context: Context, { id, hash }: HashedKey, options: NewKey): void {
   const { draft } = context;
-  const now = momentOf(context);
-  const known = draft.get(keyTable, id);
-  if (known?.hash === hash && known.user === wish.user) return;
-  if (known !== undefined || hasEnded(wish.ends, now)) throw refusal('exists', { key: id });
-  for (const each of mustUser(context, wish.user).keys)
+  const now = leaderTimeOf(context);
+  const existing = draft.get(keyTable, id);
+  if (existing?.hash === hash && existing.user === options.user) return;
+  if (existing !== undefined || hasExpired(options.ends, now)) throw refusal('exists', { key: id });
+  for (const each of mustUser(context, options.user).keys)
     if (liveKey(draft, each, now) === undefined) dropKey(context, each);
-  const user = mustUser(context, wish.user);
-  const { metricsKeys, firstKey } = mustFact(context);
+  const user = mustUser(context, options.user);
+  const { metricsKeys, firstKey } = mustAccessFact(context);
   const isFull =
     user.keys.length >= limits.keysPerUserMax ||
-    (wish.use === 'metrics' && metricsKeys.length >= limits.keysPerUserMax);
+    (options.use === 'metrics' && metricsKeys.length >= limits.keysPerUserMax);
   if (isFull && id !== firstKey)
     throw refusal('too-many', {
       hint: `A user cannot have more than ${limits.keysPerUserMax} keys. To revoke one: key remove ID`,
     });
-  draft.put(keyTable, id, { ...wish, hash, made: context.index, madeMs: now.wallMs });
-  draft.put(userTable, wish.user, { ...user, keys: [...user.keys, id] });
-  if (wish.use === 'metrics') changeFact(context, { metricsKeys: [...metricsKeys, id] });
+  draft.put(keyTable, id, { ...options, hash, made: context.index, madeMs: now.wallMs });
+  draft.put(userTable, options.user, { ...user, keys: [...user.keys, id] });
+  if (options.use === 'metrics') updateAccessFact(context, { metricsKeys: [...metricsKeys, id] });
 }
 
-function earlier(left: Moment | undefined, right: Moment | undefined): Moment | undefined {
+function earlier(left: LeaderTime | undefined, right: LeaderTime | undefined): LeaderTime | undefined {
   if (left === undefined || right === undefined) return left ?? right;
   return {
-    age: Math.min(left.age, right.age) as Moment['age'],
-    wallMs: Math.min(left.wallMs, right.wallMs) as Moment['wallMs'],
+    age: Math.min(left.age, right.age) as LeaderTime['age'],
+    wallMs: Math.min(left.wallMs, right.wallMs) as LeaderTime['wallMs'],
   };
 }
 
 /** Creates any groups that do not exist yet. */
 function groupIds(context: Context, names: readonly string[]): readonly number[] {
   const ids = [...new Set(names)].map((name) => {
-    const people = peopleOf(context);
-    const known = people.groups.find((group) => group.name === name);
-    if (known !== undefined) return known.id;
-    const id = freeId(people);
-    context.draft.put(peopleFact, 'only', { ...people, groups: [...people.groups, { name, id }] });
+    const accounts = accountsOf(context);
+    const existing = accounts.groups.find((group) => group.name === name);
+    if (existing !== undefined) return existing.id;
+    const id = freeId(accounts);
+    context.draft.put(accountsFact, 'only', { ...accounts, groups: [...accounts.groups, { name, id }] });
     return id;
   });
-  if (peopleOf(context).groups.length > limits.usersAndGroupsMax)
+  if (accountsOf(context).groups.length > limits.usersAndGroupsMax)
     throw refusal('too-many', {
       hint: `A cluster cannot have more than ${limits.usersAndGroupsMax} users and groups.`,
     });
   return ids;
 }
 
-function freeId({ groups, freeFrom = firstUid }: PeopleFact): number {
+function freeId({ groups, freeFrom = firstUid }: AccountsFact): number {
   const taken = new Set(groups.map(({ id }) => id));
   let id = freeFrom;
   while (taken.has(id)) id += 1;
   return id;
 }
 
-function peopleOf({ draft }: Context): PeopleFact {
-  return mustExist(draft.get(peopleFact, 'only'), 'the first secret made root');
+function accountsOf({ draft }: Context): AccountsFact {
+  return mustExist(draft.get(accountsFact, 'only'), 'the first secret made root');
 }

@@ -18,13 +18,13 @@ import {
   type Access,
   type Authority,
   type ChunkTransport,
-  type Moment,
+  type LeaderTime,
   nodeRoles,
   rights,
   type Scope,
   type TrustedNode,
 } from '../../../../model/access.ts';
-import { authorityShape, type GuestRole, guestRoles } from '../../../../model/access-strings.ts';
+import { authorityShape, type InviteeRole, inviteeRoles } from '../../../../model/access-strings.ts';
 import type { Share } from '../../../../model/share.ts';
 import { hex, u64, utf8 } from '../records/key.ts';
 import { openRecord, record } from '../records/record-parts.ts';
@@ -66,7 +66,7 @@ export interface NamedId {
 }
 
 /** Names and ids of all users and groups. */
-export interface PeopleFact {
+export interface AccountsFact {
   readonly users: readonly NamedId[];
   readonly groups: readonly NamedId[];
   /** New users and groups get ids starting here, because lower ids already own files. Level 5. */
@@ -82,18 +82,18 @@ export interface KeyRow {
   /** `browser`: like `files`, but each use extends its expiry. */
   readonly use: 'files' | 'metrics' | 'browser';
   readonly scopes: readonly Scope[];
-  readonly ends?: Moment;
+  readonly ends?: LeaderTime;
   readonly made: LogIndex;
   readonly madeMs: WallMillis;
   readonly usedMs?: WallMillis;
   /** The key that created this one, or its invitation. Level 5. */
   readonly madeBy?: string;
   /** One for each scope. Level 5. */
-  readonly folders?: readonly KeyFolder[];
+  readonly folders?: readonly ScopeDirectory[];
 }
 
 /** Identifies the directory of a scope after a restore. */
-export interface KeyFolder {
+export interface ScopeDirectory {
   readonly identity: Ino;
   /** The directory's path when the key was created. */
   readonly path: string;
@@ -104,9 +104,9 @@ export interface KeyFolder {
 export interface InvitationRow {
   /** SHA-256 of its token. */
   readonly hash: string;
-  readonly role: GuestRole;
+  readonly role: InviteeRole;
   readonly name: string;
-  readonly ends: Moment;
+  readonly ends: LeaderTime;
 }
 
 export interface InvitationsFact {
@@ -134,7 +134,7 @@ export interface Revocation {
   readonly from: LogIndex;
   readonly to: LogIndex;
   /** When all of those links have expired. */
-  readonly ends: Moment;
+  readonly ends: LeaderTime;
 }
 
 export interface LinkRow {
@@ -146,7 +146,7 @@ export interface LinkRow {
   readonly key?: string;
   readonly hash: string;
   readonly share: Share;
-  readonly ends: Moment;
+  readonly ends: LeaderTime;
   readonly made: LogIndex;
   readonly madeMs: WallMillis;
   readonly usedMs?: WallMillis;
@@ -157,7 +157,7 @@ export interface LinkRow {
 }
 
 /** An audit record of an administrative command. */
-export interface DeedRow {
+export interface AuditRow {
   readonly wallMs: WallMillis;
   readonly user: string;
   readonly key: string;
@@ -170,15 +170,15 @@ export const accessShape = oneOf(['open', 'closed']);
 export const transportShape = oneOf(['tls', 'local']);
 export const keyUseShape = oneOf(['files', 'metrics', 'browser']);
 export const userStateShape = oneOf(['on', 'off']);
-export const momentShape = struct<Moment>({ age: count(), wallMs: count() });
+export const leaderTimeShape = struct<LeaderTime>({ age: count(), wallMs: count() });
 export const scopesShape = listOf(
   struct<Scope>({ ino: count<Ino>(), name: maybe(text), rights: listOf(oneOf(rights)) }),
 );
 export const invitationShape = struct<InvitationRow>({
   hash: hashShape,
-  role: oneOf(guestRoles),
+  role: oneOf(inviteeRoles),
   name: text,
-  ends: momentShape,
+  ends: leaderTimeShape,
 });
 export const shareShape = kinds<Share>({
   read: { path: text, contentId: maybe(hashShape as unknown as Shape<ContentId>) },
@@ -211,9 +211,9 @@ export const accessFact = fact(
   }),
 );
 export const nodesFact = fact(15, listOf(nodeShape));
-export const peopleFact = fact(
+export const accountsFact = fact(
   16,
-  extendedStruct<PeopleFact, 'freeFrom'>({ users: namedIds, groups: namedIds }, { freeFrom: maybe(count()) }),
+  extendedStruct<AccountsFact, 'freeFrom'>({ users: namedIds, groups: namedIds }, { freeFrom: maybe(count()) }),
 );
 export const invitationsFact = fact(
   17,
@@ -223,7 +223,7 @@ export const invitationsFact = fact(
   ),
 );
 /** The total number of audit records ever written. */
-export const deedsFact = fact(18, count());
+export const auditCountFact = fact(18, count());
 
 /** Valid only while `authority` matches the cluster's current secret. */
 export const s3KeyFact = fact(
@@ -256,14 +256,14 @@ export const keyTable = table<string, KeyRow>(
       hash: hashShape,
       use: keyUseShape,
       scopes: scopesShape,
-      ends: maybe(momentShape),
+      ends: maybe(leaderTimeShape),
       made: count(),
       madeMs: count(),
       usedMs: maybe(count<WallMillis>()),
     },
     {
       madeBy: maybe(text),
-      folders: maybe(listOf(struct<KeyFolder>({ identity: count(), path: text, earlier: listOf(count<Ino>()) }))),
+      folders: maybe(listOf(struct<ScopeDirectory>({ identity: count(), path: text, earlier: listOf(count<Ino>()) }))),
     },
   ),
 );
@@ -278,7 +278,7 @@ export const linkTable = table<string, LinkRow>(
       key: maybe(text),
       hash: hashShape,
       share: shareShape,
-      ends: momentShape,
+      ends: leaderTimeShape,
       made: count(),
       madeMs: count(),
       usedMs: maybe(count<WallMillis>()),
@@ -288,21 +288,21 @@ export const linkTable = table<string, LinkRow>(
 );
 
 /** Audit records by sequence number, starting at 1. */
-export const deedTable = table<number, DeedRow>(
+export const auditTable = table<number, AuditRow>(
   tableNumbers.deed,
   u64,
-  struct<DeedRow>({ wallMs: count(), user: text, key: text, what: text }),
+  struct<AuditRow>({ wallMs: count(), user: text, key: text, what: text }),
 );
 
 /** By user, oldest first. Level 5. */
 export const revocationTable = table<string, readonly Revocation[]>(
   tableNumbers.revocation,
   utf8,
-  listOf(struct<Revocation>({ key: maybe(text), from: count(), to: count(), ends: momentShape })),
+  listOf(struct<Revocation>({ key: maybe(text), from: count(), to: count(), ends: leaderTimeShape })),
 );
 
 /** `USER`: how many audit records the user has written. `USER/SLOT`: the number of the record in that slot of the user's ring. Level 5. */
-export const deedRingTable = table<string, number>(tableNumbers.deedRing, utf8, count());
+export const auditRingTable = table<string, number>(tableNumbers.deedRing, utf8, count());
 
 function fact<Row>(id: number, shape: Shape<Row>): Table<Only, Row> {
   return factTable(id, shape.write, shape.read);

@@ -12,9 +12,9 @@ import { direntTable, standingTable } from '../records/records-names.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import type { Rows } from '../records/tables.ts';
 import { topOf } from '../namespace/tree.ts';
-import { above, lookUp } from '../leases/tree-reach.ts';
+import { selfAndAncestors, lookUp } from '../leases/tree-reach.ts';
 import { identityOf, lastPathOf } from './folders.ts';
-import { type KeyFolder, keyTable, peopleFact, userTable } from './records.ts';
+import { type ScopeDirectory, keyTable, accountsFact, userTable } from './records.ts';
 
 export function mayRestore({ level }: Context, { operations }: BatchCommand): boolean {
   return level >= 5 && singlesOf(operations).some(({ kind }) => kind === 'attach' || kind === 'take-back');
@@ -22,13 +22,13 @@ export function mayRestore({ level }: Context, { operations }: BatchCommand): bo
 
 export function* rebindKeys(context: Context): Steps<void> {
   const { draft } = context;
-  for (const { name } of draft.get(peopleFact, 'only')?.users ?? []) {
+  for (const { name } of draft.get(accountsFact, 'only')?.users ?? []) {
     for (const id of draft.get(userTable, name)?.keys ?? []) rebindKey(context, id);
     yield;
   }
 }
 
-export function keyFolderOf(rows: Rows, { ino }: Scope): KeyFolder {
+export function scopeDirectoryOf(rows: Rows, { ino }: Scope): ScopeDirectory {
   return { identity: identityOf(rows, ino), path: lastPathOf(rows, ino) ?? '/', earlier: [] };
 }
 
@@ -37,7 +37,7 @@ function rebindKey(context: Context, id: string): void {
   const key = draft.get(keyTable, id);
   if (key === undefined || key.scopes.every(({ ino }) => topOf(draft, ino) === rootIno)) return;
   const bound = key.scopes.map((scope, at) => {
-    const folder = key.folders?.[at] ?? keyFolderOf(draft, scope);
+    const folder = key.folders?.[at] ?? scopeDirectoryOf(draft, scope);
     const ino = topOf(draft, scope.ino) === rootIno ? undefined : successorOf(context, scope.ino, folder);
     if (ino === undefined) return { scope, folder };
     const earlier = [scope.ino, ...folder.earlier.filter((each) => each !== ino)].slice(0, limits.keyRestoresMax);
@@ -50,18 +50,18 @@ function rebindKey(context: Context, id: string): void {
   });
 }
 
-function successorOf(context: Context, removed: Ino, { identity, path, earlier }: KeyFolder): Ino | undefined {
+function successorOf(context: Context, removed: Ino, { identity, path, earlier }: ScopeDirectory): Ino | undefined {
   const { draft } = context;
   const copies = [lastPathOf(draft, removed) ?? path, path].flatMap((each) => {
     const found = lookUp(draft, { path: each, follow: 'none' });
     return found?.kind === 'entry' && identityOf(draft, found.dirent.ino) === identity ? [found.dirent.ino] : [];
   });
-  return [...earlier, ...copies].find((ino) => topOf(draft, ino) === rootIno && hasJustArrived(context, ino));
+  return [...earlier, ...copies].find((ino) => topOf(draft, ino) === rootIno && wasJustAttached(context, ino));
 }
 
 /** Whether this log entry gave the directory, or one of its ancestors, its name. */
-function hasJustArrived({ draft, index }: Context, directory: Ino): boolean {
-  return [...above(draft, directory)].some((ino) => {
+function wasJustAttached({ draft, index }: Context, directory: Ino): boolean {
+  return [...selfAndAncestors(draft, directory)].some((ino) => {
     const { parent = 0, name = '' } = draft.get(standingTable, ino) ?? {};
     return draft.get(direntTable, { parent: parent as Ino, name })?.since.index === index;
   });

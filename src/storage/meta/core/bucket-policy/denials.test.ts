@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { StateWorld } from '../../../../../test/meta/state-world.ts';
 import { type Actor, type Right, rights } from '../../../../model/access.ts';
 import { s3Attributes, toAttribute } from '../../../../model/s3.ts';
-import { May, placeOf } from '../access/may.ts';
-import { mustUnderstandPolicy } from './denials.ts';
+import { PermissionChecker, treeLocationOf } from '../access/may.ts';
+import { mustSupportPolicy } from './denials.ts';
 
 const bob: Actor = { name: 'bob', uid: 1001, gid: 1001, groups: [1001], scopes: [] };
 
@@ -29,11 +29,15 @@ function deniedAt(
   world: StateWorld,
   paths: readonly string[],
   actor = bob,
-  asked: readonly Right[] = rights,
+  requested: readonly Right[] = rights,
 ): Promise<string[]> {
   return world.machine.queries.pinned(async (view) => {
-    const may = new May(view, actor);
-    return paths.map((path) => asked.filter((right) => !may.grants(placeOf(may.reach(path, 'never')), right)).join());
+    const permissions = new PermissionChecker(view, actor);
+    return paths.map((path) =>
+      requested
+        .filter((right) => !permissions.grants(treeLocationOf(permissions.resolve(path, 'never')), right))
+        .join(),
+    );
   });
 }
 
@@ -64,9 +68,9 @@ test('a directory that may contain a denied key cannot be moved or leased', asyn
 test('a directory name is readable as the destination of a file, so a denied file cannot be exchanged with it', async () => {
   const world = await worldWith({ Action: 's3:GetObject', Resource: 'arn:aws:s3:::b/*.exe' });
   await world.machine.queries.pinned(async (view) => {
-    const may = new May(view, bob);
-    const { ino: _ino, ...name } = placeOf(may.reach('/s3/b/a', 'none'));
-    assert.ok(may.grants(name, 'read'));
+    const permissions = new PermissionChecker(view, bob);
+    const { ino: _ino, ...name } = treeLocationOf(permissions.resolve('/s3/b/a', 'none'));
+    assert.ok(permissions.grants(name, 'read'));
   });
   assert.equal(await deniedAt(world, ['/s3/b/a', '/s3/b/c/k.exe'], bob, ['read']), ['read', 'read']);
 });
@@ -107,9 +111,13 @@ test('below format level 5 a stored Deny is ignored, as it is by older trackers'
 test('an S3 role that would ignore a Deny cannot access the bucket', async () => {
   const world = await worldWith({ Action: 's3:*' });
   await world.machine.queries.pinned(async (view) => {
-    const may = new May(view, bob);
+    const permissions = new PermissionChecker(view, bob);
     const check = (path: string, query: { denials?: string }) => () =>
-      mustUnderstandPolicy(view, may.inode(placeOf(may.reach(path, 'none')).ino as never) ?? {}, query);
+      mustSupportPolicy(
+        view,
+        permissions.inode(treeLocationOf(permissions.resolve(path, 'none')).ino as never) ?? {},
+        query,
+      );
     assert.throws(check('/s3/b', {}));
     assert.not.throws(check('/s3/b', { denials: 'obeyed' }));
     assert.not.throws(check('/s3/free', {}));

@@ -15,9 +15,9 @@ import { readSeederState, writeSeederState } from '../records/records-cluster.ts
 import { named, readJobProgress, readJobSpec, readMaybe, writeJobProgress, writeJobSpec, writeMaybe } from '../records/records-jobs.ts';
 import { readRecordName, writeRecordName } from '../records/records-change.ts';
 import { isConfigName } from '../settings.ts';
-import type { BriefFile } from '../history/thinning.ts';
+import type { TransientFile } from '../history/thinning.ts';
 import { blob, count, listOf, maybe, oneOf, struct } from '../../../../base/shape.ts';
-import { accessChangeShape, askerShape } from '../access/change.ts';
+import { accessChangeShape, requesterShape } from '../access/change.ts';
 
 const entryFormat = 1;
 
@@ -30,7 +30,7 @@ const commandKinds = [
   'recover-stream',
 ] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user')[];
 
-const maybeAsker = maybe(askerShape);
+const maybeAsker = maybe(requesterShape);
 const recoveryShape = struct<Omit<RecoverStreamCommand, 'kind'>>({
   top: count(), file: count(), opened: count(), first: count(), records: listOf(blob), rest: oneOf(['some', 'none']),
 });
@@ -68,7 +68,7 @@ export function encodeCommand(command: Command): Uint8Array {
   const isHolders = command.kind === 'batch' && command.holder !== undefined;
   const writer = new ByteWriter(160);
   // The batch follows, with a tag of its own.
-  if (command.kind === 'batch' && command.by !== undefined) askerShape.write(writer.u8(commandKinds.indexOf('batch-of-user')), command.by);
+  if (command.kind === 'batch' && command.by !== undefined) requesterShape.write(writer.u8(commandKinds.indexOf('batch-of-user')), command.by);
   writer.u8(commandKinds.indexOf(isHolders ? 'batch-of-holder' : command.kind));
   if (command.kind === 'batch') {
     if (command.holder !== undefined) writeHex(writer, command.holder);
@@ -94,7 +94,7 @@ export function decodeCommand(bytes: Uint8Array): Command {
 
 function readCommand(reader: ByteReader, kind: (typeof commandKinds)[number]): Command {
   if (kind === 'batch-of-user') {
-    const by = askerShape.read(reader);
+    const by = requesterShape.read(reader);
     const inner = commandKinds[reader.u8()];
     if (inner !== 'batch' && inner !== 'batch-of-holder') throw new DecodeError('a credential must be followed by a batch');
     return { by, ...(readCommand(reader, inner) as BatchCommand) };
@@ -254,13 +254,13 @@ function readPresentState(reader: ByteReader): Extract<SystemCommand, { kind: 's
   return state;
 }
 
-function writeBriefFile(writer: ByteWriter, { ino, since, again }: BriefFile): void {
+function writeBriefFile(writer: ByteWriter, { ino, since, again }: TransientFile): void {
   writeSince(writer.varint(ino), since);
   writer.u8(again === undefined ? 0 : 1);
   if (again !== undefined) writeSince(writer, again);
 }
 
-function readBriefFile(reader: ByteReader): BriefFile {
+function readBriefFile(reader: ByteReader): TransientFile {
   const file = { ino: reader.varint() as Ino, since: readSince(reader) };
   return readVariant(reader, ['taken', 'left'] as const) === 'taken' ? file : { ...file, again: readSince(reader) };
 }

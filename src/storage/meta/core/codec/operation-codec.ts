@@ -9,7 +9,7 @@ import { blob, count, maybe, struct, text } from '../../../../base/shape.ts';
 import {
   type AttributeChange, type Expect, type ExtendedChange, type Follow, type GroupedOperation, isGrouped, isResolving, type JournalOperation, type NodeVersion, type Operation, type OperationKind,
 } from '../../../../model/operation.ts';
-import type { DoneBefore } from '../../../../model/tree-lease.ts';
+import type { WriteBackInfo } from '../../../../model/tree-lease.ts';
 import { readContent, readEntries, writeContent, writeEntries } from './content-codec.ts';
 import { readHexField, readQuota, readRetention, readSigned, readSince, readVariant, writeHex, writeQuota, writeRetention, writeSigned, writeSince } from '../records/record-parts.ts';
 import { lockModes } from '../records/records-locks.ts';
@@ -263,7 +263,7 @@ function readGrouped(reader: ByteReader, depth: 0 | 1 | 2): GroupedOperation {
   return operation;
 }
 
-function readDone(reader: ByteReader): DoneBefore {
+function readDone(reader: ByteReader): WriteBackInfo {
   const wallMs = readSigned(reader) as WallMillis;
   const ino = reader.varint();
   return ino === 0 ? { wallMs } : { wallMs, ino: ino as Ino };

@@ -44,7 +44,7 @@ export function leaveBundle({ draft, age, forGood }: Context, name: ClassPage, {
   draft.update(pageCountTable, name, (row) => ({ ...row, files: files - 1 }));
   // If the file was the whole chunk, the remaining files have the same bytes, so there is no gap.
   if (bytes !== page.bytes)
-    setGap(draft, name, widened(gap, { since: age, why: forGood === true ? 'for-good' : 'aged' }));
+    setGap(draft, name, mergeGaps(gap, { since: age, why: forGood === true ? 'for-good' : 'aged' }));
 }
 
 /** Records that the bundle contains unused bytes. Undefined clears the record. */
@@ -56,7 +56,7 @@ export function setGap(draft: Draft, name: ClassPage, gap: Gap | undefined): voi
   draft.put(pageCountTable, name, { ...page, ...(gap === undefined ? {} : { gap }) });
 }
 
-export function widened(gap: Gap | undefined, lost: Gap): Gap {
+export function mergeGaps(gap: Gap | undefined, lost: Gap): Gap {
   if (gap === undefined) return lost;
   return {
     since: Math.min(lost.since, gap.since) as ClusterAge,

@@ -5,7 +5,7 @@
 import type { PageId } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import { decodePage } from '../../../../model/manifest.ts';
-import { joinBundle, leaveBundle, setGap, widened } from './bundles.ts';
+import { joinBundle, leaveBundle, setGap, mergeGaps } from './bundles.ts';
 import { condemnIdle } from './collect.ts';
 import type { Command, CommandResult, RelocatedFile } from '../command.ts';
 import { type Context, refusal, type Steps } from '../context.ts';
@@ -36,26 +36,26 @@ export function* relocate(context: Context, command: Relocate): Steps<CommandRes
   const isMarked = (from: PageId): boolean => marked.index > 0 && (gaps.get(from)?.since ?? Infinity) <= marked.age;
   const idle: ClassChunk[] = [];
   const purging: Context = { ...context, idle };
-  const gone: RelocatedFile[] = [];
+  const skipped: RelocatedFile[] = [];
   const needed = new Set<number>();
   let page: PageId | undefined;
   for (const file of files) {
     const to = relocateOne(context, command, file, isMarked(file.from) ? purging : context);
-    if (to === undefined) gone.push(file);
+    if (to === undefined) skipped.push(file);
     else needed.add(file.offset);
     page ??= to;
     yield;
   }
   // The new chunk also contains the bytes of any file that was deleted in the meantime.
-  const unneeded = gone.filter(({ offset }) => !needed.has(offset));
+  const unneeded = skipped.filter(({ offset }) => !needed.has(offset));
   const gap = unneeded.reduce<Gap | undefined>(
-    (all, { from }) => widened(all, gaps.get(from) ?? { since: age, why: 'for-good' }),
+    (all, { from }) => mergeGaps(all, gaps.get(from) ?? { since: age, why: 'for-good' }),
     undefined,
   );
   if (page !== undefined) setGap(draft, { classCode, page }, gap);
   for (const chunk of idle) condemnIdle(context, chunk);
   if (idle.length > 0) draft.put(collectionFact, 'only', { ...fact, purgeThrough: context.index });
-  return { kind: 'counted', accepted: files.length - gone.length, skipped: gone.length };
+  return { kind: 'counted', accepted: files.length - skipped.length, skipped: skipped.length };
 }
 
 /** Returns the page of the new chunk, or undefined if the file is no longer in its old location. */

@@ -5,10 +5,10 @@ import { limits } from '../../../../base/limits.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
 import { classCode, parseStorageClass } from '../../../../model/storage-class.ts';
 import { anyone } from '../access/batch-user.ts';
-import { momentOf } from '../access/fact.ts';
+import { leaderTimeOf } from '../access/fact.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
-import { claim, type Held, isAbandoned, release } from '../held/claims.ts';
+import { claim, type ClaimedResource, isAbandoned, release } from '../held/claims.ts';
 import { holdPage, releasePage } from './pages.ts';
 import { countsFact } from '../records/records-facts.ts';
 import { stagedTable, type UploadRow, uploadTable } from '../records/records-data.ts';
@@ -56,7 +56,7 @@ export function expireUploads(context: Context, uploads: readonly string[]): Com
     const row = context.draft.get(uploadTable, upload);
     if (row === undefined || chunks <= 0) continue;
     const isLeased = row.state === 'open' && row.renewed + limits.uploadLeaseMs > context.age;
-    if (isLeased && !(context.level >= 5 && isAbandoned(context.draft, heldUpload(upload), momentOf(context)))) continue;
+    if (isLeased && !(context.level >= 5 && isAbandoned(context.draft, heldUpload(upload), leaderTimeOf(context)))) continue;
     chunks -= emptyUpload(context, { upload, row, chunks });
     accepted += 1;
   }
@@ -86,7 +86,7 @@ function emptyUpload(context: Context, job: { readonly upload: string; readonly 
   return released;
 }
 
-function heldUpload(id: string): Held {
+function heldUpload(id: string): ClaimedResource {
   return { resource: 'upload', id, path: '' };
 }
 

@@ -2,17 +2,22 @@
 // shared directory would extend into other users' private directories, and a reader's lock would block writers. Apply
 // and queries use the same function.
 
-import type { Actor, Moment } from '../../../../model/access.ts';
+import type { Actor, LeaderTime } from '../../../../model/access.ts';
 import { owns } from '../../../../model/permission.ts';
 import { liveKey } from '../access/actor.ts';
-import { May, placeOf } from '../access/may.ts';
+import { PermissionChecker, treeLocationOf } from '../access/may.ts';
 import { userTable } from '../access/records.ts';
 import { Refusal } from '../context.ts';
 import { foundedFact } from '../records/records-facts.ts';
 import type { Rows } from '../records/tables.ts';
-import { claimTable, type Held, isRevoked } from './claims.ts';
+import { claimTable, type ClaimedResource, isRevoked } from './claims.ts';
 
-export function binds(rows: Rows, lock: Held & { readonly user: string }, path: string, now: Moment): boolean {
+export function lockApplies(
+  rows: Rows,
+  lock: ClaimedResource & { readonly user: string },
+  path: string,
+  now: LeaderTime,
+): boolean {
   if ((rows.get(foundedFact, 'only')?.level ?? 0) < 5) return true;
   const credential = rows.get(claimTable, lock)?.credential;
   if (credential !== undefined && isRevoked(rows, credential, now)) return false;
@@ -25,15 +30,15 @@ export function binds(rows: Rows, lock: Held & { readonly user: string }, path: 
 }
 
 function mayWrite(rows: Rows, actor: Actor, path: string): boolean {
-  const may = new May(rows, actor);
+  const permissions = new PermissionChecker(rows, actor);
   try {
-    const found = may.reach(path, 'final-symlink');
-    if (found.kind === 'vacant') return may.canMake(found);
-    const place = placeOf(found);
-    const node = place.ino === undefined ? undefined : may.inode(place.ino);
-    if (node === undefined || !may.grants(place, 'write')) return false;
-    if (owns(actor, node) || may.has(node, 'w')) return true;
-    return found.kind === 'entry' && may.canUnlink(found, found.dirent.ino, 'write');
+    const found = permissions.resolve(path, 'final-symlink');
+    if (found.kind === 'vacant') return permissions.canCreate(found);
+    const location = treeLocationOf(found);
+    const node = location.ino === undefined ? undefined : permissions.inode(location.ino);
+    if (node === undefined || !permissions.grants(location, 'write')) return false;
+    if (owns(actor, node) || permissions.has(node, 'w')) return true;
+    return found.kind === 'entry' && permissions.canUnlink(found, found.dirent.ino, 'write');
   } catch (error) {
     if (error instanceof Refusal) return false;
     throw error;

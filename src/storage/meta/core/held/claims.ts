@@ -4,7 +4,7 @@
 
 import { limits } from '../../../../base/limits.ts';
 import { count, maybe, struct, text } from '../../../../base/shape.ts';
-import type { Moment } from '../../../../model/access.ts';
+import type { LeaderTime } from '../../../../model/access.ts';
 import { liveKey, liveLink } from '../access/actor.ts';
 import { table } from '../access/records.ts';
 import { type Context, refusal } from '../context.ts';
@@ -18,7 +18,7 @@ const resources = {
 } as const;
 
 /** `id` contains no space, and distinguishes the holders of one path. `path` is empty for an upload. */
-export interface Held {
+export interface ClaimedResource {
   readonly resource: keyof typeof resources;
   readonly id: string;
   readonly path: string;
@@ -26,11 +26,11 @@ export interface Held {
 
 export interface Claim {
   readonly user: string;
-  /** In the format of `askerName`. */
+  /** In the format of `requesterName`. */
   readonly credential?: string;
 }
 
-export const claimTable = table<Held, Claim>(
+export const claimTable = table<ClaimedResource, Claim>(
   tableNumbers.claim,
   ({ resource, id, path }) => utf8(`${resource} ${id} ${path}`),
   struct<Claim>({ user: text, credential: maybe(text) }),
@@ -40,24 +40,24 @@ export const claimTable = table<Held, Claim>(
 export const claimCountTable = table<string, number>(tableNumbers.claimCount, utf8, count());
 
 /** Throws if the current batch's user or credential has exhausted its share. */
-export function claim(context: Context, held: Held, user: string): void {
+export function claim(context: Context, claimed: ClaimedResource, user: string): void {
   const { draft, credential } = context;
   if (context.level < 5) return;
   const row = credential === undefined ? { user } : { user, credential };
-  const { code, noun } = resources[held.resource];
-  for (const { name, max, who } of countersOf(held.resource, row)) {
+  const { code, noun } = resources[claimed.resource];
+  for (const { name, max, who } of countersOf(claimed.resource, row)) {
     const used = draft.get(claimCountTable, name) ?? 0;
     if (used >= max) throw refusal(code, { hint: `${who} cannot hold more than ${max} ${noun} at a time.` });
     draft.put(claimCountTable, name, used + 1);
   }
-  draft.put(claimTable, held, row);
+  draft.put(claimTable, claimed, row);
 }
 
-export function release({ draft, level }: Context, held: Held): void {
-  const row = level < 5 ? undefined : draft.get(claimTable, held);
+export function release({ draft, level }: Context, claimed: ClaimedResource): void {
+  const row = level < 5 ? undefined : draft.get(claimTable, claimed);
   if (row === undefined) return;
-  draft.remove(claimTable, held);
-  for (const { name } of countersOf(held.resource, row)) {
+  draft.remove(claimTable, claimed);
+  for (const { name } of countersOf(claimed.resource, row)) {
     const left = (draft.get(claimCountTable, name) ?? 0) - 1;
     if (left > 0) draft.put(claimCountTable, name, left);
     else draft.remove(claimCountTable, name);
@@ -65,13 +65,13 @@ export function release({ draft, level }: Context, held: Held): void {
 }
 
 /** Whether the key or link that acquired the resource has been revoked or has expired. */
-export function isAbandoned(rows: Rows, held: Held, now: Moment): boolean {
-  const credential = rows.get(claimTable, held)?.credential;
+export function isAbandoned(rows: Rows, claimed: ClaimedResource, now: LeaderTime): boolean {
+  const credential = rows.get(claimTable, claimed)?.credential;
   return credential !== undefined && isRevoked(rows, credential, now);
 }
 
 /** False for names that are neither a key nor a link, such as the name of clients without a key. */
-export function isRevoked(rows: Rows, credential: string, now: Moment): boolean {
+export function isRevoked(rows: Rows, credential: string, now: LeaderTime): boolean {
   const link = linkIdOf(credential);
   if (link !== undefined) return liveLink(rows, link, now) === undefined;
   return isKeyId(credential) && liveKey(rows, credential, now) === undefined;
@@ -87,7 +87,7 @@ export function linkIdOf(credential: string): string | undefined {
 
 /** One credential gets a quarter of its user's share, and all links together half, so that guests cannot lock out the user. */
 export function countersOf(
-  resource: Held['resource'],
+  resource: ClaimedResource['resource'],
   { user, credential }: Claim,
 ): readonly { readonly name: string; readonly max: number; readonly who: string }[] {
   const { perUser } = resources[resource];

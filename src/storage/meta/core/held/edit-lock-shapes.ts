@@ -4,7 +4,7 @@ import { count, hexOf, kinds, listOf, oneOf, text } from '../../../../base/shape
 import type { EditLockStep } from '../../../../model/edit-lock.ts';
 import { lockModes } from '../records/records-locks.ts';
 
-export const wishFields = {
+export const editLockFields = {
   token: hexOf(16),
   mode: oneOf(lockModes),
   depth: oneOf(['itself', 'tree']),
@@ -13,7 +13,7 @@ export const wishFields = {
 };
 
 export const editLockStepShape = kinds<EditLockStep>({
-  take: wishFields,
+  take: editLockFields,
   drop: { token: hexOf(16) },
   break: {},
   heed: { change: oneOf(['node', 'name']), tokens: listOf(hexOf(16)) },

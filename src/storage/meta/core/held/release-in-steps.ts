@@ -11,7 +11,7 @@ import { countsFact } from '../records/records-facts.ts';
  */
 export function releaseInSteps(context: Context, holder: number, pages: readonly StagedPage[]): void {
   const { draft } = context;
-  const upload = freeUpload(context, holder);
+  const upload = unusedUploadId(context, holder);
   for (const [i, page] of pages.entries()) draft.put(stagedTable, { upload, page: i }, page);
   draft.put(uploadTable, upload, { state: 'closed', pages: pages.length, renewed: context.age });
   const counts = mustExist(draft.get(countsFact, 'only'), 'a founded state has counts');
@@ -19,7 +19,7 @@ export function releaseInSteps(context: Context, holder: number, pages: readonly
 }
 
 /** Finds an unused upload id. Clients normally generate random ids, but nothing enforces that. */
-function freeUpload(context: Context, holder: number): string {
+function unusedUploadId(context: Context, holder: number): string {
   for (let attempt = 0; ; attempt += 1) {
     const upload = attempt.toString(16).padStart(16, '0') + holder.toString(16).padStart(16, '0');
     if (context.draft.get(uploadTable, upload) === undefined) return upload;

@@ -20,7 +20,11 @@ export function isOverShare(
  * Whether a shared lock has no room for another holder of this user. From format level 5 on, every user gets at least
  * one slot.
  */
-export function isCrowded({ level }: Context, holders: readonly { readonly user: string }[], user: string): boolean {
+export function isAtHolderLimit(
+  { level }: Context,
+  holders: readonly { readonly user: string }[],
+  user: string,
+): boolean {
   if (level < 5) return holders.length >= limits.lockHoldersMax;
   const own = holders.filter((each) => each.user === user).length;
   return own >= (holders.length < limits.lockHoldersOfAllUsersMax ? limits.lockHoldersMax : 1);

@@ -6,8 +6,8 @@ import type { BatchCommand } from '../command.ts';
 import { type Context, now } from '../context.ts';
 import type { Draft } from '../draft.ts';
 import { type ChangeRow, changeTable, type OperationRow, operationTable } from '../records/records-change.ts';
-import { carryRetention, spreadRetention } from '../retention/carry.ts';
-import { askerName } from '../../../../model/access.ts';
+import { carryRetention, propagateRetention } from '../retention/carry.ts';
+import { requesterName } from '../../../../model/access.ts';
 
 export function noteChange(context: Context, done: { readonly batch: BatchCommand; readonly operation: SingleOperation; readonly outcome: Outcome & { readonly ok: true } }): void {
   const { draft } = context;
@@ -17,12 +17,12 @@ export function noteChange(context: Context, done: { readonly batch: BatchComman
   const change: ChangeRow = {
     operation: batch.operation, user: batch.user, wallMs: context.enteredMs, age: context.age, what: operation.kind,
     ino: mustExist(outcome.ino, 'a change of the namespace names its node'), paths: undone?.paths ?? pathsOf(operation), records: [...context.touched.values()],
-    ...(batch.by === undefined ? {} : { key: askerName(batch.by) }),
+    ...(batch.by === undefined ? {} : { key: requesterName(batch.by) }),
     ...(operation.kind === 'rename' && operation.replace === 'exchange' ? { exchanged: true } : {}),
   };
   draft.insert(changeTable, place, operation.kind === 'take-back' ? { ...change, undoes: operation.change } : change);
   carryRetention(context);
-  if (operation.kind === 'set-retention' || operation.kind === 'take-back') spreadRetention(context, change.ino);
+  if (operation.kind === 'set-retention' || operation.kind === 'take-back') propagateRetention(context, change.ino);
   const known = draft.get(operationTable, batch.operation);
   const row: OperationRow = { first: known?.first ?? place, last: place, changes: (known?.changes ?? 0) + 1, pruned: known?.pruned ?? 0 };
   draft.put(operationTable, batch.operation, known?.undoes === undefined && known?.undoneBy === undefined ? row : { ...known, ...row });

@@ -15,7 +15,7 @@ import { rootIno } from '../namespace/resolve.ts';
 import { checkDepth, topOf, touchDirectory } from '../namespace/tree.ts';
 import { keptDirectory } from '../../../../model/bucket-settings.ts';
 import { attributeText, hasAttribute, s3Attributes } from '../../../../model/s3.ts';
-import { checkLabels } from '../s3/object-lock.ts';
+import { checkAttributeChange } from '../s3/object-lock.ts';
 
 /** The change to take back, and who does: what both of them did is nobody else's. */
 interface Task {
@@ -53,7 +53,7 @@ function revert(context: Context, task: Task, ino: Ino): void {
   if (isGivenUp(before)) throw refusal('pruned', { path: task.row.paths.at(-1) ?? '', index: task.change.index });
   // How many names a node has is no matter of its versions.
   const version = { ...before, links: present.links, ctimeMs: context.wallMs };
-  checkLabels(context, ino, { before: present, after: version });
+  checkAttributeChange(context, ino, { before: present, after: version });
   context.running?.previous.set(ino, present);
   if (version.kind === 'file' && present.kind === 'file') replaceContent(context, { ino, inode: present }, version, 'shared');
   else putInode(context, ino, version, 'shared');

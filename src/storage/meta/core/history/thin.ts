@@ -10,7 +10,7 @@ import type { Context } from '../context.ts';
 import type { ClassChunk } from '../records/records-content.ts';
 import { detachedTable, historyTable, inodeTable } from '../records/records-names.ts';
 import type { ReplacedFile } from '../retention/retention.ts';
-import { type BriefFile, isBrief, isPassing } from './thinning.ts';
+import { type TransientFile, isTransientFile, isTransientVersion } from './thinning.ts';
 
 /**
  * Chunks that become unreferenced are condemned immediately, because the period in which all versions are kept served
@@ -18,7 +18,7 @@ import { type BriefFile, isBrief, isPassing } from './thinning.ts';
  */
 export function thin(
   context: Context,
-  { versions, files }: { readonly versions: readonly ReplacedFile[]; readonly files: readonly BriefFile[] },
+  { versions, files }: { readonly versions: readonly ReplacedFile[]; readonly files: readonly TransientFile[] },
 ): CommandResult {
   const { draft } = context;
   const idle: ClassChunk[] = [];
@@ -30,7 +30,7 @@ export function thin(
     const name = { of: { kind: 'inode', ino }, until } as const;
     const stored = draft.get(historyTable, name);
     const inode = stored === undefined ? undefined : inodeTable.decode(stored);
-    if (inode === undefined || !isPassing(draft, { ino, until }, inode, context)) continue;
+    if (inode === undefined || !isTransientVersion(draft, { ino, until }, inode, context)) continue;
     const emptied = inodeTable.encode({ ...inode, body: { kind: 'given-up' } });
     draft.put(historyTable, name, mustExist(emptied, 'what was read has a stored form'));
     released += 1 + releaseContent(releasing, inode.body);
@@ -39,7 +39,7 @@ export function thin(
   for (const file of files) {
     if (released >= limits.entryChunkRefsMax) break;
     const inode = draft.get(detachedTable, file) === undefined ? undefined : draft.get(inodeTable, file.ino);
-    if (inode === undefined || !isBrief(draft, file, inode, context)) continue;
+    if (inode === undefined || !isTransientFile(draft, file, inode, context)) continue;
     draft.put(inodeTable, file.ino, { ...inode, body: { kind: 'given-up' } });
     draft.update(detachedTable, file, (sums) => ({ ...sums, left: 'name' as const }));
     released += 1 + releaseContent(releasing, inode.body);

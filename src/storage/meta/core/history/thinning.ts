@@ -24,22 +24,22 @@ import type { Rows } from '../records/tables.ts';
  * A removed file whose name was soon reused. `again` is the change that removed or replaced the name once more, and is
  * absent while the name is still in use.
  */
-export interface BriefFile {
+export interface TransientFile {
   readonly since: Since;
   readonly ino: Ino;
   readonly again?: Since;
 }
 
 /** Whether a replaced version existed only between two marks. Directories with their own retention rule are exempt. */
-export function isPassing(
+export function isTransientVersion(
   rows: Rows,
   { ino, until }: ReplacedFile,
   inode: Inode,
-  judgement: Judgement,
+  policy: Judgement,
 ): inode is FileInode {
   if (inode.kind !== 'file' || !hasContent(inode.body)) return false;
-  const step = stepFor(rows, until, judgement);
-  if (step === undefined || hasOwnRule(rows, judgement, { kind: 'inode', ino })) return false;
+  const step = stepFor(rows, until, policy);
+  if (step === undefined || hasOwnRule(rows, policy, { kind: 'inode', ino })) return false;
   return isBetweenMarks(rows, { since: inode.since, until }, step) && shownBy(rows, inode.since, until) === undefined;
 }
 
@@ -47,11 +47,14 @@ export function isPassing(
  * Whether marks decide which versions of a file are kept. They do not if the cluster keeps fewer versions than the
  * default, or if a directory has its own rule.
  */
-export function isThinned(rows: Rows, ino: Ino, judgement: Judgement & { readonly level: number }): boolean {
-  const { level, settings } = judgement;
-  const isUsual = settings.historyVersions >= limits.historyVersionsDefault;
+export function isThinned(rows: Rows, ino: Ino, policy: Judgement & { readonly level: number }): boolean {
+  const { level, settings } = policy;
+  const keepsDefaultVersions = settings.historyVersions >= limits.historyVersionsDefault;
   return (
-    level >= 2 && isUsual && firstStep(settings) !== undefined && !hasOwnRule(rows, judgement, { kind: 'inode', ino })
+    level >= 2 &&
+    keepsDefaultVersions &&
+    firstStep(settings) !== undefined &&
+    !hasOwnRule(rows, policy, { kind: 'inode', ino })
   );
 }
 
@@ -63,10 +66,10 @@ export function isMarked(
   rows: Rows,
   { ino, until }: ReplacedFile,
   inode: Inode,
-  judgement: Judgement & { readonly level: number },
+  policy: Judgement & { readonly level: number },
 ): boolean {
-  if (!isThinned(rows, ino, judgement) || rows.get(inodeTable, ino) === undefined) return false;
-  const step = stepFor(rows, until, judgement) ?? firstStep(judgement.settings);
+  if (!isThinned(rows, ino, policy) || rows.get(inodeTable, ino) === undefined) return false;
+  const step = stepFor(rows, until, policy) ?? firstStep(policy.settings);
   return step !== undefined && !isBetweenMarks(rows, { since: inode.since, until }, step);
 }
 
@@ -74,16 +77,15 @@ export function isMarked(
  * Whether a removed file existed only between two marks and its name was reused soon after, as with database journals.
  * A file that was removed by mistake is the last one with its name, so it is kept.
  */
-export function isBrief(rows: Rows, file: BriefFile, inode: Inode, judgement: Judgement): inode is FileInode {
+export function isTransientFile(rows: Rows, file: TransientFile, inode: Inode, policy: Judgement): inode is FileInode {
   const { since, ino, again } = file;
-  const step = stepFor(rows, since, judgement);
+  const step = stepFor(rows, since, policy);
   const name = step === undefined ? undefined : lastNameOf(rows, { since, ino });
-  if (step === undefined || name === undefined || hasOwnRule(rows, judgement, { kind: 'dirent', ...name }))
-    return false;
+  if (step === undefined || name === undefined || hasOwnRule(rows, policy, { kind: 'dirent', ...name })) return false;
   // The name may be new while the file is old, or comes from a directory with a rule.
   const isOlder = (): boolean =>
     !isBetweenMarks(rows, { since: inode.since, until: since }, step) ||
-    hasOwnRule(rows, judgement, { kind: 'inode', ino });
+    hasOwnRule(rows, policy, { kind: 'inode', ino });
   if (isGuarded(rows) && isOlder()) return false;
   const next = again === undefined ? rows.get(direntTable, name) : leftAt(rows, name, again);
   const first = leftAt(rows, name, since);

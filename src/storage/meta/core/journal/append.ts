@@ -9,7 +9,7 @@ import type { BatchCommand } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { mustResolve } from '../namespace/resolve.ts';
 import { leasesOf, mustHolder, nestedWith } from '../leases/tree-leases.ts';
-import { above } from '../leases/tree-reach.ts';
+import { selfAndAncestors } from '../leases/tree-reach.ts';
 import { groupStream, journalRecordTable, journalTable, removeStream, withMark } from './records.ts';
 
 export function appendToJournal(context: Context, operation: JournalOperation, batch: BatchCommand): Outcome {
@@ -55,11 +55,11 @@ export function supersedeFile({ draft }: Context, { holder }: BatchCommand, file
   for (const lease of leasesOf(draft)) if (lease.holder === holder) removeStream(draft, { top: lease.top, file });
 }
 
-function mustBeInTree(context: Context, { path, ino, version }: JournaledFile, top: Ino): Ino {
+function mustBeInTree(context: Context, { path, ino, version }: JournaledFile, root: Ino): Ino {
   const found = mustResolve(context.draft, path, 'none');
   if (found.kind !== 'entry' || found.dirent.kind !== 'file') throw refusal('not-a-file', { path });
   checkExpect(context, { kind: 'version', ino, version }, { ino: found.dirent.ino, path });
-  if (![...above(context.draft, found.parent)].includes(top))
+  if (![...selfAndAncestors(context.draft, found.parent)].includes(root))
     throw refusal('bad-request', { reason: 'the file must be in the leased tree', path });
   return ino;
 }

@@ -36,7 +36,7 @@ export interface Journal {
   readonly witnessed?: readonly WitnessMark[];
 }
 
-interface RecordName {
+interface JournalRecordKey {
   readonly top: Ino;
   readonly file: Ino;
   readonly number: number;
@@ -55,14 +55,14 @@ export const journalTable = table<Ino, Journal>(
   ),
 );
 
-export const journalRecordTable = table<RecordName, Uint8Array>(
+export const journalRecordTable = table<JournalRecordKey, Uint8Array>(
   tableNumbers.journalRecord,
   ({ top, file, number }) => u64(top) + u64(file) + u64(number),
   blob,
 );
 
-export function streamsOf(draft: Draft, top: Ino): readonly JournalStream[] {
-  return draft.get(journalTable, top)?.streams ?? [];
+export function streamsOf(draft: Draft, root: Ino): readonly JournalStream[] {
+  return draft.get(journalTable, root)?.streams ?? [];
 }
 
 /** Undefined if the stream has been superseded or recovered. */
@@ -81,7 +81,7 @@ export function withMark(
   return marks.length === 0 ? journal : { ...journal, witnessed: marks };
 }
 
-export function removeStream(draft: Draft, { top, file }: Omit<RecordName, 'number'>): void {
+export function removeStream(draft: Draft, { top, file }: Omit<JournalRecordKey, 'number'>): void {
   const journal = draft.get(journalTable, top);
   const stream = journal?.streams.find((each) => each.file === file);
   if (journal === undefined || stream === undefined) return;

@@ -4,16 +4,16 @@
 
 import { limits } from '../../../../base/limits.ts';
 import { count, listOf, struct, text } from '../../../../base/shape.ts';
-import { hasEnded, later, type Moment } from '../../../../model/access.ts';
-import { type EditLockStep, type EditLockWish, pathsAbove } from '../../../../model/edit-lock.ts';
+import { hasExpired, timeAfter, type LeaderTime } from '../../../../model/access.ts';
+import { type EditLockStep, type EditLockOptions, ancestorPaths } from '../../../../model/edit-lock.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
-import { momentOf } from '../access/fact.ts';
-import { momentShape, table } from '../access/records.ts';
+import { leaderTimeOf } from '../access/fact.ts';
+import { leaderTimeShape, table } from '../access/records.ts';
 import { type Context, refusal } from '../context.ts';
-import { binds } from '../held/binding.ts';
-import { claim, type Held, isAbandoned, release } from '../held/claims.ts';
-import { wishFields } from '../held/edit-lock-shapes.ts';
-import { isCrowded } from '../held/shares.ts';
+import { lockApplies } from '../held/binding.ts';
+import { claim, type ClaimedResource, isAbandoned, release } from '../held/claims.ts';
+import { editLockFields } from '../held/edit-lock-shapes.ts';
+import { isAtHolderLimit } from '../held/shares.ts';
 import { utf8 } from '../records/key.ts';
 import { parsePath } from '../namespace/path.ts';
 import { lockTable } from '../records/records-locks.ts';
@@ -21,16 +21,16 @@ import { inodeTable } from '../records/records-names.ts';
 import { type Rows, tableNumbers } from '../records/tables.ts';
 import { lookUp } from './tree-reach.ts';
 
-export interface EditHold extends EditLockWish {
+export interface EditLockHolder extends EditLockOptions {
   readonly user: string;
-  readonly ends: Moment;
+  readonly ends: LeaderTime;
 }
 
 /** By path. A row has at least one holder. */
-export const editLockTable = table<string, readonly EditHold[]>(
+export const editLockTable = table<string, readonly EditLockHolder[]>(
   tableNumbers.editLock,
   utf8,
-  listOf(struct<EditHold>({ ...wishFields, user: text, ends: momentShape })),
+  listOf(struct<EditLockHolder>({ ...editLockFields, user: text, ends: leaderTimeShape })),
 );
 
 /** The number of edit locks that each user holds. */
@@ -43,63 +43,69 @@ export function editLock(
 ): Outcome {
   parsePath(path);
   const held = context.draft.get(editLockTable, path) ?? [];
-  const others = (token: string): readonly EditHold[] =>
+  const others = (token: string): readonly EditLockHolder[] =>
     held.filter((hold) => hold.token !== token || hold.user !== user);
-  if (step.kind === 'heed') heed(context, path, step, user);
-  else if (step.kind === 'break') keep(context, path, []);
-  else if (step.kind === 'drop') keep(context, path, others(step.token));
+  if (step.kind === 'heed') checkLocks(context, path, step, user);
+  else if (step.kind === 'break') saveHolders(context, path, []);
+  else if (step.kind === 'drop') saveHolders(context, path, others(step.token));
   else {
-    const { kind: _kind, ...wanted } = step;
-    const staying = live(context, others(step.token));
-    const rival = [
-      ...pathsAbove(path).flatMap((above) => holdsOver(context, { at: above, path }, 'tree')),
-      ...holdsOver(context, { at: path, path }, 'itself').filter((hold) => staying.includes(hold)),
+    const { kind: _kind, ...requested } = step;
+    const remaining = unexpired(context, others(step.token));
+    const conflict = [
+      ...ancestorPaths(path).flatMap((above) => applicableLocks(context, { at: above, path }, 'tree')),
+      ...applicableLocks(context, { at: path, path }, 'itself').filter((hold) => remaining.includes(hold)),
     ].find(({ mode }) => mode === 'exclusive' || step.mode === 'exclusive');
-    if (rival !== undefined) throw refusal('locked', { path, user: rival.user });
+    if (conflict !== undefined) throw refusal('locked', { path, user: conflict.user });
     checkShellLock(context, path);
-    if (isCrowded(context, staying, user)) throw refusal('too-many', { path });
-    keep(context, path, [...staying, { ...wanted, user, ends: later(momentOf(context), step.lastsMs) }]);
+    if (isAtHolderLimit(context, remaining, user)) throw refusal('too-many', { path });
+    saveHolders(context, path, [
+      ...remaining,
+      { ...requested, user, ends: timeAfter(leaderTimeOf(context), step.lastsMs) },
+    ]);
   }
   return { ok: true, index: context.index };
 }
 
 /** Tokens are visible to other users, so the claim's name includes the user. */
-export function heldAt(path: string, { token, user }: EditHold): Held & { readonly user: string } {
+export function editLockResource(
+  path: string,
+  { token, user }: EditLockHolder,
+): ClaimedResource & { readonly user: string } {
   return { resource: 'edit', id: `${token}/${user}`, path, user };
 }
 
 /** Whether an expired lock can still be used by its holder. */
-export function isRevivable(rows: Rows, path: string, { ends }: EditHold, now: Moment): boolean {
+export function isRenewable(rows: Rows, path: string, { ends }: EditLockHolder, now: LeaderTime): boolean {
   const found = lookUp(rows, { path, follow: 'final-symlink' });
   const inode = found?.kind === 'entry' ? rows.get(inodeTable, found.dirent.ino) : undefined;
-  return !isForgotten(ends, now) && inode !== undefined && inode.ctimeMs <= ends.wallMs;
+  return !isPastGracePeriod(ends, now) && inode !== undefined && inode.ctimeMs <= ends.wallMs;
 }
 
-export function isForgotten(ends: Moment, now: Moment): boolean {
-  return hasEnded(later(ends, limits.editLockGraceMs), now);
+export function isPastGracePeriod(ends: LeaderTime, now: LeaderTime): boolean {
+  return hasExpired(timeAfter(ends, limits.editLockGraceMs), now);
 }
 
 export function expireEditLocks(context: Context, path: string): void {
-  keep(
+  saveHolders(
     context,
     path,
     (context.draft.get(editLockTable, path) ?? []).filter(
       (hold) =>
-        !isForgotten(hold.ends, momentOf(context)) &&
-        !(context.level >= 5 && isAbandoned(context.draft, heldAt(path, hold), momentOf(context))),
+        !isPastGracePeriod(hold.ends, leaderTimeOf(context)) &&
+        !(context.level >= 5 && isAbandoned(context.draft, editLockResource(path, hold), leaderTimeOf(context))),
     ),
   );
 }
 
-function heed(
+function checkLocks(
   context: Context,
   path: string,
   { change, tokens }: Extract<EditLockStep, { kind: 'heed' }>,
   user: string,
 ): void {
-  const above = pathsAbove(path);
+  const above = ancestorPaths(path);
   for (const at of [...above, path]) {
-    const holds = holdsOver(
+    const holds = applicableLocks(
       context,
       { at, path },
       at === path || (change === 'name' && at === above.at(-1)) ? 'itself' : 'tree',
@@ -112,14 +118,15 @@ function heed(
 }
 
 /** The locks on `at` that have at least this depth and apply to a change of `path`. */
-function holdsOver(
+function applicableLocks(
   context: Context,
   { at, path }: { readonly at: string; readonly path: string },
-  reach: EditHold['depth'],
-): readonly EditHold[] {
-  return live(context, context.draft.get(editLockTable, at) ?? []).filter(
+  depth: EditLockHolder['depth'],
+): readonly EditLockHolder[] {
+  return unexpired(context, context.draft.get(editLockTable, at) ?? []).filter(
     (hold) =>
-      (reach === 'itself' || hold.depth === 'tree') && binds(context.draft, heldAt(at, hold), path, momentOf(context)),
+      (depth === 'itself' || hold.depth === 'tree') &&
+      lockApplies(context.draft, editLockResource(at, hold), path, leaderTimeOf(context)),
   );
 }
 
@@ -130,21 +137,21 @@ function checkShellLock(context: Context, path: string): void {
     ?.find(
       ({ renewed, owner, user }) =>
         renewed + limits.lockLeaseMs > age &&
-        binds(draft, { resource: 'lock', id: owner, path, user }, path, momentOf(context)),
+        lockApplies(draft, { resource: 'lock', id: owner, path, user }, path, leaderTimeOf(context)),
     );
   if (hold !== undefined) throw refusal('locked', { path, user: hold.user });
 }
 
-function live(context: Context, holds: readonly EditHold[]): readonly EditHold[] {
-  return holds.filter(({ ends }) => !hasEnded(ends, momentOf(context)));
+function unexpired(context: Context, holds: readonly EditLockHolder[]): readonly EditLockHolder[] {
+  return holds.filter(({ ends }) => !hasExpired(ends, leaderTimeOf(context)));
 }
 
-function keep(context: Context, path: string, holds: readonly EditHold[]): void {
+function saveHolders(context: Context, path: string, holds: readonly EditLockHolder[]): void {
   const { draft } = context;
   const before = draft.get(editLockTable, path) ?? [];
   // A refresh creates a new hold, which belongs to the key that sent the refresh.
-  for (const hold of before) if (!holds.includes(hold)) release(context, heldAt(path, hold));
-  for (const hold of holds) if (!before.includes(hold)) claim(context, heldAt(path, hold), hold.user);
+  for (const hold of before) if (!holds.includes(hold)) release(context, editLockResource(path, hold));
+  for (const hold of holds) if (!before.includes(hold)) claim(context, editLockResource(path, hold), hold.user);
   for (const user of new Set([...before, ...holds].map((hold) => hold.user))) {
     const [had, has] = [before, holds].map((each) => each.filter((hold) => hold.user === user).length) as [
       number,

@@ -3,11 +3,11 @@
 
 import { limits } from '../../../../base/limits.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
-import { momentOf } from '../access/fact.ts';
+import { leaderTimeOf } from '../access/fact.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { claim, isAbandoned, release } from '../held/claims.ts';
-import { isCrowded } from '../held/shares.ts';
+import { isAtHolderLimit } from '../held/shares.ts';
 import { parsePath } from '../namespace/path.ts';
 import { lockCountTable, type LockHold, lockTable } from '../records/records-locks.ts';
 import { expireEditLocks } from './edit-locks.ts';
@@ -20,7 +20,7 @@ export function takeLock(context: Context, operation: Extract<Operation, { kind:
   const others = held.filter((hold) => hold.owner !== owner);
   const [first] = others;
   if (first !== undefined && (mode === 'exclusive' || others.some((hold) => hold.mode === 'exclusive'))) throw refusal('locked', { path, user: first.user, index: first.taken });
-  if (isCrowded(context, others, user)) throw refusal('overloaded', { path, holders: others.length });
+  if (isAtHolderLimit(context, others, user)) throw refusal('overloaded', { path, holders: others.length });
   const taken = held.find((hold) => hold.owner === owner)?.taken ?? context.index;
   keep(context, path, [...others, { owner, user, mode, taken, renewed: context.age }]);
   return { ok: true, index: context.index, version: taken };
@@ -46,7 +46,7 @@ export function expireLocks(context: Context, paths: readonly string[]): Command
 }
 
 function present(context: Context, path: string): readonly LockHold[] {
-  const isFreed = ({ owner }: LockHold): boolean => context.level >= 5 && isAbandoned(context.draft, { resource: 'lock', id: owner, path }, momentOf(context));
+  const isFreed = ({ owner }: LockHold): boolean => context.level >= 5 && isAbandoned(context.draft, { resource: 'lock', id: owner, path }, leaderTimeOf(context));
   return (context.draft.get(lockTable, path) ?? []).filter((hold) => hold.renewed + limits.lockLeaseMs > context.age && !isFreed(hold));
 }
 

@@ -17,17 +17,17 @@ import { isOverShare } from '../held/shares.ts';
 import { removeJournal, streamsOf } from '../journal/records.ts';
 import { allocatorsFact } from '../records/records-facts.ts';
 import {
-  endOf,
+  leaseExpiryOf,
   isSealed,
-  type NumberRange,
+  type InoRange,
   sealed,
   type TreeLease,
   treeLeasesFact,
 } from '../records/records-leases.ts';
 import { inodeTable, quotaTable } from '../records/records-names.ts';
 import { inoOf, mustResolve } from '../namespace/resolve.ts';
-import { above, treesBelow, treesChanged } from './tree-reach.ts';
-import { isNearLocks } from '../s3/object-lock.ts';
+import { selfAndAncestors, treesBelow, treesChanged } from './tree-reach.ts';
+import { overlapsLockedBucket } from '../s3/object-lock.ts';
 
 const stickyBit = 0o1000;
 
@@ -58,26 +58,26 @@ export function takeLease(
   const found = mustResolve(draft, path, 'none');
   if (found.kind === 'entry' && found.dirent.kind !== 'directory') throw refusal('not-a-directory', { path });
   const top = inoOf(found);
-  if ([...above(draft, top)].some((ino) => draft.get(quotaTable, ino) !== undefined))
+  if ([...selfAndAncestors(draft, top)].some((ino) => draft.get(quotaTable, ino) !== undefined))
     throw refusal('locked', { path, reason: 'a quota counts there' });
-  if (isNearLocks(context, top)) throw refusal('locked', { path, reason: 'a bucket has object lock' });
+  if (overlapsLockedBucket(context, top)) throw refusal('locked', { path, reason: 'a bucket has object lock' });
   if (isSharedWithOthers(context, top))
     throw refusal('locked', { path, reason: 'a sticky directory can only be leased by its owner' });
-  const left = makeRoom(context, { top, holder, path });
+  const remaining = evictForLease(context, { top, holder, path });
   if (
     isOverShare(
       context,
-      left.filter((lease) => endOf(lease) > age || hasRecords(draft, lease)),
+      remaining.filter((lease) => leaseExpiryOf(lease) > age || hasRecords(draft, lease)),
       limits.treeLeasesMax,
     )
   )
     throw refusal('locked', { path, reason: 'this user has too many leases' });
-  if (!hasNumbers(draft)) throw refusal('locked', { path, reason: 'too many numbers were reserved' });
-  const kept = new Set(left.map((lease) => lease.top));
+  if (!canReserveInos(draft)) throw refusal('locked', { path, reason: 'too many numbers were reserved' });
+  const kept = new Set(remaining.map((lease) => lease.top));
   for (const lease of leasesOf(draft)) if (!kept.has(lease.top)) removeJournal(draft, lease.top);
-  const numbers = reserveNumbers(draft);
+  const numbers = reserveInos(draft);
   const times = { granted: index, grantedMs: context.wallMs, renewed: age };
-  keepLeases(draft, [...left, { top, holder, user: batch.user, ...times, numbers: [numbers] }]);
+  saveLeases(draft, [...remaining, { top, holder, user: batch.user, ...times, numbers: [numbers] }]);
   return { ok: true, index, version: index, ino: numbers.next };
 }
 
@@ -90,11 +90,11 @@ export function renewLease(
   const leases = leasesOf(draft);
   const own = leases.find((lease) => lease.holder === holder && lease.top === top && lease.granted === granted);
   if (own === undefined) throw refusal('lease-lost');
-  const isNew = ({ next }: NumberRange): boolean => after !== undefined && next > after;
+  const isNew = ({ next }: InoRange): boolean => after !== undefined && next > after;
   // Ranges whose response was lost are still reserved. A holder that does not use its ranges gets no more.
-  const needsMore = after !== undefined && !own.numbers.some(isNew) && own.numbers.length < limits.leaseNumbersMax;
-  const numbers = needsMore && hasNumbers(draft) ? [...own.numbers, reserveNumbers(draft)] : own.numbers;
-  keepLeases(
+  const needsMore = after !== undefined && !own.numbers.some(isNew) && own.numbers.length < limits.leaseInoRangesMax;
+  const numbers = needsMore && canReserveInos(draft) ? [...own.numbers, reserveInos(draft)] : own.numbers;
+  saveLeases(
     draft,
     leases.map((lease) => (lease === own ? { ...own, renewed: age, numbers } : lease)),
   );
@@ -111,65 +111,68 @@ export function dropLease(
   const holder = mustHolder(batch);
   const own = leasesOf(context.draft).filter((lease) => lease.holder === holder && lease.top === top);
   if (own.some(isSealed)) removeJournal(context.draft, top);
-  endLeases(context.draft, own);
+  revokeLeases(context.draft, own);
   return { ok: true, index: context.index };
 }
 
 /** Recalls leases that another client is waiting for. Only the first recall sets the deadline. */
-export function recallLeases(context: Context, tops: readonly Ino[]): CommandResult {
+export function recallLeases(context: Context, roots: readonly Ino[]): CommandResult {
   const leases = leasesOf(context.draft);
-  const isMeant = ({ top, recalled }: TreeLease): boolean => recalled === undefined && tops.includes(top);
-  const accepted = leases.filter(isMeant).length;
+  const isTarget = ({ top, recalled }: TreeLease): boolean => recalled === undefined && roots.includes(top);
+  const accepted = leases.filter(isTarget).length;
   if (accepted > 0)
-    keepLeases(
+    saveLeases(
       context.draft,
-      leases.map((lease) => (isMeant(lease) ? { ...lease, recalled: context.age } : lease)),
+      leases.map((lease) => (isTarget(lease) ? { ...lease, recalled: context.age } : lease)),
     );
-  return { kind: 'counted', accepted, skipped: Math.max(0, tops.length - accepted) };
+  return { kind: 'counted', accepted, skipped: Math.max(0, roots.length - accepted) };
 }
 
 /**
  * Removes expired leases, to admit other clients or after a long silence of the holder. Leases that were renewed in the
  * meantime are kept.
  */
-export function expireLeases({ draft, age }: Context, tops: readonly Ino[]): CommandResult {
-  const over = leasesOf(draft).filter((lease) => tops.includes(lease.top) && endOf(lease) <= age);
-  endLeases(draft, over);
-  return { kind: 'counted', accepted: over.length, skipped: Math.max(0, tops.length - over.length) };
+export function expireLeases({ draft, age }: Context, roots: readonly Ino[]): CommandResult {
+  const expired = leasesOf(draft).filter((lease) => roots.includes(lease.top) && leaseExpiryOf(lease) <= age);
+  revokeLeases(draft, expired);
+  return { kind: 'counted', accepted: expired.length, skipped: Math.max(0, roots.length - expired.length) };
 }
 
 /**
  * Removes leases. A lease with journal records is sealed instead, and its holder's leases above and below it are
  * removed.
  */
-export function endLeases(draft: Draft, ending: readonly TreeLease[]): void {
-  if (ending.length === 0) return;
-  const tops = new Set(
-    ending
+export function revokeLeases(draft: Draft, revoked: readonly TreeLease[]): void {
+  if (revoked.length === 0) return;
+  const roots = new Set(
+    revoked
       .flatMap((lease) => (hasRecords(draft, lease) ? nestedWith(draft, lease.top) : [lease]))
       .map(({ top }) => top),
   );
-  const left = leasesOf(draft).flatMap((lease) => {
-    if (!tops.has(lease.top)) return [lease];
+  const remaining = leasesOf(draft).flatMap((lease) => {
+    if (!roots.has(lease.top)) return [lease];
     if (hasRecords(draft, lease)) return [sealed(lease)];
     removeJournal(draft, lease.top);
     return [];
   });
-  keepLeases(draft, left);
+  saveLeases(draft, remaining);
 }
 
 /** The leases at, above and below a directory. */
-export function nestedWith(draft: Draft, top: Ino): readonly TreeLease[] {
+export function nestedWith(draft: Draft, root: Ino): readonly TreeLease[] {
   const leases = leasesOf(draft);
-  const near = new Set([...above(draft, top), ...treesBelow(draft, top, new Set(leases.map((lease) => lease.top)))]);
-  return leases.filter((lease) => near.has(lease.top));
+  const nested = new Set([
+    ...selfAndAncestors(draft, root),
+    ...treesBelow(draft, root, new Set(leases.map((lease) => lease.top))),
+  ]);
+  return leases.filter((lease) => nested.has(lease.top));
 }
 
 export function leasesOf(draft: Draft): readonly TreeLease[] {
   return draft.get(treeLeasesFact, 'only') ?? [];
 }
 
-export function keepLeases(draft: Draft, leases: readonly TreeLease[]): void {
+export function saveLeases(draft: Draft, leases: readonly TreeLease[]): void {
   if (leases.length === 0) draft.remove(treeLeasesFact, 'only');
   else draft.put(treeLeasesFact, 'only', leases);
 }
@@ -180,31 +183,31 @@ export function mustHolder({ holder }: BatchCommand): string {
 }
 
 /** The leases that remain alongside a new one. Expired leases are evicted, unless they have journal records. */
-function makeRoom(
+function evictForLease(
   { draft, age }: Context,
   { top, holder, path }: Pick<TreeLease, 'top' | 'holder'> & { readonly path: string },
 ): readonly TreeLease[] {
   const leases = leasesOf(draft);
-  const near = new Set(nestedWith(draft, top).map((lease) => lease.top));
-  const isNear = (lease: TreeLease): boolean => near.has(lease.top);
+  const nested = new Set(nestedWith(draft, top).map((lease) => lease.top));
+  const isNested = (lease: TreeLease): boolean => nested.has(lease.top);
   // A client with a recalled lease gets no new one there until it has released the old one. Otherwise waiting clients
   // could starve.
-  const isKept = (lease: TreeLease): boolean =>
-    endOf(lease) > age && (lease.holder !== holder || lease.recalled !== undefined) && isNear(lease);
-  const isInTheWay = (lease: TreeLease): boolean => (lease.holder === holder ? lease.top === top : isNear(lease));
-  const other = leases.find((lease) => isKept(lease) || (isInTheWay(lease) && hasRecords(draft, lease)));
+  const isBlocking = (lease: TreeLease): boolean =>
+    leaseExpiryOf(lease) > age && (lease.holder !== holder || lease.recalled !== undefined) && isNested(lease);
+  const conflicts = (lease: TreeLease): boolean => (lease.holder === holder ? lease.top === top : isNested(lease));
+  const other = leases.find((lease) => isBlocking(lease) || (conflicts(lease) && hasRecords(draft, lease)));
   if (other !== undefined) throw refusal('locked', { path, user: other.user, index: other.granted });
-  const left = leases.filter((lease) => !isInTheWay(lease));
-  if (left.length < limits.treeLeasesMax) return left;
-  const freeAt = (lease: TreeLease): number => (hasRecords(draft, lease) ? Infinity : endOf(lease));
-  const first = left.reduce((least, lease) => (freeAt(lease) < freeAt(least) ? lease : least));
-  if (freeAt(first) > age) throw refusal('locked', { path, leases: left.length });
-  return left.filter((lease) => lease !== first);
+  const remaining = leases.filter((lease) => !conflicts(lease));
+  if (remaining.length < limits.treeLeasesMax) return remaining;
+  const freeAt = (lease: TreeLease): number => (hasRecords(draft, lease) ? Infinity : leaseExpiryOf(lease));
+  const first = remaining.reduce((least, lease) => (freeAt(lease) < freeAt(least) ? lease : least));
+  if (freeAt(first) > age) throw refusal('locked', { path, leases: remaining.length });
+  return remaining.filter((lease) => lease !== first);
 }
 
 /** A lease makes others wait, so a user cannot lease a shared directory such as `/tmp` or `/s3`. */
-function isSharedWithOthers({ draft, level, actor }: Context, top: Ino): boolean {
-  const inode = level < 5 || actor === undefined ? undefined : draft.get(inodeTable, top);
+function isSharedWithOthers({ draft, level, actor }: Context, root: Ino): boolean {
+  const inode = level < 5 || actor === undefined ? undefined : draft.get(inodeTable, root);
   return inode !== undefined && actor !== undefined && (inode.mode & stickyBit) !== 0 && !owns(actor, inode);
 }
 
@@ -212,11 +215,11 @@ function hasRecords(draft: Draft, { top }: TreeLease): boolean {
   return streamsOf(draft, top).length > 0;
 }
 
-function hasNumbers(draft: Draft): boolean {
+function canReserveInos(draft: Draft): boolean {
   return mustExist(draft.get(allocatorsFact, 'only'), 'a founded state has allocators').ino <= limits.leasedInoMax;
 }
 
-function reserveNumbers(draft: Draft): NumberRange {
+function reserveInos(draft: Draft): InoRange {
   const next = allocate(draft, 'ino', leasedInos) as Ino;
   return { next, end: (next + leasedInos) as Ino };
 }

@@ -10,7 +10,7 @@ import { inodeTable, standingTable } from '../records/records-names.ts';
 import { type Found, inoOf, resolve } from '../namespace/resolve.ts';
 import type { Rows } from '../records/tables.ts';
 
-export interface Look {
+export interface PathLookup {
   readonly path: string;
   readonly follow: Follow;
   /** `tree` includes everything below the node. */
@@ -18,50 +18,50 @@ export interface Look {
 }
 
 /** `everywhere`: any tree may be affected. `inos` are inode numbers. */
-export type Reach = 'everywhere' | { readonly looks: readonly Look[] } | { readonly inos: readonly Ino[] };
+export type Footprint = 'everywhere' | { readonly looks: readonly PathLookup[] } | { readonly inos: readonly Ino[] };
 
-type Tops = ReadonlySet<Ino>;
+type LeaseRoots = ReadonlySet<Ino>;
 
-export function treesReached(rows: Rows, reach: Reach, tops: Tops): Tops {
-  if (reach === 'everywhere') return tops;
-  if ('inos' in reach) return new Set(reach.inos.flatMap((ino) => treesAround(rows, ino, tops)));
-  return new Set(reach.looks.flatMap((look) => treesOnTheWay(rows, look, tops)));
+export function treesReached(rows: Rows, footprint: Footprint, roots: LeaseRoots): LeaseRoots {
+  if (footprint === 'everywhere') return roots;
+  if ('inos' in footprint) return new Set(footprint.inos.flatMap((ino) => treesContaining(rows, ino, roots)));
+  return new Set(footprint.looks.flatMap((lookup) => treesOnPath(rows, lookup, roots)));
 }
 
 /** An operation that neither refers to a node by path nor changes one reaches no tree. */
-export function treesChanged(rows: Rows, operation: SingleOperation, tops: Tops): Tops {
-  const reached = treesReached(rows, reachOf(rows, operation), tops);
+export function treesChanged(rows: Rows, operation: SingleOperation, roots: LeaseRoots): LeaseRoots {
+  const reached = treesReached(rows, footprintOf(rows, operation), roots);
   // A restored tree may contain directories that were leased when it was removed.
-  return operation.kind === 'attach' ? new Set([...reached, ...treesBelow(rows, operation.ino, tops)]) : reached;
+  return operation.kind === 'attach' ? new Set([...reached, ...treesBelow(rows, operation.ino, roots)]) : reached;
 }
 
-export function reachOf(rows: Rows, operation: SingleOperation): Reach {
+export function footprintOf(rows: Rows, operation: SingleOperation): Footprint {
   switch (operation.kind) {
     case 'make-directory':
-      return at(operation, operation.parents === 'make' ? 'final-symlink' : 'never');
+      return singlePath(operation, operation.parents === 'make' ? 'final-symlink' : 'never');
     case 'publish':
-      return at(operation, 'final-symlink');
+      return singlePath(operation, 'final-symlink');
     case 'symlink':
-      return at(operation, 'never');
+      return singlePath(operation, 'never');
     case 'remove':
-      return at(operation, 'never', operation.what === 'tree' ? 'tree' : 'itself');
+      return singlePath(operation, 'never', operation.what === 'tree' ? 'tree' : 'itself');
     case 'attach':
-      return at(operation, 'never', 'tree');
+      return singlePath(operation, 'never', 'tree');
     case 'set-attributes':
     case 'set-extended':
-      return at(operation, operation.follow);
+      return singlePath(operation, operation.follow);
     case 'set-policy':
     case 'set-quota':
     case 'set-retention':
-      return at(operation, 'final-symlink', 'tree');
+      return singlePath(operation, 'final-symlink', 'tree');
     case 'rename':
-      return fromTo(operation, 'never', 'tree');
+      return pathPair(operation, 'never', 'tree');
     case 'link':
-      return fromTo(operation, 'never', 'itself');
+      return pathPair(operation, 'never', 'itself');
     case 'copy': {
       const source = lookUp(rows, { path: operation.from, follow: operation.follow ?? 'never' });
       const isLink = source?.kind === 'entry' && source.dirent.kind === 'symlink';
-      return fromTo(operation, isLink ? 'never' : 'final-symlink', 'itself');
+      return pathPair(operation, isLink ? 'never' : 'final-symlink', 'itself');
     }
     case 'take-back':
     case 'make-snapshot':
@@ -71,52 +71,53 @@ export function reachOf(rows: Rows, operation: SingleOperation): Reach {
   }
 }
 
-interface Following {
+interface FollowOption {
   readonly follow?: Follow;
 }
 
-function at(
-  { path, follow }: Following & { readonly path: string },
-  usual: Follow,
-  extent: Look['extent'] = 'itself',
-): Reach {
-  return { looks: [{ path, follow: follow ?? usual, extent }] };
+function singlePath(
+  { path, follow }: FollowOption & { readonly path: string },
+  defaultFollow: Follow,
+  extent: PathLookup['extent'] = 'itself',
+): Footprint {
+  return { looks: [{ path, follow: follow ?? defaultFollow, extent }] };
 }
 
-/** `usual` applies to the second path. By default the first path is not followed. */
-function fromTo(
-  { from, to, follow }: Following & { readonly from: string; readonly to: string },
-  usual: Follow,
-  extent: Look['extent'],
-): Reach {
+/** `defaultFollow` applies to the second path. By default the first path is not followed. */
+function pathPair(
+  { from, to, follow }: FollowOption & { readonly from: string; readonly to: string },
+  defaultFollow: Follow,
+  extent: PathLookup['extent'],
+): Footprint {
   return {
     looks: [
       { path: from, follow: follow ?? 'never', extent },
-      { path: to, follow: follow ?? usual, extent },
+      { path: to, follow: follow ?? defaultFollow, extent },
     ],
   };
 }
 
-function treesOnTheWay(rows: Rows, look: Look, tops: Tops): readonly Ino[] {
+function treesOnPath(rows: Rows, lookup: PathLookup, roots: LeaseRoots): readonly Ino[] {
   const reached: Ino[] = [];
-  const found = lookUp(rows, look, (ino) => {
-    if (tops.has(ino)) reached.push(ino);
+  const found = lookUp(rows, lookup, (ino) => {
+    if (roots.has(ino)) reached.push(ino);
   });
   if (found === undefined || found.kind === 'vacant') return reached;
   const ino = inoOf(found);
-  if (look.extent === 'tree') reached.push(...treesBelow(rows, ino, tops));
-  if (found.kind === 'entry' && rows.get(inodeTable, ino)?.links !== 1) reached.push(...treesAround(rows, ino, tops));
+  if (lookup.extent === 'tree') reached.push(...treesBelow(rows, ino, roots));
+  if (found.kind === 'entry' && rows.get(inodeTable, ino)?.links !== 1)
+    reached.push(...treesContaining(rows, ino, roots));
   return reached;
 }
 
 /** Resolves a path. Returns undefined if that fails, and leaves it to the operation or query to report why. */
 export function lookUp(
   rows: Rows,
-  { path, follow }: Pick<Look, 'path' | 'follow'>,
-  passing?: (ino: Ino) => void,
+  { path, follow }: Pick<PathLookup, 'path' | 'follow'>,
+  visit?: (ino: Ino) => void,
 ): Found | undefined {
   try {
-    return resolve(rows, path, follow, passing);
+    return resolve(rows, path, follow, visit);
   } catch (error) {
     if (error instanceof Refusal) return undefined;
     throw error;
@@ -127,37 +128,37 @@ export function lookUp(
  * The leased tops at or below the node. Their ancestor chains overlap, so each directory is visited only once, however
  * deep the tops are.
  */
-export function treesBelow(rows: Rows, ino: Ino, tops: Tops): readonly Ino[] {
+export function treesBelow(rows: Rows, ino: Ino, roots: LeaseRoots): readonly Ino[] {
   // Nothing is below a file.
   if (rows.get(standingTable, ino)?.tally === undefined) return [];
-  const known = new Map<Ino, boolean>([[ino, true]]);
-  return [...tops].filter((top) => {
-    const way: Ino[] = [];
+  const cache = new Map<Ino, boolean>([[ino, true]]);
+  return [...roots].filter((root) => {
+    const visited: Ino[] = [];
     let isBelow = false;
-    for (const place of above(rows, top)) {
-      const answer = known.get(place);
-      isBelow = answer ?? false;
-      if (answer !== undefined) break;
-      way.push(place);
+    for (const current of selfAndAncestors(rows, root)) {
+      const cached = cache.get(current);
+      isBelow = cached ?? false;
+      if (cached !== undefined) break;
+      visited.push(current);
     }
-    for (const place of way) known.set(place, isBelow);
+    for (const current of visited) cache.set(current, isBelow);
     return isBelow;
   });
 }
 
 /** The leased trees that contain any name of the node. */
-function treesAround(rows: Rows, ino: Ino, tops: Tops): readonly Ino[] {
+function treesContaining(rows: Rows, ino: Ino, roots: LeaseRoots): readonly Ino[] {
   if (rows.get(standingTable, ino) === undefined) return [];
-  const places = [ino, ...namesOf(rows, ino).map(({ parent }) => parent)];
-  return places.flatMap((place) => [...above(rows, place)].filter((each) => tops.has(each)));
+  const starts = [ino, ...namesOf(rows, ino).map(({ parent }) => parent)];
+  return starts.flatMap((current) => [...selfAndAncestors(rows, current)].filter((each) => roots.has(each)));
 }
 
 /** Yields the node and its ancestors, as far as they exist: a leased directory may have been removed or purged. */
-export function* above(rows: Rows, ino: Ino): Generator<Ino, void, undefined> {
-  for (let place: number = ino; place !== 0; ) {
-    const standing = rows.get(standingTable, place as Ino);
-    if (standing === undefined) return;
-    yield place as Ino;
-    place = standing.parent;
+export function* selfAndAncestors(rows: Rows, ino: Ino): Generator<Ino, void, undefined> {
+  for (let current: number = ino; current !== 0; ) {
+    const location = rows.get(standingTable, current as Ino);
+    if (location === undefined) return;
+    yield current as Ino;
+    current = location.parent;
   }
 }

@@ -11,7 +11,7 @@ import { checkName } from './path.ts';
 import { contentIndexTable, detachedTable, direntTable, historyTable, type Inode, inodeTable, isGivenUp, standingTable } from '../records/records-names.ts';
 import { attachNode, detachNode } from './remove.ts';
 import { resolve, rootIno } from './resolve.ts';
-import { spreadRetention, withoutShortRule } from '../retention/carry.ts';
+import { propagateRetention, withoutShortRule } from '../retention/carry.ts';
 import { checkDepth, standingOf, tallyOf, topOf, touchDirectory } from './tree.ts';
 import { asCopiedBy } from '../access/batch-user.ts';
 
@@ -20,7 +20,7 @@ export function copyNode(context: Context, { source, into, times }: Extract<Oper
   const version = mustVersion(context, source);
   const inode = withoutShortRule(context, { ...asCopiedBy(context.actor, version), ...originOf(context, source.ino, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs });
   const ino = into === undefined ? createTop(context, inode) : createBelow(context, inode, into);
-  if (inode.kind === 'directory' && inode.retention !== undefined) spreadRetention(context, ino);
+  if (inode.kind === 'directory' && inode.retention !== undefined) propagateRetention(context, ino);
   // Nobody can see it yet, so there is no change to tell, to prune or to take back: `attach` is that.
   context.touched = new Map();
   return { ok: true, index: context.index, ino, version: context.index };

@@ -10,8 +10,8 @@ import { mustInode, putInode } from '../history/history.ts';
 import { utf8 } from '../records/key.ts';
 import { isWellFormed } from '../../../../base/utf8.ts';
 import { inoOf, mustResolve } from './resolve.ts';
-import { afterLabel } from '../s3/labels.ts';
-import { checkLabels } from '../s3/object-lock.ts';
+import { afterSetAttribute } from '../s3/labels.ts';
+import { checkAttributeChange } from '../s3/object-lock.ts';
 
 type Attributes = readonly ExtendedAttribute[];
 
@@ -23,9 +23,9 @@ export function setExtended(context: Context, operation: Extract<Operation, { ki
   const { extended = [], ...rest } = inode;
   if (value === undefined && !extended.some((each) => each.name === name)) throw refusal('no-attribute', { path, name });
   const next = changed(context, extended, { path, changes: [operation] });
-  checkLabels(context, ino, { before: inode, after: { extended: next } });
+  checkAttributeChange(context, ino, { before: inode, after: { extended: next } });
   putInode(context, ino, { ...rest, ...(next.length === 0 ? {} : { extended: next }), ctimeMs: context.wallMs }, 'shared');
-  afterLabel(context, ino, name);
+  afterSetAttribute(context, ino, name);
   return { ok: true, index: context.index, ino, version: context.index };
 }
 

@@ -11,9 +11,9 @@ import { type InodeDraft, insertInode, mustInode, putDirent } from '../history/h
 import { checkName, checkTarget } from './path.ts';
 import { standingTable } from '../records/records-names.ts';
 import { resolve, resolveThrough, type Vacant } from './resolve.ts';
-import { afterLabel } from '../s3/labels.ts';
+import { afterSetAttribute } from '../s3/labels.ts';
 import { checkDepth, growTree } from './tree.ts';
-import { asMadeBy } from '../access/batch-user.ts';
+import { asCreatedBy } from '../access/batch-user.ts';
 
 /** Permission bits of directories made on the way (`mkdir -p`). */
 const parentMode = 0o755;
@@ -28,7 +28,7 @@ export function makeDirectory(context: Context, operation: Extract<Operation, { 
     const at = makeParents(context, found, operation.path);
     const inode = operation.implied ? { ...directory(context, mode), extended: [toAttribute(s3Attributes.implied, '')] } : directory(context, mode);
     const ino = createNode(context, at, { path: operation.path, inode, content: 'fresh', inherit: operation.inherit });
-    if (operation.implied) afterLabel(context, ino, s3Attributes.implied);
+    if (operation.implied) afterSetAttribute(context, ino, s3Attributes.implied);
     return made(context, ino);
   }
   const ino = found.kind === 'root' ? undefined : found.dirent;
@@ -93,7 +93,7 @@ function placeNode(context: Context, { parent, name }: NodePlace, node: NewNode 
   const { path, content, children, inodes } = node;
   checkName(name, path);
   const { draft } = context;
-  const own = asMadeBy(context.actor, node.inode, node.group === 'own' ? 'named' : 'own');
+  const own = asCreatedBy(context.actor, node.inode, node.group === 'own' ? 'named' : 'own');
   const grouped = node.group === 'own' ? own : withGroupOf(context, parent, own);
   const inode = node.inherit === undefined ? grouped : withInheritedMode(context, parent, grouped);
   const ino = takeIno(context);

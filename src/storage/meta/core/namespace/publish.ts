@@ -15,7 +15,7 @@ import type { FileInode, Inode } from '../records/records-names.ts';
 import { detachNode } from './remove.ts';
 import { type Found, mustResolve, resolve, resolveThrough } from './resolve.ts';
 import { asCopiedBy, isTakenOver, modeAfterWrite } from '../access/batch-user.ts';
-import { checkReplacing } from '../s3/object-lock.ts';
+import { checkOverwrite } from '../s3/object-lock.ts';
 
 const newFile = { mode: 0o644, uid: 0, gid: 0 } as const;
 
@@ -99,7 +99,7 @@ function fileInode(
 
 /** The new version takes the place of the old one, also in the sums of the directories above. */
 export function replaceContent(context: Context, old: OldFile, inode: InodeDraft & { readonly kind: 'file' }, content: 'fresh' | 'shared'): Ino {
-  checkReplacing(context, old.ino, old.inode);
+  checkOverwrite(context, old.ino, old.inode);
   context.running?.previous.set(old.ino, old.inode);
   putInode(context, old.ino, { ...inode, links: old.inode.links }, content);
   const grown = inode.bytes - old.inode.bytes;

@@ -10,7 +10,7 @@ import { contentIndexTable, detachedTable, type DirentName, namesTable, standing
 import { isLive, otherNames, saveNames } from './names.ts';
 import { type FoundEntry, mustResolve } from './resolve.ts';
 import { growTree, standingOf } from './tree.ts';
-import { checkLeaving } from '../s3/object-lock.ts';
+import { checkUnlink } from '../s3/object-lock.ts';
 
 export function remove(context: Context, operation: Extract<Operation, { kind: 'remove' }>): Outcome {
   const { path, what, follow = 'never' } = operation;
@@ -40,7 +40,7 @@ export function childrenOf(context: Context, found: FoundEntry): number {
 export function detachNode(context: Context, found: FoundEntry): number {
   const { draft } = context;
   const { ino } = found.dirent;
-  checkLeaving(context, ino, found);
+  checkUnlink(context, ino, found);
   const inode = mustInode(context, ino);
   context.running?.departures.push({ ino, inode, from: found });
   const standing = standingOf(draft, ino);

@@ -10,7 +10,7 @@ import { type DirentName, standingTable } from '../records/records-names.ts';
 import { childrenOf, detachNode } from './remove.ts';
 import { type FoundEntry, mustResolve, resolve, type Vacant } from './resolve.ts';
 import { checkDepth, growTree, isWithin, standingOf } from './tree.ts';
-import { checkLeaving } from '../s3/object-lock.ts';
+import { checkUnlink } from '../s3/object-lock.ts';
 
 export function rename(context: Context, operation: Extract<Operation, { kind: 'rename' }>): Outcome {
   const { from, to, follow = 'never' } = operation;
@@ -28,7 +28,7 @@ export function rename(context: Context, operation: Extract<Operation, { kind: '
   if (target.kind === 'entry') checkReplaceable(context, { source, target, to });
   checkName(target.name, to);
   checkDepth(draft, target.parent, { levels: 1, path: to });
-  checkLeaving(context, source.dirent.ino, source, target);
+  checkUnlink(context, source.dirent.ino, source, target);
   if (target.kind === 'entry') detachNode(context, target);
   move(context, source, target);
   return { ok: true, index: context.index, ino: source.dirent.ino };
@@ -41,8 +41,8 @@ function exchange(context: Context, source: FoundEntry, other: { readonly target
   if (target.kind === 'vacant') throw refusal('not-found', { path: to });
   const contains = (top: FoundEntry, inner: FoundEntry): boolean => top.dirent.kind === 'directory' && isWithin(draft, inner.parent, top.dirent.ino);
   if (contains(source, target) || contains(target, source)) throw refusal('into-itself', { path: from, to });
-  checkLeaving(context, source.dirent.ino, source, target);
-  checkLeaving(context, target.dirent.ino, target, source);
+  checkUnlink(context, source.dirent.ino, source, target);
+  checkUnlink(context, target.dirent.ino, target, source);
   const leaving = [takeFrom(context, source), takeFrom(context, target)] as const;
   putAt(context, target, leaving[0]);
   putAt(context, source, leaving[1]);

@@ -5,7 +5,7 @@ import { assert, mustExist, unreachable } from '../../../../base/assert.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { Follow } from '../../../../model/operation.ts';
-import { mayFollow, type Owned } from '../../../../model/permission.ts';
+import { mayFollow, type OwnedNode } from '../../../../model/permission.ts';
 import { refusal } from '../context.ts';
 import { parsePath } from './path.ts';
 import { direntTable, type Dirent, inodeTable, standingTable, type SymlinkInode } from '../records/records-names.ts';
@@ -78,7 +78,7 @@ export function resolve(rows: Rows, path: string, follow: Follow, passing?: (ino
 }
 
 /** Throws `permission-denied` for another user's symbolic link in a sticky directory that everyone may write. */
-export function mustFollow({ follower }: Rows, step: { readonly directory: Owned; readonly link: Owned; readonly path: string }): void {
+export function mustFollow({ follower }: Rows, step: { readonly directory: OwnedNode; readonly link: OwnedNode; readonly path: string }): void {
   if (follower === undefined || mayFollow(follower, step)) return;
   throw refusal('permission-denied', { path: step.path, hint: "The path contains another user's symbolic link in a world-writable sticky directory. Such links are not followed." });
 }

@@ -11,14 +11,14 @@ import { bumpVersion, eachPartition } from './layout.ts';
 import { seederNameTable, seederTable } from '../records/records-cluster.ts';
 import { allocatorsFact } from '../records/records-facts.ts';
 import { mayHoldLostChunks } from '../restored.ts';
-import { endKeyOfSeeder, noteAddress } from '../access/nodes.ts';
+import { revokeSeederKey, recordSeederAddress } from '../access/nodes.ts';
 
 type RegisterSeeder = Extract<Command, { kind: 'register-seeder' }>;
 
 /** First arrival gets a number; a known one updates its address and counts as up. A known name with an empty disk is refused. */
 export function registerSeeder(context: Context, command: RegisterSeeder): CommandResult {
   if (!isAcceptable(command)) throw refusal('bad-request', { reason: 'invalid seeder registration', name: command.name });
-  noteAddress(context, command);
+  recordSeederAddress(context, command);
   const known = context.draft.get(seederNameTable, command.name);
   const old = known === undefined ? undefined : context.draft.get(seederTable, known);
   if (old === undefined) return allocateSeeder(context, command);
@@ -48,7 +48,7 @@ export function removeSeeder(context: Context, { seeder, data }: Extract<Command
     });
   }
   store(context, { ...old, state: 'removed' });
-  endKeyOfSeeder(context, old);
+  revokeSeederKey(context, old);
   return { kind: 'seeder', seeder };
 }
 

@@ -7,7 +7,7 @@ import { readHexField, readSigned, readVariant, writeHex, writeSigned } from './
 import { factTable } from './records-facts.ts';
 
 /** Inode numbers from `next` up to but excluding `end`, reserved for the holder. */
-export interface NumberRange {
+export interface InoRange {
   readonly next: Ino;
   readonly end: Ino;
 }
@@ -28,7 +28,7 @@ export interface TreeLease {
   /** When another client began to wait for the lease. */
   readonly recalled?: ClusterAge;
   /** In ascending order. Exhausted ranges are removed. */
-  readonly numbers: readonly NumberRange[];
+  readonly numbers: readonly InoRange[];
 }
 
 /** Absent if there are no leases. */
@@ -61,7 +61,7 @@ export const treeLeasesFact = factTable<readonly TreeLease[]>(
 );
 
 /** The cluster age at which the lease may be revoked for other clients, unless its holder renews it. */
-export function endOf({ renewed, recalled }: Pick<TreeLease, 'renewed' | 'recalled'>): number {
+export function leaseExpiryOf({ renewed, recalled }: Pick<TreeLease, 'renewed' | 'recalled'>): number {
   return Math.min(renewed + limits.treeLeaseMs, (recalled ?? Infinity) + limits.treeRecallMs);
 }
 

@@ -3,7 +3,7 @@
 // moves a node is handled here, when its change is recorded.
 
 import type { Ino } from '../../../../base/ids.ts';
-import { isAlmighty } from '../../../../model/permission.ts';
+import { isUnrestrictedRoot } from '../../../../model/permission.ts';
 import type { Context } from '../context.ts';
 import type { InodeDraft } from '../history/history.ts';
 import type { Since } from '../records/record-parts.ts';
@@ -11,7 +11,7 @@ import { changeTable } from '../records/records-change.ts';
 import { inodeTable, namesTable } from '../records/records-names.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import { above, directoryOf, hasRules, lastNameOf, ruledBy, waysTo } from './retention.ts';
-import { type Hold, holdsTable, inForce, type Kept, longer } from './holds.ts';
+import { type RetentionHold, holdsTable, activeHold, type EffectiveRetention, longerRetention } from './holds.ts';
 
 /** Call after an operation's change has been recorded. */
 export function carryRetention(context: Context): void {
@@ -21,21 +21,21 @@ export function carryRetention(context: Context): void {
     // Most entries are removals, or renames within a directory.
     const hasOneName = draft.get(inodeTable, ino)?.links === 1 || draft.get(namesTable, ino) === undefined;
     if (hasOneName && from === directoryOf(draft, ino)) continue;
-    const old = wayFrom(context, ino, from);
+    const old = formerAncestors(context, ino, from);
     if (old !== undefined) carry(context, ino, old);
-    spreadRetention(context, ino);
+    propagateRetention(context, ino);
   }
 }
 
 /** Propagates a node's retention to its ancestors, because apply cannot look inside a tree that is being removed. */
-export function spreadRetention(context: Context, ino: Ino): void {
+export function propagateRetention(context: Context, ino: Ino): void {
   const { draft, settings, age } = context;
   if (context.level < 5) return;
   const { carried, inside } = draft.get(holdsTable, ino) ?? {};
-  const hold = merged([ruleOf(context, ino), inForce(carried, settings, age), inForce(inside, settings, age)]);
+  const hold = merged([ruleOf(context, ino), activeHold(carried, settings, age), activeHold(inside, settings, age)]);
   if (hold === undefined) return;
   for (const directory of above(draft, ino))
-    if (directory !== ino && directory !== rootIno) raise(context, directory, 'inside', hold);
+    if (directory !== ino && directory !== rootIno) extendHold(context, directory, 'inside', hold);
 }
 
 /** Called when root sets the directory's retention explicitly. */
@@ -51,18 +51,18 @@ export function dropCarried({ draft }: Context, ino: Ino): void {
  */
 export function withoutShortRule({ actor, level, settings }: Context, node: InodeDraft): InodeDraft {
   if (level < 5 || node.kind !== 'directory' || node.retention === undefined) return node;
-  if (actor === undefined || isAlmighty(actor)) return node;
+  if (actor === undefined || isUnrestrictedRoot(actor)) return node;
   const { retention, ...rest } = node;
   const { ageMs = -1, versions = -1 } = retention;
-  const left = {
+  const remaining = {
     ...(ageMs < settings.historyAgeMs ? {} : { ageMs }),
     ...(versions < settings.historyVersions ? {} : { versions }),
   };
-  return Object.keys(left).length === 0 ? rest : { ...rest, retention: left };
+  return Object.keys(remaining).length === 0 ? rest : { ...rest, retention: remaining };
 }
 
 /** The node's former ancestors, nearest first. Undefined for a tree that was built detached, which has no history. */
-function wayFrom({ draft }: Context, ino: Ino, from: Ino | Since): readonly Ino[] | undefined {
+function formerAncestors({ draft }: Context, ino: Ino, from: Ino | Since): readonly Ino[] | undefined {
   if (typeof from === 'number') return [...above(draft, from)];
   if (draft.get(changeTable, from) === undefined) return undefined;
   const name = lastNameOf(draft, { since: from, ino });
@@ -73,43 +73,48 @@ function carry(context: Context, ino: Ino, old: readonly Ino[]): void {
   const { draft, settings, age } = context;
   const before = ruledBy(draft, settings, [ino, ...old]);
   const after = waysTo(draft, { kind: 'inode', ino })
-    .map((way) => ruledBy(draft, settings, way))
-    .reduce(longer);
-  const owed = [
+    .map((ancestors) => ruledBy(draft, settings, ancestors))
+    .reduce(longerRetention);
+  const required = [
     { ...before, until: age + before.ageMs },
     ...old.map((directory) => draft.get(holdsTable, directory)?.carried),
-  ].map((each) => inForce(each, settings, age));
-  const hold = merged(owed.filter((each) => each !== undefined && !covers(after, each)));
-  if (hold !== undefined) raise(context, ino, 'carried', hold);
+  ].map((each) => activeHold(each, settings, age));
+  const hold = merged(required.filter((each) => each !== undefined && !covers(after, each)));
+  if (hold !== undefined) extendHold(context, ino, 'carried', hold);
 }
 
 /** A rule also protects against thinning and full disks, unless its purpose is to retain less. */
-function covers(kept: Kept, owed: Kept): boolean {
-  const losesRule = owed.source === 'rule' && kept.source === 'cluster' && owed.ageMs >= kept.ageMs;
-  return kept.ageMs >= owed.ageMs && kept.versions >= owed.versions && !losesRule;
+function covers(actual: EffectiveRetention, required: EffectiveRetention): boolean {
+  const losesRule = required.source === 'rule' && actual.source === 'cluster' && required.ageMs >= actual.ageMs;
+  return actual.ageMs >= required.ageMs && actual.versions >= required.versions && !losesRule;
 }
 
 /** The directory's own rule, if it retains history longer than its parent does. */
-function ruleOf({ draft, settings }: Context, ino: Ino): Hold | undefined {
+function ruleOf({ draft, settings }: Context, ino: Ino): RetentionHold | undefined {
   const inode = draft.get(inodeTable, ino);
   if (inode?.kind !== 'directory' || inode.retention?.ageMs === undefined) return undefined;
-  const way = [...above(draft, ino)];
-  const own = ruledBy(draft, settings, way);
-  return own.ageMs > ruledBy(draft, settings, way.slice(1)).ageMs
+  const ancestors = [...above(draft, ino)];
+  const own = ruledBy(draft, settings, ancestors);
+  return own.ageMs > ruledBy(draft, settings, ancestors.slice(1)).ageMs
     ? { ...own, until: Number.MAX_SAFE_INTEGER }
     : undefined;
 }
 
-function raise({ draft, settings, age }: Context, ino: Ino, part: 'carried' | 'inside', hold: Hold): void {
+function extendHold(
+  { draft, settings, age }: Context,
+  ino: Ino,
+  part: 'carried' | 'inside',
+  hold: RetentionHold,
+): void {
   const holds = draft.get(holdsTable, ino) ?? {};
-  draft.put(holdsTable, ino, { ...holds, [part]: merged([inForce(holds[part], settings, age), hold]) });
+  draft.put(holdsTable, ino, { ...holds, [part]: merged([activeHold(holds[part], settings, age), hold]) });
 }
 
-function merged(holds: readonly (Hold | undefined)[]): Hold | undefined {
-  let all: Hold | undefined;
+function merged(holds: readonly (RetentionHold | undefined)[]): RetentionHold | undefined {
+  let all: RetentionHold | undefined;
   for (const hold of holds) {
     if (hold === undefined) continue;
-    all = all === undefined ? hold : { ...longer(all, hold), until: Math.max(all.until, hold.until) };
+    all = all === undefined ? hold : { ...longerRetention(all, hold), until: Math.max(all.until, hold.until) };
   }
   return all;
 }

@@ -24,8 +24,8 @@ export function displacedBy(rows: Rows, change: Since, { records }: ChangeRow): 
       const inode = stored === undefined ? undefined : inodeTable.decode(stored);
       if (inode?.kind !== 'file' || isGivenUp(inode)) return [];
       // A change of mode, times or attributes leaves the bytes in use.
-      const present = rows.get(inodeTable, of.ino);
-      const isShared = present?.kind === 'file' && present.contentId === inode.contentId;
+      const current = rows.get(inodeTable, of.ino);
+      const isShared = current?.kind === 'file' && current.contentId === inode.contentId;
       return [{ kind: 'version', ino: of.ino, inode, bytes: isShared ? 0 : inode.bytes, nodes: 1 }];
     }
     const ino = leftAt(rows, of, change)?.ino;

@@ -9,7 +9,7 @@ import { u64 } from '../records/key.ts';
 import type { Settings } from '../settings.ts';
 import { tableNumbers } from '../records/tables.ts';
 
-export interface Kept {
+export interface EffectiveRetention {
   readonly ageMs: number;
   readonly versions: number;
   /** `rule`: set by a directory's rule, so the history is neither thinned nor discarded to free space. */
@@ -17,36 +17,40 @@ export interface Kept {
 }
 
 /** A minimum retention, regardless of the directories' rules. */
-export interface Hold extends Kept {
+export interface RetentionHold extends EffectiveRetention {
   /** The cluster age at which it expires. */
   readonly until: number;
 }
 
-export interface Holds {
+export interface RetentionHolds {
   /** From directories that the node has left. Applies to the node and to everything below it. */
-  readonly carried?: Hold;
+  readonly carried?: RetentionHold;
   /**
    * The longest retention that ever applied below the directory. It applies to the directory's removal, which removes
    * everything below it too.
    */
-  readonly inside?: Hold;
+  readonly inside?: RetentionHold;
 }
 
 const holdShape = maybe(
-  struct<Hold>({ ageMs: count(), versions: count(), source: oneOf(['cluster', 'rule']), until: count() }),
+  struct<RetentionHold>({ ageMs: count(), versions: count(), source: oneOf(['cluster', 'rule']), until: count() }),
 );
 
-export const holdsTable = table<Ino, Holds>(
+export const holdsTable = table<Ino, RetentionHolds>(
   tableNumbers.holds,
   u64,
-  struct<Holds>({ carried: holdShape, inside: holdShape }),
+  struct<RetentionHolds>({ carried: holdShape, inside: holdShape }),
 );
 
 /**
  * The retention that a hold requires at this age, if any. A hold that came from the cluster's settings shrinks when
  * root lowers them.
  */
-export function inForce(hold: Hold | undefined, settings: Settings, age: number): Hold | undefined {
+export function activeHold(
+  hold: RetentionHold | undefined,
+  settings: Settings,
+  age: number,
+): RetentionHold | undefined {
   if (hold === undefined || hold.until <= age) return undefined;
   if (hold.source === 'rule') return hold;
   return {
@@ -56,7 +60,7 @@ export function inForce(hold: Hold | undefined, settings: Settings, age: number)
   };
 }
 
-export function longer(left: Kept, right: Kept): Kept {
+export function longerRetention(left: EffectiveRetention, right: EffectiveRetention): EffectiveRetention {
   return {
     ageMs: Math.max(left.ageMs, right.ageMs),
     versions: Math.max(left.versions, right.versions),

@@ -8,12 +8,12 @@ import { changeTable } from '../records/records-change.ts';
 import type { Settings } from '../settings.ts';
 import type { Rows } from '../records/tables.ts';
 
-interface Life {
+interface VersionLifetime {
   readonly since: Since;
   readonly until: Since;
 }
 
-interface Now {
+interface ThinningContext {
   readonly settings: Settings;
   readonly age: number;
 }
@@ -21,23 +21,27 @@ interface Now {
 /**
  * The thinning step for a version that this change replaced or removed. Undefined while all versions are still kept.
  */
-export function stepFor(rows: Rows, ended: Since, { settings, age }: Now): ThinningStep | undefined {
+export function stepFor(rows: Rows, ended: Since, { settings, age }: ThinningContext): ThinningStep | undefined {
   const endedAge = ageOf(rows, ended);
   if (endedAge === undefined) return undefined;
   return parseThinning(settings.historyThinning)?.findLast(({ afterMs }) => endedAge + afterMs <= age);
 }
 
 /** False for a version that predates the oldest retained change, because it has existed for a long time. */
-export function isBetweenMarks(rows: Rows, { since, until }: Life, { everyMs }: ThinningStep): boolean {
+export function isBetweenMarks(rows: Rows, { since, until }: VersionLifetime, { everyMs }: ThinningStep): boolean {
   const [began, ended] = [ageOf(rows, since), ageOf(rows, until)];
   return began !== undefined && ended !== undefined && Math.floor(began / everyMs) === Math.floor(ended / everyMs);
 }
 
 /** Uses the default marks if thinning is off. */
-export function existedAtMark(rows: Rows, life: Life, { settings, age }: Now): boolean {
+export function existedAtMark(rows: Rows, lifetime: VersionLifetime, { settings, age }: ThinningContext): boolean {
   const [first] = parseThinning(settings.historyThinning) ?? [];
-  if (first !== undefined) return !isBetweenMarks(rows, life, stepFor(rows, life.until, { settings, age }) ?? first);
-  return existedAtMark(rows, life, { settings: { ...settings, historyThinning: limits.historyThinningDefault }, age });
+  if (first !== undefined)
+    return !isBetweenMarks(rows, lifetime, stepFor(rows, lifetime.until, { settings, age }) ?? first);
+  return existedAtMark(rows, lifetime, {
+    settings: { ...settings, historyThinning: limits.historyThinningDefault },
+    age,
+  });
 }
 
 export function ageOf(rows: Rows, change: Since): number | undefined {

@@ -4,13 +4,13 @@
 import type { ClusterAge, Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { Retention } from '../../../../model/retention.ts';
-import { peopleFact } from '../access/records.ts';
+import { accountsFact } from '../access/records.ts';
 import { readU64 } from '../records/key.ts';
 import { sinceIn, type Since } from '../records/record-parts.ts';
 import { type ChangeRow, changeTable } from '../records/records-change.ts';
 import { collectionFact, countsFact, foundedFact, noCollection } from '../records/records-facts.ts';
 import { type Dirent, type DirentName, direntTable, type FileInode, historyTable, type Inode, inodeTable, isGivenUp, namesTable, type RecordName, standingTable } from '../records/records-names.ts';
-import { holdsTable, inForce, type Kept, longer } from './holds.ts';
+import { holdsTable, activeHold, type EffectiveRetention, longerRetention } from './holds.ts';
 import { existedAtMark } from './marks.ts';
 import type { Settings } from '../settings.ts';
 import { shownBy } from '../history/snapshots.ts';
@@ -34,7 +34,7 @@ export function isPrunedUnevenly(rows: Rows): boolean {
 
 /** Whether each user has a share of history that does not give way to new files. */
 export function sharesHistory(rows: Rows): boolean {
-  return isGuarded(rows) && (rows.get(peopleFact, 'only')?.users.length ?? 0) > 1;
+  return isGuarded(rows) && (rows.get(accountsFact, 'only')?.users.length ?? 0) > 1;
 }
 
 /** From format level 5 on, nothing that a user does shortens the past. */
@@ -43,18 +43,18 @@ export function isGuarded(rows: Rows): boolean {
 }
 
 /** What applies to the versions of a record: the rules of the directories above it, or more where a hold requires it. */
-export function retentionOf(rows: Rows, { settings, age }: Judgement, of: RecordName): Kept {
+export function retentionOf(rows: Rows, { settings, age }: Judgement, of: RecordName): EffectiveRetention {
   if (!hasRules(rows)) return ruledBy(rows, settings, []);
   const ways = waysTo(rows, of);
   const holds = !isGuarded(rows) ? [] : [
     of.kind === 'inode' ? rows.get(holdsTable, of.ino)?.inside : undefined,
     ...[...new Set(ways.flat())].map((ino) => rows.get(holdsTable, ino)?.carried),
   ];
-  return [...ways.map((way) => ruledBy(rows, settings, way)), ...holds.flatMap((hold) => inForce(hold, settings, age) ?? [])].reduce(longer);
+  return [...ways.map((way) => ruledBy(rows, settings, way)), ...holds.flatMap((hold) => activeHold(hold, settings, age) ?? [])].reduce(longerRetention);
 }
 
 /** Each part comes from the nearest directory on the way that sets it. */
-export function ruledBy(rows: Rows, settings: Settings, way: readonly Ino[]): Kept {
+export function ruledBy(rows: Rows, settings: Settings, way: readonly Ino[]): EffectiveRetention {
   let found: Retention | undefined;
   for (const directory of way) {
     const inode = rows.get(inodeTable, directory);

@@ -3,7 +3,7 @@
 import type { Ino } from '../../../../base/ids.ts';
 import { systemPath } from '../../../../model/console.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
-import { isAlmighty } from '../../../../model/permission.ts';
+import { isUnrestrictedRoot } from '../../../../model/permission.ts';
 import { checkExpect } from '../namespace/attributes.ts';
 import { type Context, refusal } from '../context.ts';
 import { mustInode, putInode } from '../history/history.ts';
@@ -23,7 +23,7 @@ export function setRetention(context: Context, operation: Extract<Operation, { k
   const fits = (ageMs === undefined || isSettingValue('history-age-ms', String(ageMs))) && (versions === undefined || isSettingValue('history-versions', String(versions)));
   if (!fits) throw refusal('bad-request', { reason: 'retention out of range', path });
   if (context.level >= 5) {
-    if (context.actor === undefined || isAlmighty(context.actor)) dropCarried(context, ino);
+    if (context.actor === undefined || isUnrestrictedRoot(context.actor)) dropCarried(context, ino);
     // Every user can write there, and could take a directory that keeps nothing anywhere else.
     else if (isInSystemDirectory(context, ino)) throw refusal('permission-denied', { path, hint: `Only root can set the retention below ${systemPath}.` });
   }

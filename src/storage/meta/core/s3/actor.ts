@@ -3,19 +3,19 @@
 // and parts that are stored outside its key (docs/decisions/0179).
 
 import type { Ino } from '../../../../base/ids.ts';
-import { type Actor, type Asker, nobody, type Right, rights, type Scope } from '../../../../model/access.ts';
+import { type Actor, type Requester, nobody, type Right, rights, type Scope } from '../../../../model/access.ts';
 import { attributeJson, bucketsName, s3Attributes } from '../../../../model/s3.ts';
 import { refusal } from '../context.ts';
 import { settingsFact } from '../records/records-facts.ts';
 import { direntTable, inodeTable, standingTable } from '../records/records-names.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import type { Rows } from '../records/tables.ts';
-import { above } from '../leases/tree-reach.ts';
+import { selfAndAncestors } from '../leases/tree-reach.ts';
 
-type S3Asker = Extract<Asker, { readonly kind: 's3' }>;
+type S3Requester = Extract<Requester, { readonly kind: 's3' }>;
 
-const reading: readonly Right[] = ['read', 'list'];
-const nowhere: Scope = { ino: 0 as Ino, rights: [] };
+const readRights: readonly Right[] = ['read', 'list'];
+const emptyScope: Scope = { ino: 0 as Ino, rights: [] };
 
 export function bucketsIno(rows: Rows): Ino | undefined {
   const found = rows.get(direntTable, { parent: rootIno, name: bucketsName });
@@ -29,8 +29,8 @@ interface Users {
 }
 
 /** Throws `permission-denied`. */
-export function s3Actor(rows: Rows, asker: S3Asker, users: Users): Actor & { readonly viaS3: true } {
-  return { ...userOf(rows, asker, users), viaS3: true };
+export function s3Actor(rows: Rows, requester: S3Requester, users: Users): Actor & { readonly viaS3: true } {
+  return { ...userOf(rows, requester, users), viaS3: true };
 }
 
 /** Whether the request comes from an S3 role or from the lifecycle sweep. */
@@ -38,32 +38,36 @@ export function isS3(actor: Actor | undefined): boolean {
   return actor !== undefined && 'viaS3' in actor;
 }
 
-function userOf(rows: Rows, { as, bucket }: S3Asker, users: Users): Actor {
+function userOf(rows: Rows, { as, bucket }: S3Requester, users: Users): Actor {
   const { caller, owner } = users;
-  if (as === 'caller' && caller !== undefined) return { ...caller, scopes: widened(rows, caller.scopes) };
+  if (as === 'caller' && caller !== undefined) return { ...caller, scopes: widenToBuckets(rows, caller.scopes) };
   if (as === 'upkeep' && bucket === undefined) return owner(0);
   const isBucket = bucket !== undefined && rows.get(standingTable, bucket)?.parent === bucketsIno(rows);
   const inode = isBucket ? rows.get(inodeTable, bucket) : undefined;
   if (bucket === undefined || inode?.kind !== 'directory') throw refusal('not-found');
-  const within = (given: readonly Right[]): readonly Scope[] => [{ ino: bucket, rights: given }];
+  const within = (granted: readonly Right[]): readonly Scope[] => [{ ino: bucket, rights: granted }];
   if (as === 'upkeep') return { ...owner(inode.uid), scopes: within(rights) };
   const { open, readers, writers } = Object(attributeJson(inode, s3Attributes.bucket)) as Record<string, unknown>;
   if (as === 'caller' && (open === true || rows.get(settingsFact, 'only')?.s3Public === 'on'))
     return { ...owner(nobody.uid), scopes: within(rights) };
-  const names = (list: unknown): boolean =>
+  const includesCaller = (list: unknown): boolean =>
     Array.isArray(list) && list.some((name) => name === '*' || name === caller?.name);
-  if (as === 'caller' || !(names(readers) || names(writers))) throw refusal('permission-denied');
-  return { ...owner(inode.uid), name: caller?.name ?? nobody.name, scopes: within(names(writers) ? rights : reading) };
+  if (as === 'caller' || !(includesCaller(readers) || includesCaller(writers))) throw refusal('permission-denied');
+  return {
+    ...owner(inode.uid),
+    name: caller?.name ?? nobody.name,
+    scopes: within(includesCaller(writers) ? rights : readRights),
+  };
 }
 
-function widened(rows: Rows, scopes: readonly Scope[]): readonly Scope[] {
-  const top = bucketsIno(rows);
-  if (top === undefined) return [nowhere];
-  if (scopes.length === 0) return [{ ino: top, rights }];
-  return scopes.map(({ ino, rights: given }) => {
-    const way = ino === rootIno ? [top] : [...above(rows, ino)];
-    const at = way.indexOf(top);
-    const changes = given.includes('write') || given.includes('remove');
-    return at < 0 ? nowhere : { ino: way[at - 1] ?? top, rights: changes ? rights : reading };
+function widenToBuckets(rows: Rows, scopes: readonly Scope[]): readonly Scope[] {
+  const bucketsRoot = bucketsIno(rows);
+  if (bucketsRoot === undefined) return [emptyScope];
+  if (scopes.length === 0) return [{ ino: bucketsRoot, rights }];
+  return scopes.map(({ ino, rights: granted }) => {
+    const ancestors = ino === rootIno ? [bucketsRoot] : [...selfAndAncestors(rows, ino)];
+    const at = ancestors.indexOf(bucketsRoot);
+    const canModify = granted.includes('write') || granted.includes('remove');
+    return at < 0 ? emptyScope : { ino: ancestors[at - 1] ?? bucketsRoot, rights: canModify ? rights : readRights };
   });
 }

@@ -30,10 +30,14 @@ import { treesBelow } from '../leases/tree-reach.ts';
 import { isS3 } from './actor.ts';
 import { actsAsRoot } from './hidden-names.ts';
 import { withAttributes } from './labels.ts';
-import { type Arrival, namesBelow } from './location.ts';
-import { hasLock, isHeld, locked } from './object-lock.ts';
+import { type IncomingNode, namesBelow } from './location.ts';
+import { hasLock, isLockedFile, objectLockError } from './object-lock.ts';
 
-export function lockArrival(context: Context, operation: SingleOperation, { ino, name, location }: Arrival): void {
+export function lockIncomingNode(
+  context: Context,
+  operation: SingleOperation,
+  { ino, name, location }: IncomingNode,
+): void {
   const { draft, enteredMs } = context;
   const [bucket, inode] = [mustInode(context, location.bucket), mustInode(context, ino)];
   if (!hasLock(bucket)) {
@@ -41,39 +45,40 @@ export function lockArrival(context: Context, operation: SingleOperation, { ino,
       putInode(context, ino, withAttributes(inode, [{ name: versionAttribute }]), 'shared');
     return;
   }
-  const usual = defaultLock(bucket, enteredMs);
+  const bucketDefault = defaultLock(bucket, enteredMs);
   const isWrite = operation.kind === 'publish' || operation.kind === 'copy';
   // A single log entry cannot visit every file of a tree.
-  if (usual !== undefined && operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode))
-    throw locked(
+  if (bucketDefault !== undefined && operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode))
+    throw objectLockError(
       name.name,
       'A directory cannot be moved into a bucket with a default retention. Copy its files with `sync` or `put -r`.',
     );
   if (inode.kind !== 'file') return;
   if (!isWrite && linksOf(draft, ino, inode) > 1)
-    throw locked(
+    throw objectLockError(
       name.name,
       'A file with multiple hard links cannot be linked or moved into a bucket with object lock. Copy it instead.',
     );
-  const names = (attribute: string): boolean =>
+  const setsAttribute = (attribute: string): boolean =>
     operation.kind === 'publish' &&
     operation.extended?.some((each) => each.name === attribute && each.value !== undefined) === true;
-  const keepsLock = names(s3Attributes.lock) && (actsAsRoot(context) || isRetained(lockOf(inode), enteredMs));
+  const keepsLock = setsAttribute(s3Attributes.lock) && (actsAsRoot(context) || isRetained(lockOf(inode), enteredMs));
   // Mounts and WebDAV clients create a file empty and then write it.
   const lock =
-    usual === undefined || inode.bytes === 0
+    bucketDefault === undefined || inode.bytes === 0
       ? { name: s3Attributes.lock }
-      : toAttribute(s3Attributes.lock, formatLock(usual));
-  const keepsVersion = names(s3Attributes.object) && actsAsRoot(context) && recordedVersion(inode) !== undefined;
+      : toAttribute(s3Attributes.lock, formatLock(bucketDefault));
+  const keepsVersion =
+    setsAttribute(s3Attributes.object) && actsAsRoot(context) && recordedVersion(inode) !== undefined;
   const version = keepsVersion ? { name: versionAttribute } : newVersion(context, ino);
   putInode(context, ino, withAttributes(inode, keepsLock ? [version] : [lock, version]), 'shared');
 }
 
 /** Call after `attribute` of a node in a bucket was set or removed. */
-export function onLockLabel(
+export function afterLockAttribute(
   context: Context,
   attribute: string,
-  { ino, name, location }: Pick<Arrival, 'ino' | 'name' | 'location'>,
+  { ino, name, location }: Pick<IncomingNode, 'ino' | 'name' | 'location'>,
 ): void {
   const inode = mustInode(context, ino);
   if (ino === location.bucket && attribute === s3Attributes.lock) {
@@ -84,9 +89,9 @@ export function onLockLabel(
   if (inode.kind !== 'file' || isS3(context.actor)) return;
   const namesVersion = attribute === s3Attributes.object || attribute === versionAttribute;
   if (namesVersion && !actsAsRoot(context) && hasLock(mustInode(context, location.bucket)))
-    throw locked(name.name, `In a bucket with object lock, ${attribute} can only be changed through S3.`);
+    throw objectLockError(name.name, `In a bucket with object lock, ${attribute} can only be changed through S3.`);
   const isUnnamed = !hasAttribute(inode, versionAttribute) && recordedVersion(inode) === undefined;
-  if (attribute === s3Attributes.lock && location.area === 'objects' && isUnnamed && isHeld(context, inode))
+  if (attribute === s3Attributes.lock && location.area === 'objects' && isUnnamed && isLockedFile(context, inode))
     putInode(context, ino, withAttributes(inode, [newVersion(context, ino)]), 'shared');
 }
 
@@ -94,7 +99,7 @@ export function onLockLabel(
  * The id in a current object's record is valid only while all of its other versions are older, so root and undo must
  * not add a newer one.
  */
-export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentName, bucket: Ino): void {
+export function checkNoncurrentVersion(context: Context, ino: Ino, name: DirentName, bucket: Ino): void {
   const { draft } = context;
   const inode = mustInode(context, ino);
   if (!hasLock(mustInode(context, bucket))) return;
@@ -103,7 +108,7 @@ export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentNam
     context.running?.operation.kind !== 'publish' &&
     hasEntries(context, ino, inode)
   )
-    throw locked(
+    throw objectLockError(
       name.name,
       'A directory cannot be moved into the older versions of a bucket with object lock. Copy its files with `sync`.',
     );
@@ -111,10 +116,11 @@ export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentNam
   for (const segment of [...namesBelow(draft, bucket, name).slice(1, -2), reserved.self])
     if (current !== undefined && mustInode(context, current).kind === 'directory')
       current = draft.get(direntTable, { parent: current, name: segment })?.ino;
-  const held = inode.kind === 'file' && current !== undefined ? draft.get(inodeTable, current) : undefined;
-  const version = held !== undefined && isHeld(context, held) ? recordedVersion(held) : undefined;
+  const currentInode = inode.kind === 'file' && current !== undefined ? draft.get(inodeTable, current) : undefined;
+  const version =
+    currentInode !== undefined && isLockedFile(context, currentInode) ? recordedVersion(currentInode) : undefined;
   if (version !== undefined && name.name.slice(0, 20) <= version.slice(0, 20))
-    throw locked(
+    throw objectLockError(
       name.name,
       'This version cannot be added, because the current version of its key is locked and older.',
     );
@@ -123,9 +129,9 @@ export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentNam
 /** Call after a chmod. The owner must still be able to read locked files. */
 export function checkStaysReadable(context: Context, ino: Ino, { name }: DirentName, bucket: Ino): void {
   const inode = mustInode(context, ino);
-  const needed = isHeld(context, inode) ? 0o400 : hasEntries(context, ino, inode) ? 0o500 : 0;
+  const needed = isLockedFile(context, inode) ? 0o400 : hasEntries(context, ino, inode) ? 0o500 : 0;
   if ((inode.mode & needed) !== needed && hasLock(mustInode(context, bucket)))
-    throw locked(name, `${name} must remain readable by its owner, because its bucket has object lock.`);
+    throw objectLockError(name, `${name} must remain readable by its owner, because its bucket has object lock.`);
 }
 
 function hasEntries({ draft }: Context, ino: Ino, inode: Inode): boolean {

@@ -3,8 +3,8 @@
 
 import type { Actor } from '../../../../model/access.ts';
 import { blocksPublic, recordField } from '../../../../model/bucket-settings.ts';
-import { type Owned, owns } from '../../../../model/permission.ts';
-import { type Labelled, s3Attributes } from '../../../../model/s3.ts';
+import { type OwnedNode, owns } from '../../../../model/permission.ts';
+import { type WithAttributes, s3Attributes } from '../../../../model/s3.ts';
 import { foundedFact } from '../records/records-facts.ts';
 import type { Rows } from '../records/tables.ts';
 import { isS3 } from './actor.ts';
@@ -13,7 +13,7 @@ import { isS3 } from './actor.ts';
  * A bucket that ignores public ACLs is closed to users outside its group. An open upload is closed to everyone but its
  * owner, except through S3, which checks the directories of its key.
  */
-export function isClosedByS3(rows: Rows, actor: Actor, node: Owned & Labelled): boolean {
+export function isClosedByS3(rows: Rows, actor: Actor, node: OwnedNode & WithAttributes): boolean {
   if (node.kind !== 'directory' || node.extended === undefined || owns(actor, node)) return false;
   const isClosed =
     (!actor.groups.includes(node.gid) && blocksPublic(node, 'IgnorePublicAcls')) ||

@@ -4,20 +4,25 @@ import { reservedPrefix } from '../../../../model/s3.ts';
 import { type Context, type Refusal, type Running, refusal } from '../context.ts';
 import { type DirentName, direntTable } from '../records/records-names.ts';
 import { isS3 } from './actor.ts';
-import type { Location } from './location.ts';
+import type { BucketLocation } from './location.ts';
 
 /**
  * Call after a name was added or removed. An existing `.s3~self` or `.s3~empty` holds current objects, and may be
  * removed like any other object.
  */
-export function checkHiddenName(context: Context, running: Running, name: DirentName, { area }: Location): void {
+export function checkHiddenName(context: Context, running: Running, name: DirentName, { area }: BucketLocation): void {
   if (isExempt(context, running)) return;
   const isNew = name.name.startsWith(reservedPrefix) && context.draft.get(direntTable, name) !== undefined;
   if (area !== 'objects' || isNew) throw reservedName(name);
 }
 
 /** Call after a node has changed. Modes and groups may change, so that `chgrp -R` can give a whole bucket to a team. */
-export function checkHiddenNode(context: Context, running: Running, name: DirentName, at: Location | undefined): void {
+export function checkHiddenNode(
+  context: Context,
+  running: Running,
+  name: DirentName,
+  at: BucketLocation | undefined,
+): void {
   const { operation } = running;
   if (at === undefined || at.area === 'objects' || isExempt(context, running)) return;
   if (operation.kind !== 'set-attributes' || operation.change.mtimeMs !== undefined) throw reservedName(name);

@@ -19,16 +19,17 @@ import { bucketsIno, isS3 } from './actor.ts';
 export function rowsToAuthorize({ draft, level }: Context, actor: Actor, operation: SingleOperation): Rows {
   const step = level >= 5 && isS3(actor) ? hiddenStep(operation) : undefined;
   if (step === undefined) return draft;
-  const [, top, bucketName = '', ...names] = splitText(step.path, '/');
-  const [bucket] = top === bucketsName ? directoriesOn(draft, bucketsIno(draft), [bucketName]) : [];
+  const [, rootName, bucketName = '', ...names] = splitText(step.path, '/');
+  const [bucket] = rootName === bucketsName ? directoriesOn(draft, bucketsIno(draft), [bucketName]) : [];
   if (bucket === undefined) return draft;
   const isVersions = names[0] === reserved.versions;
   if (isVersions && step.isAboutFile && !mayWriteKey(draft, actor, bucket, names.slice(1, -3))) return draft;
-  const opened = new Set(directoriesOn(draft, bucket, isVersions ? names : names.slice(0, 1)));
-  const makesTop = names.length === 1 && operation.kind === 'make-directory';
+  const relaxed = new Set(directoriesOn(draft, bucket, isVersions ? names : names.slice(0, 1)));
+  const createsHiddenRoot = names.length === 1 && operation.kind === 'make-directory';
   const get = <K, V>(table: Table<K, V>, name: K): V | undefined => {
     const row = draft.get(table, name);
-    if (table.number !== inodeTable.number || !(opened.has(name as Ino) || (makesTop && name === bucket))) return row;
+    if (table.number !== inodeTable.number || !(relaxed.has(name as Ino) || (createsHiddenRoot && name === bucket)))
+      return row;
     const { mode } = row as Inode;
     const searchable = step.adds && name !== bucket ? 0o111 : mode & 0o111;
     return { ...(row as V), mode: mode | searchable | (searchable << 1) };
@@ -58,8 +59,10 @@ function hiddenStep(
 
 /** `names` are the directories above the key. The deepest one that exists must be writable. */
 function mayWriteKey(rows: Rows, actor: Actor, bucket: Ino, names: readonly string[]): boolean {
-  const way = [bucket, ...directoriesOn(rows, bucket, names)].map((ino) => rows.get(inodeTable, ino));
-  return way.every((node, at) => node !== undefined && permits(actor, node, at === way.length - 1 ? 'wx' : 'x'));
+  const ancestors = [bucket, ...directoriesOn(rows, bucket, names)].map((ino) => rows.get(inodeTable, ino));
+  return ancestors.every(
+    (node, at) => node !== undefined && permits(actor, node, at === ancestors.length - 1 ? 'wx' : 'x'),
+  );
 }
 
 function directoriesOn(rows: Rows, start: Ino | undefined, names: readonly string[]): readonly Ino[] {

@@ -9,22 +9,22 @@ import type { Context } from '../context.ts';
 import { mustInode, putInode } from '../history/history.ts';
 import { type Inode, inodeTable } from '../records/records-names.ts';
 import { standingOf, tallyOf } from '../namespace/tree.ts';
-import { above } from '../leases/tree-reach.ts';
+import { selfAndAncestors } from '../leases/tree-reach.ts';
 import { bucketsIno } from './actor.ts';
 import { locator } from './location.ts';
 
 const lockMark = { name: s3Attributes.lock, value: '' };
 
-export function afterLabel(context: Context, ino: Ino, name: string): void {
+export function afterSetAttribute(context: Context, ino: Ino, name: string): void {
   const { draft } = context;
-  const top = context.level < 4 || !name.startsWith('offshore.') ? undefined : bucketsIno(draft);
+  const bucketsRoot = context.level < 4 || !name.startsWith('offshore.') ? undefined : bucketsIno(draft);
   const inode = mustInode(context, ino);
-  if (top === undefined || inode.kind !== 'directory' || !hasAttribute(inode, name)) return;
+  if (bucketsRoot === undefined || inode.kind !== 'directory' || !hasAttribute(inode, name)) return;
   const { parent, name: own, tally } = standingOf(draft, ino);
-  if (name === s3Attributes.lock && parent === top && !hasAttribute(mustInode(context, top), name))
-    putInode(context, top, withAttributes(mustInode(context, top), [lockMark]), 'shared');
+  if (name === s3Attributes.lock && parent === bucketsRoot && !hasAttribute(mustInode(context, bucketsRoot), name))
+    putInode(context, bucketsRoot, withAttributes(mustInode(context, bucketsRoot), [lockMark]), 'shared');
   const isNew = inode.ordinal === 0 && inode.extended?.length === 1 && tally?.children === 0;
-  if (name !== s3Attributes.implied || !isNew || [...above(draft, ino)].indexOf(top) < 2) return;
+  if (name !== s3Attributes.implied || !isNew || [...selfAndAncestors(draft, ino)].indexOf(bucketsRoot) < 2) return;
   // An implied directory inherits its parent's permissions, and its owner can restrict it afterwards. Among older
   // versions, a directory is restricted only if its counterpart is (`version-directories.ts`), so reopening one
   // directory reopens everything below it.
@@ -37,8 +37,8 @@ export function afterLabel(context: Context, ino: Ino, name: string): void {
  * Apply cannot scan the buckets, so `/s3` itself is marked as unremovable while any bucket has object lock. Called for
  * a bucket that already has object lock when it arrives.
  */
-export function markTop({ draft }: Context, top: Ino): void {
-  draft.update(inodeTable, top, (inode) => withAttributes(inode, [lockMark]));
+export function markBucketsRoot({ draft }: Context, bucketsRoot: Ino): void {
+  draft.update(inodeTable, bucketsRoot, (inode) => withAttributes(inode, [lockMark]));
 }
 
 /**

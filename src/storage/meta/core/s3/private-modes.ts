@@ -4,7 +4,7 @@
 import type { Ino } from '../../../../base/ids.ts';
 import { blocksPublic, isPrivate, recordField } from '../../../../model/bucket-settings.ts';
 import type { Outcome, SingleOperation } from '../../../../model/operation.ts';
-import type { Owned } from '../../../../model/permission.ts';
+import type { OwnedNode } from '../../../../model/permission.ts';
 import { s3Attributes } from '../../../../model/s3.ts';
 import { setAttributes } from '../namespace/attributes.ts';
 import type { Context, Running } from '../context.ts';
@@ -14,13 +14,13 @@ import { direntTable } from '../records/records-names.ts';
 import { standingOf, tallyOf } from '../namespace/tree.ts';
 import { lookUp } from '../leases/tree-reach.ts';
 import { bucketsIno, isS3 } from './actor.ts';
-import { type Arrival, locator } from './location.ts';
+import { type IncomingNode, locator } from './location.ts';
 
 const setGidBit = 0o2000;
 
-export function closeArrival(context: Context, running: Running, arrival: Arrival): void {
+export function restrictIncomingNode(context: Context, running: Running, incoming: IncomingNode): void {
   const { operation } = running;
-  const { ino, name, location, replaced, from } = arrival;
+  const { ino, name, location, replaced, from } = incoming;
   const inode = mustInode(context, ino);
   // A backup restores the mode together with the record that holds the ACL.
   const hasAcl =
@@ -33,10 +33,10 @@ export function closeArrival(context: Context, running: Running, arrival: Arriva
     inode.kind === 'directory' &&
     tallyOf(context.draft, ino).children > 0;
   const former = (replaced?.mode ?? 0) & 0o007;
-  const kept = isTree ? (former < 0o004 ? 0 : former) : former | (inode.kind === 'directory' ? 0o001 : 0);
-  if ((inode.mode & 0o007 & ~kept) === 0 || !closesNewNodes(context, running, location.bucket)) return;
-  const around = { bucket: mustInode(context, location.bucket), parent: mustInode(context, name.parent) };
-  putInode(context, ino, { ...inode, ...closed(inode, kept, around) }, 'shared');
+  const allowedBits = isTree ? (former < 0o004 ? 0 : former) : former | (inode.kind === 'directory' ? 0o001 : 0);
+  if ((inode.mode & 0o007 & ~allowedBits) === 0 || !restrictsNewNodes(context, running, location.bucket)) return;
+  const ancestors = { bucket: mustInode(context, location.bucket), parent: mustInode(context, name.parent) };
+  putInode(context, ino, { ...inode, ...restricted(inode, allowedBits, ancestors) }, 'shared');
 }
 
 /**
@@ -51,28 +51,28 @@ export function setAttributesMasked(
 ): Outcome {
   const { draft, running, index } = context;
   const { mode, mtimeMs } = operation.change;
-  const top =
+  const bucketsRoot =
     running === undefined || isS3(context.actor) || ((mode ?? 0) & 0o007) === 0 ? undefined : bucketsIno(draft);
-  const found = top === undefined ? undefined : lookUp(draft, operation);
+  const found = bucketsRoot === undefined ? undefined : lookUp(draft, operation);
   if (running === undefined || mode === undefined || found?.kind !== 'entry') return setAttributes(context, operation);
   const { ino, kind } = found.dirent;
-  const bucketIno = found.parent === top && kind === 'directory' ? ino : locator(draft)(found)?.bucket;
+  const bucketIno = found.parent === bucketsRoot && kind === 'directory' ? ino : locator(draft)(found)?.bucket;
   if (bucketIno === undefined || kind === 'symlink') return setAttributes(context, operation);
   const [bucket, node] = [mustInode(context, bucketIno), mustInode(context, ino)];
   const isPublicObject = (recordField(node, s3Attributes.object, 'acl') ?? 'private') !== 'private';
-  const isCopy = mtimeMs !== undefined && !isPublicObject && closesNewNodes(context, running, bucketIno);
-  const kept = isCopy
+  const isCopy = mtimeMs !== undefined && !isPublicObject && restrictsNewNodes(context, running, bucketIno);
+  const allowedBits = isCopy
     ? node.mode & 0o007
     : blocksPublic(bucket, 'BlockPublicAcls')
       ? (node.mode & 0o007) | 0o001
       : 0o007;
-  if ((mode & 0o007 & ~kept) === 0) return setAttributes(context, operation);
-  const wanted = { ...node, ...operation.change };
+  if ((mode & 0o007 & ~allowedBits) === 0) return setAttributes(context, operation);
+  const requested = { ...node, ...operation.change };
   const change = {
     ...operation.change,
     ...(isCopy
-      ? closed(wanted, kept, { bucket, parent: mustInode(context, found.parent) })
-      : { mode: mode & (0o7770 | kept) }),
+      ? restricted(requested, allowedBits, { bucket, parent: mustInode(context, found.parent) })
+      : { mode: mode & (0o7770 | allowedBits) }),
   };
   // `sync` retries on every run, which must not add a version of every file each time.
   const isSame =
@@ -85,7 +85,7 @@ export function setAttributesMasked(
 }
 
 /** A command that creates the bucket itself is restoring a copy of it, whose files already have the right modes. */
-function closesNewNodes(context: Context, { command }: Running, bucket: Ino): boolean {
+function restrictsNewNodes(context: Context, { command }: Running, bucket: Ino): boolean {
   const { draft } = context;
   if (!isPrivate(mustInode(context, bucket))) return false;
   const { parent, name } = standingOf(draft, bucket);
@@ -93,14 +93,14 @@ function closesNewNodes(context: Context, { command }: Running, bucket: Ino): bo
   return since === undefined || draft.get(changeTable, since)?.operation !== command;
 }
 
-/** `kept` is the permission bits that other users may have. */
-function closed(
-  node: Owned,
-  kept: number,
-  { bucket, parent }: { readonly bucket: Owned; readonly parent: Owned },
-): Pick<Owned, 'gid' | 'mode'> {
+/** `allowedBits` is the permission bits that other users may have. */
+function restricted(
+  node: OwnedNode,
+  allowedBits: number,
+  { bucket, parent }: { readonly bucket: OwnedNode; readonly parent: OwnedNode },
+): Pick<OwnedNode, 'gid' | 'mode'> {
   const inherited = node.kind === 'directory' ? bucket.mode & setGidBit : 0;
-  const mode = (node.mode & (0o7770 | kept)) | inherited;
+  const mode = (node.mode & (0o7770 | allowedBits)) | inherited;
   if (node.gid === bucket.gid || (node.gid === parent.gid && (parent.mode & setGidBit) !== 0))
     return { gid: node.gid, mode };
   // The members of the bucket's group had the permissions of "others", and keep them.

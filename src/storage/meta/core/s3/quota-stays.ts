@@ -13,7 +13,7 @@ import type { TreeQuota } from '../../../../model/tree-quota.ts';
  * Call after an operation. A restored directory inherits the quota of the directory that it replaces. Any other copy
  * that a user attaches has no quota.
  */
-export function checkQuotasStay(context: Context, { operation, departures, attachesCopy }: Running): void {
+export function checkQuotasPreserved(context: Context, { operation, departures, attachesCopy }: Running): void {
   const { draft, actor } = context;
   if (actor === undefined || actor.uid === 0) return;
   if (operation.kind === 'attach' && attachesCopy) setQuota(context, operation.ino, undefined);

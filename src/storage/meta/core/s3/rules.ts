@@ -12,16 +12,20 @@ import { type DirentName, direntTable, type Inode } from '../records/records-nam
 import { rootIno } from '../namespace/resolve.ts';
 import { lookUp } from '../leases/tree-reach.ts';
 import { bucketsIno, isS3 } from './actor.ts';
-import { checkNewOlderVersion, checkStaysReadable, lockArrival, onLockLabel } from './arrival-lock.ts';
+import { checkNoncurrentVersion, checkStaysReadable, lockIncomingNode, afterLockAttribute } from './arrival-lock.ts';
 import { checkHiddenName, checkHiddenNode } from './hidden-names.ts';
-import { keepEmptied, markTop } from './labels.ts';
-import { type Arrival, type Locate, locator } from './location.ts';
-import { closeArrival } from './private-modes.ts';
-import { checkQuotasStay } from './quota-stays.ts';
-import { followChange, followKeyDirectories } from './version-directories.ts';
+import { keepEmptied, markBucketsRoot } from './labels.ts';
+import { type IncomingNode, type Locate, locator } from './location.ts';
+import { restrictIncomingNode } from './private-modes.ts';
+import { checkQuotasPreserved } from './quota-stays.ts';
+import { mirrorPermissionChange, mirrorKeyDirectories } from './version-directories.ts';
 
 /** Undefined below level 5. */
-export function startRunning(context: Context, operation: SingleOperation, command: OperationId): Running | undefined {
+export function beginOperationTracking(
+  context: Context,
+  operation: SingleOperation,
+  command: OperationId,
+): Running | undefined {
   const { draft, level } = context;
   if (level < 5) return undefined;
   const previous = new Map<Ino, Inode>();
@@ -32,22 +36,24 @@ export function startRunning(context: Context, operation: SingleOperation, comma
 }
 
 export function applyBucketRules(context: Context, running: Running, { ino }: Outcome & { readonly ok: true }): void {
-  checkQuotasStay(context, running);
+  checkQuotasPreserved(context, running);
   if (context.touched.size === 0 || bucketsIno(context.draft) === undefined) return;
   const locate = locator(context.draft);
   for (const record of [...context.touched.values()]) {
-    if (record.kind === 'dirent') afterName(context, running, locate, { parent: record.parent, name: record.name });
-    else afterNode(context, running, locate, record.ino);
+    if (record.kind === 'dirent')
+      afterDirentChange(context, running, locate, { parent: record.parent, name: record.name });
+    else afterInodeChange(context, running, locate, record.ino);
   }
   if (running.operation.kind !== 'link' || ino === undefined) return;
   for (const name of namesOf(context.draft, ino)) checkHiddenNode(context, running, name, locate(name));
 }
 
-function afterName(context: Context, running: Running, locate: Locate, name: DirentName): void {
+function afterDirentChange(context: Context, running: Running, locate: Locate, name: DirentName): void {
   const { draft, actor } = context;
   const location = locate(name);
-  const top = bucketsIno(draft);
-  if (location === undefined && name.parent !== top && !(name.parent === rootIno && name.name === bucketsName)) return;
+  const bucketsRoot = bucketsIno(draft);
+  if (location === undefined && name.parent !== bucketsRoot && !(name.parent === rootIno && name.name === bucketsName))
+    return;
   const ino = draft.get(direntTable, name)?.ino;
   if (location !== undefined) checkHiddenName(context, running, name, location);
   if (ino === undefined) {
@@ -56,15 +62,16 @@ function afterName(context: Context, running: Running, locate: Locate, name: Dir
     return;
   }
   stampArrival(context, name);
-  if (name.parent === top && hasAttribute(mustInode(context, ino), s3Attributes.lock)) markTop(context, top);
+  if (name.parent === bucketsRoot && hasAttribute(mustInode(context, ino), s3Attributes.lock))
+    markBucketsRoot(context, bucketsRoot);
   if (location?.area === 'versions') {
-    if (!isS3(actor)) checkNewOlderVersion(context, ino, name, location.bucket);
-    if (mustInode(context, ino).kind === 'file') followKeyDirectories(context, location.bucket, name);
+    if (!isS3(actor)) checkNoncurrentVersion(context, ino, name, location.bucket);
+    if (mustInode(context, ino).kind === 'file') mirrorKeyDirectories(context, location.bucket, name);
   }
   if (location?.area !== 'objects') return;
   const source = running.departures.find((each) => each.ino === ino);
   const replaced = running.departures.find(({ from }) => from.parent === name.parent && from.name === name.name);
-  arrive(context, running, {
+  applyIncomingRules(context, running, {
     ino,
     name,
     location,
@@ -73,7 +80,7 @@ function afterName(context: Context, running: Running, locate: Locate, name: Dir
   });
 }
 
-function afterNode(context: Context, running: Running, locate: Locate, ino: Ino): void {
+function afterInodeChange(context: Context, running: Running, locate: Locate, ino: Ino): void {
   const { operation, previous } = running;
   const before = previous.get(ino);
   for (const name of namesOf(context.draft, ino)) {
@@ -82,23 +89,25 @@ function afterNode(context: Context, running: Running, locate: Locate, ino: Ino)
     if (location === undefined) continue;
     const { bucket, area } = location;
     checkHiddenNode(context, running, name, location);
-    if (operation.kind === 'set-extended') onLockLabel(context, operation.name, { ino, name, location });
+    if (operation.kind === 'set-extended') afterLockAttribute(context, operation.name, { ino, name, location });
     if (before === undefined) continue;
     if (operation.kind === 'set-attributes') {
       if (operation.change.mode !== undefined) checkStaysReadable(context, ino, name, bucket);
     } else if (before.kind === 'file') {
       stampArrival(context, name);
-      if (area === 'objects') arrive(context, running, { ino, name, location, replaced: before, from: undefined });
+      if (area === 'objects')
+        applyIncomingRules(context, running, { ino, name, location, replaced: before, from: undefined });
     }
-    if (before.kind === 'directory' && area === 'objects' && !isBucket) followChange(context, bucket, name, before);
+    if (before.kind === 'directory' && area === 'objects' && !isBucket)
+      mirrorPermissionChange(context, bucket, name, before);
   }
 }
 
 /** S3 sets modes and locks itself, and undo restores them as they were. */
-function arrive(context: Context, running: Running, arrival: Arrival): void {
+function applyIncomingRules(context: Context, running: Running, incoming: IncomingNode): void {
   if (isS3(context.actor) || running.operation.kind === 'take-back') return;
-  lockArrival(context, running.operation, arrival);
-  closeArrival(context, running, arrival);
+  lockIncomingNode(context, running.operation, incoming);
+  restrictIncomingNode(context, running, incoming);
 }
 
 function stampArrival({ draft, enteredMs }: Context, name: DirentName): void {

@@ -3,7 +3,7 @@
 // that it stays restricted when `X` is renamed or removed. Format level 5.
 
 import type { Ino } from '../../../../base/ids.ts';
-import type { Owned } from '../../../../model/permission.ts';
+import type { OwnedNode } from '../../../../model/permission.ts';
 import { reserved } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
 import { mustInode } from '../history/history.ts';
@@ -11,12 +11,12 @@ import { type DirentName, direntTable, inodeTable } from '../records/records-nam
 import type { Rows } from '../records/tables.ts';
 import { namesBelow } from './location.ts';
 
-type Permissions = Pick<Owned, 'uid' | 'gid' | 'mode'>;
+type Permissions = Pick<OwnedNode, 'uid' | 'gid' | 'mode'>;
 
 /** Call after an older version was stored under this name. */
-export function followKeyDirectories(context: Context, bucket: Ino, version: DirentName): void {
+export function mirrorKeyDirectories(context: Context, bucket: Ino, version: DirentName): void {
   const names = namesBelow(context.draft, bucket, version).slice(1, -2);
-  for (const { live, older } of pairsOn(context.draft, bucket, names))
+  for (const { live, older } of directoryPairs(context.draft, bucket, names))
     update(context, older, narrowed(mustInode(context, bucket), mustInode(context, older), mustInode(context, live)));
 }
 
@@ -24,13 +24,14 @@ export function followKeyDirectories(context: Context, bucket: Ino, version: Dir
  * Call after a directory's mode or owner has changed. Versions that an earlier directory of that name restricted stay
  * restricted.
  */
-export function followChange(context: Context, bucket: Ino, name: DirentName, before: Permissions): void {
+export function mirrorPermissionChange(context: Context, bucket: Ino, name: DirentName, before: Permissions): void {
   const names = namesBelow(context.draft, bucket, name);
-  const pair = pairsOn(context.draft, bucket, names)[names.length - 1];
+  const pair = directoryPairs(context.draft, bucket, names)[names.length - 1];
   if (pair === undefined) return;
   const [older, live, former] = [mustInode(context, pair.older), mustInode(context, pair.live), mirrored(before)];
-  const didFollow = older.uid === former.uid && older.gid === former.gid && ((older.mode ^ former.mode) & 0o070) === 0;
-  update(context, pair.older, didFollow ? mirrored(live) : narrowed(mustInode(context, bucket), older, live));
+  const wasMirrored =
+    older.uid === former.uid && older.gid === former.gid && ((older.mode ^ former.mode) & 0o070) === 0;
+  update(context, pair.older, wasMirrored ? mirrored(live) : narrowed(mustInode(context, bucket), older, live));
 }
 
 /**
@@ -51,7 +52,7 @@ function mirrored({ uid, gid, mode }: Permissions): Permissions {
 }
 
 /** The pairs of directories along `names`, as far as they exist in both trees. */
-export function pairsOn(
+export function directoryPairs(
   rows: Rows,
   bucket: Ino,
   names: readonly string[],
