@@ -3,7 +3,7 @@
 // only its last user may return it, after the last write from it has completed.
 
 import { limits } from '../base/limits.ts';
-import { registerReclaimableMemory } from './spare-memory.ts';
+import { registerReclaimableMemory } from './reclaimable-memory.ts';
 
 export class ChunkBuffers {
   /** Keyed by length: a power of two, plus two pages for aligned buffers. */

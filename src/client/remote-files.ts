@@ -19,7 +19,7 @@ import type { FileHistory } from './history/file-history.ts';
 import type { HealthChecks } from './health/health-checks.ts';
 import type { CollectionAdmin } from './admin/collection-admin.ts';
 import type { JobAdmin } from './admin/job-admin.ts';
-import type { ContentStore, FileDestination, TreeLeases } from './held-tree.ts';
+import type { ContentStore, FileDestination, TreeLeases } from './tree-leases.ts';
 import type { Locks } from './locks.ts';
 import type { NodeSurvey } from './admin/node-survey.ts';
 import type { SeederAdmin } from './admin/seeder-admin.ts';

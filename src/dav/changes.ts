@@ -7,7 +7,7 @@ import type { HttpReply } from '../http/reply.ts';
 import { isBelow } from '../model/edit-lock.ts';
 import type { GroupedOperation } from '../model/operation.ts';
 import { owns } from '../model/permission.ts';
-import { preservedPermissions } from './core/kept-permissions.ts';
+import { preservedPermissions } from './core/preserved-permissions.ts';
 import { type DavCall, mustRetry, mustSucceed, type DavResource } from './dav-call.ts';
 import { DavError } from './dav-error.ts';
 import { planProperties, requestedMtime } from './properties.ts';

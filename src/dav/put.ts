@@ -6,7 +6,7 @@ import { inMemory } from '../client/write/joined-source.ts';
 import { checkedBody } from '../http/body-checksums.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { readWholeBody } from '../http/request.ts';
-import { checkUploadHeaders } from '../http/sent-body.ts';
+import { checkUploadHeaders } from '../http/upload-headers.ts';
 import type { Expect, FileContent, GroupedOperation, Outcome } from '../model/operation.ts';
 import { OwnCloudChecksums, hasChecksums } from './checksums.ts';
 import { type DavCall, mustRetry, mustSucceed } from './dav-call.ts';

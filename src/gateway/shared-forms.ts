@@ -13,7 +13,7 @@ import type { HeaderGetter } from '../http/conditions.ts';
 import { type UploadResultLine, type AcceptedUploads, uploadPage } from './core/upload-page.ts';
 import { isName } from '../http/core/names-in-url.ts';
 import { readForm } from '../http/form-parts.ts';
-import { InvalidBodyError, checkUploadHeaders } from '../http/sent-body.ts';
+import { InvalidBodyError, checkUploadHeaders } from '../http/upload-headers.ts';
 import { mustMean, prefersPages, type SharedRequest, toldToStranger } from './shared-request.ts';
 import { mustBeOpen, ownTarget, publish, type Target, type UploadShare } from './shared-uploads.ts';
 

@@ -4,7 +4,7 @@ import { OffshoreError } from '../base/errors.ts';
 import { baseName } from '../base/fs-path.ts';
 import type { NamesInUrl } from '../http/core/names-in-url.ts';
 import type { HttpRequest } from '../http/request.ts';
-import { InvalidBodyError } from '../http/sent-body.ts';
+import { InvalidBodyError } from '../http/upload-headers.ts';
 
 export interface SharedRequest extends HttpRequest {
   readonly token: string;

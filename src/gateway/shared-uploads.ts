@@ -14,7 +14,7 @@ import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
 import { checkedBody } from '../http/body-checksums.ts';
 import { evaluatePreconditions } from '../http/conditions.ts';
-import { checkUploadHeaders } from '../http/sent-body.ts';
+import { checkUploadHeaders } from '../http/upload-headers.ts';
 import { mustMean, type SharedRequest } from './shared-request.ts';
 
 export type UploadShare = Exclude<Share, { kind: 'read' }>;

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { HeaderGetter } from './conditions.ts';
-import { InvalidBodyError } from './sent-body.ts';
+import { InvalidBodyError } from './upload-headers.ts';
 
 interface Hasher {
   update(bytes: Uint8Array): unknown;

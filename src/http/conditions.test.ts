@@ -6,7 +6,7 @@ import { matchesIfRange, evaluatePreconditions, lastModified } from './condition
 import { formatHttpDate, parseHttpDate } from './http-date.ts';
 import { multipartOf } from './core/multipart.ts';
 import { selectParts } from './core/ranges.ts';
-import { checkUploadHeaders } from './sent-body.ts';
+import { checkUploadHeaders } from './upload-headers.ts';
 
 const nowMs = Date.UTC(2026, 11, 22, 12);
 /** Includes half a second, which an HTTP date cannot represent. */

@@ -2,7 +2,7 @@
 // piece of the body at a time. A truncated form throws, because its last file is incomplete.
 
 import { limits } from '../base/limits.ts';
-import { InvalidBodyError } from './sent-body.ts';
+import { InvalidBodyError } from './upload-headers.ts';
 
 export interface FormPart {
   readonly name: string;

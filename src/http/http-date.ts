@@ -1,6 +1,6 @@
 // HTTP dates (RFC 9110, section 5.6.7): the preferred format, and the two obsolete formats that must still be accepted.
 
-import { memoizeLast } from '../base/last-result.ts';
+import { memoizeLast } from '../base/memoize-last.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const time = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)`;

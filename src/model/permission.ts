@@ -1,6 +1,6 @@
 // POSIX permission checks by owner, group and mode (path_resolution(7), inode(7)). Trackers authorize every change and
 // read with these functions, and so does a mount that serves requests from its own memory. Only trackers check scopes
-// and paths (`storage/meta/core/access/may.ts`).
+// and paths (`storage/meta/core/access/permission-checker.ts`).
 
 import { limits } from '../base/limits.ts';
 import { type Actor, operators } from './access.ts';

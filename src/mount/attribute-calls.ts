@@ -1,5 +1,5 @@
 // FUSE requests that change modes, owners, times and extended attributes. Metadata that the namespace has no field for
-// is stored in an extended attribute (`core/posix-facts.ts`) in the same step.
+// is stored in an extended attribute (`core/posix-metadata.ts`) in the same step.
 
 import { fromBase64, toBase64 } from '../base/base64.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
@@ -9,7 +9,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange, Operation } from '../model/operation.ts';
 import type { Sight } from './core/answer.ts';
 import type { KernelNode } from './core/node-table.ts';
-import { posixMetadataAfter, storedPosixMetadata, withPosixMetadata } from './core/posix-facts.ts';
+import { posixMetadataAfter, storedPosixMetadata, withPosixMetadata } from './core/posix-metadata.ts';
 import { xattrFlags } from './core/protocol.ts';
 import type { AttributeWish } from './core/request.ts';
 import { withoutSetIds } from '../model/permission.ts';

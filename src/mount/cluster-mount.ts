@@ -21,10 +21,10 @@ import { LockCalls } from './lock-calls.ts';
 import { MountContext, type MountDeps, type MountOptions } from './mount-context.ts';
 import { NameCalls } from './name-calls.ts';
 import { ReadBlocks } from './read-blocks.ts';
-import { ErrnoError } from './refused.ts';
-import { SyncBatcher } from './sync-runs.ts';
+import { ErrnoError } from './errno-error.ts';
+import { SyncBatcher } from './sync-batcher.ts';
 import { mayChange, owns, permits } from '../model/permission.ts';
-import { toClusterIds } from './core/own-ids.ts';
+import { toClusterIds } from './core/id-mapping.ts';
 import type { WallMillis } from '../base/ids.ts';
 
 type Parts = readonly Uint8Array[];

@@ -1,7 +1,7 @@
 // One open directory. The kernel asks for its entries piece by piece, and may take back a few that it was given; nothing is held but what it may ask for again.
 
 import type { DirectoryEntry } from '../model/node-info.ts';
-import type { Entries } from './held/held-files.ts';
+import type { Entries } from './leased/leased-files.ts';
 
 type Rest = Iterator<DirectoryEntry> | AsyncIterator<DirectoryEntry>;
 

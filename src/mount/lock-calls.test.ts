@@ -10,7 +10,7 @@ import { MemoryRemoteFiles } from '../../test/support/memory-remote-files.ts';
 import type { FileCalls } from './file-calls.ts';
 import { LockCalls } from './lock-calls.ts';
 import type { MountContext } from './mount-context.ts';
-import { ErrnoError } from './refused.ts';
+import { ErrnoError } from './errno-error.ts';
 
 const time = 0 as WallMillis;
 const info = (ino: number): NodeInfo => ({

@@ -8,11 +8,11 @@ import { limits } from '../base/limits.ts';
 import type { KernelNode } from './core/node-table.ts';
 import { isDeadlock, type LockOwner, type LockRange, type LockRequest, RangeLocks } from './core/range-locks.ts';
 import type { KernelCall, KernelRequest } from './core/request.ts';
-import { CachedLock } from './cluster-lease.ts';
+import { CachedLock } from './cached-lock.ts';
 import type { FileCalls } from './file-calls.ts';
-import { LockCoherence } from './lock-sight.ts';
+import { LockCoherence } from './lock-coherence.ts';
 import type { MountContext } from './mount-context.ts';
-import { ErrnoError } from './refused.ts';
+import { ErrnoError } from './errno-error.ts';
 import { mountLockFolder } from '../model/lock.ts';
 
 type SetLock = Pick<Extract<KernelCall, { kind: 'set-lock' }>, 'lock' | 'conflict'>;

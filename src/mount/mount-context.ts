@@ -13,11 +13,11 @@ import { invalidateInode, invalidateName } from './core/answer.ts';
 import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
 import type { KernelRequest } from './core/request.ts';
 import type { KernelDevice } from './device.ts';
-import type { OperationOfKind } from './held/core/judge.ts';
-import { LeasedFiles, type MountFiles } from './held/held-files.ts';
-import type { CommittedChange } from './held/leased-tree.ts';
+import type { OperationOfKind } from './leased/core/validation.ts';
+import { LeasedFiles, type MountFiles } from './leased/leased-files.ts';
+import type { CommittedChange } from './leased/leased-tree.ts';
 import { ProgramRuns } from './program-runs.ts';
-import { type MountUser, toLocalIds } from './core/own-ids.ts';
+import { type MountUser, toLocalIds } from './core/id-mapping.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 
 export interface MountOptions {

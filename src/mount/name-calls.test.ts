@@ -12,7 +12,7 @@ import { FileCalls } from './file-calls.ts';
 import { MountContext } from './mount-context.ts';
 import { NameCalls } from './name-calls.ts';
 import { ReadBlocks } from './read-blocks.ts';
-import { ErrnoError } from './refused.ts';
+import { ErrnoError } from './errno-error.ts';
 
 const { signal } = new AbortController();
 

@@ -15,15 +15,15 @@ import { defaultClass, parseStorageClass } from '../model/storage-class.ts';
 import type { AttributeCalls } from './attribute-calls.ts';
 import { listed, listedBytes, programKindOf, type Sight, type Space } from './core/answer.ts';
 import type { KernelNode, Place } from './core/node-table.ts';
-import { type SpecialFile, storedPosixMetadata, withPosixMetadata } from './core/posix-facts.ts';
+import { type SpecialFile, storedPosixMetadata, withPosixMetadata } from './core/posix-metadata.ts';
 import { renameFlags, version } from './core/protocol.ts';
 import { setGidBit } from './core/set-ids.ts';
 import { DirectoryListing } from './directory-listing.ts';
-import type { Entries } from './held/held-files.ts';
+import type { Entries } from './leased/leased-files.ts';
 import type { FileCalls } from './file-calls.ts';
 import type { MountContext } from './mount-context.ts';
 import type { OpenFile } from './open-file.ts';
-import { ErrnoError } from './refused.ts';
+import { ErrnoError } from './errno-error.ts';
 
 /** Who asks. */
 export interface Caller {

@@ -9,9 +9,9 @@ import type { DraftStart, Receipt, RemoteFile } from '../client/remote-files.ts'
 import type { NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange } from '../model/operation.ts';
 import type { KernelNode } from './core/node-table.ts';
-import { storedPosixMetadata } from './core/posix-facts.ts';
+import { storedPosixMetadata } from './core/posix-metadata.ts';
 import { withoutSetIds } from '../model/permission.ts';
-import type { DraftOwner, MountDraft } from './held/mount-draft.ts';
+import type { DraftOwner, MountDraft } from './leased/mount-draft.ts';
 import type { MountContext } from './mount-context.ts';
 import type { ReadBlocks } from './read-blocks.ts';
 

@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { chunkBuffers } from '../async/chunk-buffers.ts';
-import { registerReclaimableMemory } from '../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../async/reclaimable-memory.ts';
 import { mustExist } from '../base/assert.ts';
 import { OffshoreError } from '../base/errors.ts';
 import type { ChunkId } from '../base/ids.ts';

@@ -14,7 +14,7 @@ import { FramedConnection, type FramedRequest } from './calls/framed-connection.
 import { evictIdleConnections } from './idle-connections.ts';
 import { rejectUnparsable, type ConnectionHistory } from './http-unparsable.ts';
 import { confirmUpgrade, UpgradableMessage } from './http-upgrades.ts';
-import { type ServerTls, serveTlsAndHttp } from './tls/both-protocols.ts';
+import { type ServerTls, serveTlsAndHttp } from './tls/shared-port.ts';
 
 /** What a handler finds in `c.env` when the request came over a socket. */
 export interface SocketBindings {

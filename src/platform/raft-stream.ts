@@ -15,7 +15,7 @@ import type { DialResult, Hello, Lane, RaftDial, RaftStream, RaftStreamOwner, St
 import { rejections } from '../raft/driver/transport/stream.ts';
 import { writeParts } from './calls/write-parts.ts';
 import { confirmUpgrade } from './http-upgrades.ts';
-import { streamTicker } from './stream-pulse.ts';
+import { streamTicker } from './stream-ticker.ts';
 
 const upgradeToken = 'offshore-raft/1';
 const streamPath = '/raft/v1/stream';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as api from './access-api.ts';
-import { matchesSchema } from './schema/fits.ts';
+import { matchesSchema } from './schema/matches-schema.ts';
 
 // `matchesSchema` supports fewer constraints than valibot, and an unsupported constraint would only be noticed on the first
 // response.

@@ -22,7 +22,7 @@ import {
   retentionsAnswer,
   usageAnswer,
 } from './namespace-api.ts';
-import { matchesSchema } from './schema/fits.ts';
+import { matchesSchema } from './schema/matches-schema.ts';
 import type { Schema } from './schema/typed.ts';
 import { empty } from './schema/values.ts';
 import { seederChangeAnswer, seedersAnswer } from './seeder-admin-api.ts';

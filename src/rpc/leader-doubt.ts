@@ -11,7 +11,7 @@ import { limits } from '../base/limits.ts';
 import { type LeaderAnswer, leaderAnswer } from '../protocol/membership-api.ts';
 import { pathTo } from '../protocol/routes.ts';
 import type { Send } from '../protocol/send.ts';
-import { mustParse } from '../protocol/schema/fits.ts';
+import { mustParse } from '../protocol/schema/matches-schema.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { mustSucceed, sendWithin } from './send-within.ts';
 

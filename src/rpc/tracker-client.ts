@@ -13,7 +13,7 @@ import { bytesType, headerNames, jsonType } from '../protocol/headers.ts';
 import { encodeJson } from '../protocol/json-body.ts';
 import { pathTo, type RouteName, routes } from '../protocol/routes.ts';
 import type { Answer, Headers, Message, Send } from '../protocol/send.ts';
-import { mustParse } from '../protocol/schema/fits.ts';
+import { mustParse } from '../protocol/schema/matches-schema.ts';
 import type { Schema, TypeOf } from '../protocol/schema/typed.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { learn, newLeaderView, nextTracker, type LeaderView, type Purpose } from './core/leader-view.ts';

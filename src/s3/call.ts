@@ -16,8 +16,8 @@ import type { S3Identity, S3Client, S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
 import { type Element, toDocument, xmlDeclaration } from './core/xml.ts';
-import type { KeyMutexes } from './key-turns.ts';
-import type { S3DirectoryCache } from './known-folders.ts';
+import type { KeyMutexes } from './key-mutexes.ts';
+import type { S3DirectoryCache } from './directory-cache.ts';
 import { readXml } from './read-xml.ts';
 import type { SignatureVerifier } from './signatures.ts';
 

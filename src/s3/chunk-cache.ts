@@ -2,7 +2,7 @@
 // is idle. A request can look up a chunk only after a tracker has given it the chunk's id, so users can share the
 // cache.
 
-import { registerReclaimableMemory } from '../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../async/reclaimable-memory.ts';
 import type { ByteRange } from '../base/byte-range.ts';
 import { KiB, limits } from '../base/limits.ts';
 import { LruCache } from '../base/lru-cache.ts';

@@ -1,6 +1,6 @@
 // Routes a request to its operation by its resource, the query parameter that selects an operation, and its method.
 
-import { memoizeLast3 } from '../base/last-result.ts';
+import { memoizeLast3 } from '../base/memoize-last.ts';
 import type { S3Handler } from './call.ts';
 import { OtherServiceError, S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';

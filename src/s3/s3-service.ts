@@ -19,10 +19,10 @@ import type { S3Cluster } from './cluster.ts';
 import { corsHeaders } from './core/cors.ts';
 import { errorElement, S3Error, toS3Error } from './core/errors.ts';
 import { readRequest, type S3Request } from './core/request.ts';
-import { parseSignature, withQueryHeaders } from './core/signed-text.ts';
+import { parseSignature, withQueryHeaders } from './core/string-to-sign.ts';
 import { toDocument } from './core/xml.ts';
-import { KeyMutexes } from './key-turns.ts';
-import { S3DirectoryCache } from './known-folders.ts';
+import { KeyMutexes } from './key-mutexes.ts';
+import { S3DirectoryCache } from './directory-cache.ts';
 import { operationOf } from './operation-table.ts';
 import { SignatureVerifier } from './signatures.ts';
 

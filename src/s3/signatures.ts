@@ -3,7 +3,7 @@
 // against the key, so a revoked key is rejected immediately.
 
 import type { Clock } from '../base/clock.ts';
-import { memoizeLast3 } from '../base/last-result.ts';
+import { memoizeLast3 } from '../base/memoize-last.ts';
 import { limits } from '../base/limits.ts';
 import { FairCache } from '../http/fair-cache.ts';
 import { keyIdPattern } from '../model/access-strings.ts';
@@ -11,7 +11,7 @@ import type { S3Ticket } from '../protocol/s3-api.ts';
 import { isSameSecret, signerV4 } from '../security/s3-signature.ts';
 import type { S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
-import type { RequestSignature } from './core/signed-text.ts';
+import type { RequestSignature } from './core/string-to-sign.ts';
 
 const cacheKeyOf = memoizeLast3((id: string, date?: string, region?: string) => `${id} ${date} ${region}`);
 

@@ -7,7 +7,7 @@ import type { RemoteFiles } from '../client/remote-files.ts';
 import { TrackerContact } from '../client/wire/tracker-contact.ts';
 import type { Exchange } from '../client/wire/traced-send.ts';
 import { generateOperationId, generateSessionTag } from '../model/operation-origin.ts';
-import { OutageReporter } from './cluster/cluster-trouble.ts';
+import { OutageReporter } from './cluster/outage-reporter.ts';
 import type { Defaults } from './core/option-defaults.ts';
 import type { Configuration } from './configuration.ts';
 import { UsageProblem } from './failure.ts';

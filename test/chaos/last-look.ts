@@ -8,7 +8,7 @@ import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { pathTo } from '../../src/protocol/routes.ts';
 import type { Send } from '../../src/protocol/send.ts';
 import { type StateHashAnswer, stateHashAnswer } from '../../src/protocol/status-api.ts';
-import { mustParse } from '../../src/protocol/schema/fits.ts';
+import { mustParse } from '../../src/protocol/schema/matches-schema.ts';
 import type { Ledger } from './ledger.ts';
 import { Patience } from './patience.ts';
 import type { TrackerProcess } from './tracker-process.ts';

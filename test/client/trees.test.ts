@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Ino, WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
-import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/tree-leases.ts';
 import type { GroupedOperation } from '../../src/model/operation.ts';
 import { leasedInos } from '../../src/model/tree-lease.ts';
 import { headerNames } from '../../src/protocol/headers.ts';

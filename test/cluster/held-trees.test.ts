@@ -8,7 +8,7 @@ import { onAbort } from '../../src/async/abort.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
-import type { TreeLeaseHandle, SmallFileToStore } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle, SmallFileToStore } from '../../src/client/tree-leases.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { GroupedOperation } from '../../src/model/operation.ts';
 import { all, refused } from '../contract/file-outcomes.ts';

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { calls } from '../../src/console/api/answer-call.ts';
+import { calls } from '../../src/console/api/dispatch.ts';
 import type { FileChangeResult } from '../../src/console/api/file-calls.ts';
 import { binaryCalls } from '../../src/console/api/uploads.ts';
 import { Person } from '../access/people.ts';

@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { inMemory } from '../../src/client/write/joined-source.ts';
-import { handleDav } from '../../src/dav/answer-dav.ts';
+import { handleDav } from '../../src/dav/handle-dav.ts';
 import type { DavError } from '../../src/dav/dav-error.ts';
 import type { HttpRequest } from '../../src/http/request.ts';
 import type { AttributeChange } from '../../src/model/operation.ts';

@@ -9,7 +9,7 @@ import { seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { ConsoleCallContext } from '../../src/console/api/call.ts';
 import { fileCalls } from '../../src/console/api/file-calls.ts';
-import { ChangeFeed } from '../../src/console/api/news.ts';
+import { ChangeFeed } from '../../src/console/api/change-feed.ts';
 import { uploadCalls } from '../../src/console/api/uploads.ts';
 import { readXml } from '../../src/dav/read-xml.ts';
 import { RecentChanges } from '../../src/dav/recent-changes.ts';

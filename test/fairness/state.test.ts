@@ -19,7 +19,7 @@ import { mountWatchApi } from '../../src/roles/tracker/api/watch.ts';
 import { Expiry } from '../../src/roles/tracker/duties/expire.ts';
 import { createApi } from '../../src/roles/http/api.ts';
 import type { Gate } from '../../src/roles/http/gate.ts';
-import { claimCountTable, claimTable } from '../../src/storage/meta/core/held/claims.ts';
+import { claimCountTable, claimTable } from '../../src/storage/meta/core/claims/claims.ts';
 import { sessionTable } from '../../src/storage/meta/core/records/records-cluster.ts';
 import { editLocks } from '../../src/storage/meta/query-edit-locks.ts';
 import { chmod, type Client, KeyedWorld, mkdir, put } from '../meta/keyed-world.ts';

@@ -8,7 +8,7 @@ import type { Ino, LogIndex } from '../../src/base/ids.ts';
 import { day, limits, minute } from '../../src/base/limits.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { silentLog } from '../../src/observe/log.ts';
-import { SpaceReclaimer } from '../../src/roles/tracker/duties/make-room.ts';
+import { SpaceReclaimer } from '../../src/roles/tracker/duties/reclaim-space.ts';
 import { holdsTable } from '../../src/storage/meta/core/retention/holds.ts';
 import { forget } from '../meta/forget.ts';
 import { chmod, type Client, KeyedWorld, mkdir, mv, put, rm } from '../meta/keyed-world.ts';

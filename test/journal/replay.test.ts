@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
-import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/tree-leases.ts';
 import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
 import { openClient } from '../sim/client.ts';
 import { patternBytes } from '../support/fake-client.ts';

@@ -12,7 +12,7 @@ import {
   type S3KeysQuery,
 } from '../../src/protocol/s3-api.ts';
 import { listKeys } from '../../src/roles/tracker/s3/key-list.ts';
-import { mustBucket, resolveKey } from '../../src/roles/tracker/s3/place.ts';
+import { mustBucket, resolveKey } from '../../src/roles/tracker/s3/key-resolver.ts';
 import { type KeyChange, setExtendedOperation, writeMarker, writeObject } from '../../src/s3/core/changes.ts';
 import { type KeyState, keyStateOf } from '../../src/s3/core/key-state.ts';
 import { isFolderMarker } from '../../src/s3/core/keys.ts';

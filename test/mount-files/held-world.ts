@@ -5,7 +5,7 @@ import type { Ino } from '../../src/base/ids.ts';
 import { encodeUtf8 } from '../../src/base/utf8.ts';
 import type { DirectoryEntry, NodeInfo } from '../../src/model/node-info.ts';
 import type { Operation, Outcome } from '../../src/model/operation.ts';
-import { LeasedFiles } from '../../src/mount/held/held-files.ts';
+import { LeasedFiles } from '../../src/mount/leased/leased-files.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 

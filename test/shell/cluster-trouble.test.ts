@@ -8,7 +8,7 @@ import { encodeJson } from '../../src/protocol/json-body.ts';
 import { toProblemAnswer } from '../../src/protocol/problem.ts';
 import type { Message, Send } from '../../src/protocol/send.ts';
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
-import { OutageReporter, type MonitoredCommand } from '../../src/shell/cluster/cluster-trouble.ts';
+import { OutageReporter, type MonitoredCommand } from '../../src/shell/cluster/outage-reporter.ts';
 import { toFailure } from '../../src/shell/failure.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';

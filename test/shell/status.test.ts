@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import type { NodeName } from '../../src/base/ids.ts';
 import type { Survival } from '../../src/model/survival.ts';
 import { type ClassHealth, type ClusterStatus, clusterStatus, type SeederStatus } from '../../src/protocol/status-api.ts';
-import { matchesSchema } from '../../src/protocol/schema/fits.ts';
+import { matchesSchema } from '../../src/protocol/schema/matches-schema.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { run, type RunResult } from './shell-run.ts';
 

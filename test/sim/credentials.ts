@@ -10,7 +10,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import type { Logger } from '../../src/observe/log.ts';
 import { writePrivate } from '../../src/platform/private-files.ts';
-import type { ConnectionInfo } from '../../src/platform/tls/both-protocols.ts';
+import type { ConnectionInfo } from '../../src/platform/tls/shared-port.ts';
 import { type JoinRequest, joinAnswer } from '../../src/protocol/access-api.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
 import { openTrackerIdentity, type TrackerIdentity } from '../../src/roles/tracker/access/tracker-identity.ts';

@@ -8,7 +8,7 @@ import { isOffshoreError, messageOf } from '../../src/base/errors.ts';
 import type { Ino, WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import { randomInt } from '../../src/base/rng.ts';
-import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/tree-leases.ts';
 import type { GroupedOperation, Operation, Outcome } from '../../src/model/operation.ts';
 import { type WriteBackInfo, leasedInos } from '../../src/model/tree-lease.ts';
 import type { HeldLease, LeaseBook, Step } from './checkers/lease-book.ts';

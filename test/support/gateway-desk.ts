@@ -13,7 +13,7 @@ import { shareUrl } from '../../src/protocol/share-api.ts';
 import { Gateway } from '../../src/roles/gateway/gateway.ts';
 import { gatewayRouter } from '../../src/roles/gateway/gateway-router.ts';
 import { LinkService } from '../../src/roles/gateway/link-service.ts';
-import { pipelineListener, pipelineServerOptions } from '../../src/roles/http/frame-listener.ts';
+import { pipelineListener, pipelineServerOptions } from '../../src/roles/http/pipeline-listener.ts';
 import { fileOf } from './fake-client.ts';
 import { MemoryRemoteFiles } from './memory-remote-files.ts';
 

@@ -10,7 +10,7 @@ import { limits, MiB } from '../../src/base/limits.ts';
 import type {
   ChunkPlace, DraftStart, FileDraft, FileEdit, FileSource, ListedFile, NodePing, Receipt, RemoteFile, RemoteFiles, TransferOptions, TreeFile, TreeOutcome, UploadOptions, UploadSource,
 } from '../../src/client/remote-files.ts';
-import type { ContentStore } from '../../src/client/held-tree.ts';
+import type { ContentStore } from '../../src/client/tree-leases.ts';
 import type { Locks } from '../../src/client/locks.ts';
 import { randomId } from '../../src/base/random-id.ts';
 import type { WatchOptions } from '../../src/client/watch.ts';

@@ -3,7 +3,7 @@
 import { orAborted, toAbortError } from '../../src/async/abort.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { Ino, LogIndex } from '../../src/base/ids.ts';
-import type { TreeLeaseHandle, TreeLeases } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle, TreeLeases } from '../../src/client/tree-leases.ts';
 import type { GroupedOperation, Operation, OperationId, Outcome } from '../../src/model/operation.ts';
 import type { WriteBackInfo } from '../../src/model/tree-lease.ts';
 

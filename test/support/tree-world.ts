@@ -11,7 +11,7 @@ import { mountFindApi } from '../../src/roles/tracker/api/find.ts';
 import { mountHistoryApi } from '../../src/roles/tracker/api/history.ts';
 import { mountLayoutApi } from '../../src/roles/tracker/api/layout.ts';
 import { mountNamespaceApi } from '../../src/roles/tracker/api/namespace.ts';
-import { BundledFileReader } from '../../src/roles/tracker/bundled-bytes.ts';
+import { BundledFileReader } from '../../src/roles/tracker/bundled-file-reader.ts';
 import { mountSettingsApi } from '../../src/roles/tracker/api/settings.ts';
 import { mountWatchApi } from '../../src/roles/tracker/api/watch.ts';
 import { Rebalancer } from '../../src/roles/tracker/duties/rebalance.ts';

@@ -7,7 +7,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
 import { randomId } from '../../src/base/random-id.ts';
-import type { TreeLeaseHandle } from '../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../src/client/tree-leases.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { GroupedOperation, Operation, OperationId } from '../../src/model/operation.ts';
 import { httpSend } from '../../src/platform/http-send.ts';

@@ -15,7 +15,7 @@ import { type BackupStart, backupStart } from '../../protocol/backup-api.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { type ClusterStatus, clusterStatus, type TrackerStatus } from '../../protocol/status-api.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';

@@ -10,7 +10,7 @@ import { type LoggedRecord, logsAnswer } from '../../protocol/log-api.ts';
 import { pathTo, type RouteName } from '../../protocol/routes.ts';
 import type { Answer } from '../../protocol/send.ts';
 import { versionAnswer } from '../../protocol/status-api.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import { readMetrics, sumOfMetric, type MetricSample } from '../core/metric-text.ts';
 import { findNodes, reasonOf, type FoundNode, type PingDeps } from './node-ping.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';

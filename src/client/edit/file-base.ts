@@ -17,7 +17,7 @@ import { type ManifestAnswer, manifestAnswer, nodeAnswer } from '../../protocol/
 import type { ChunkReader } from '../read/chunk-reader.ts';
 import { type ByteSpan, isRegularPage } from '../core/chunk-plan.ts';
 import type { CachedManifest } from '../../model/stored-version.ts';
-import { RechunkSource } from './other-cut.ts';
+import { RechunkSource } from './rechunk-source.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 
 export interface EditContext extends UploadContext {

@@ -10,7 +10,7 @@ import { spansBefore, withSpan } from '../core/written-spans.ts';
 import { DraftBody, type DraftBodyDeps, type DraftMemory } from './draft-body.ts';
 import { EditPublisher, type PublishedEdit } from './edit-publisher.ts';
 import { emptyBase, type EditContext, type FileBase, knownBase, openBase } from './file-base.ts';
-import { rechunkForChange, rechunkForLength } from './finer-cut.ts';
+import { rechunkForChange, rechunkForLength } from './rechunk.ts';
 import type { DraftPublishOptions, DraftStart, FileDraft, QueueVersion, Receipt } from '../remote-files.ts';
 import { fitsOnePage, handOver } from './hand-over.ts';
 import { untilPublished } from '../write/until-published.ts';

@@ -5,8 +5,8 @@ import type { NodeInfo } from '../../model/node-info.ts';
 import type { CachedManifest, StoredContent } from '../../model/stored-version.ts';
 import { type DownloadDeps, fileOf } from '../read/download.ts';
 import type { KnownManifests, RemoteFile } from '../remote-files.ts';
-import type { FileDestination } from '../held-tree.ts';
-import type { LeasedFileClass } from '../write/held-file-class.ts';
+import type { FileDestination } from '../tree-leases.ts';
+import type { LeasedFileClass } from '../write/leased-file-class.ts';
 import type { EditContext } from './file-base.ts';
 import { renewChunks } from './renew-chunks.ts';
 

@@ -13,7 +13,7 @@ import { encodeJson } from '../../protocol/json-body.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { type FindHeldRequest, type HeldAnswer, heldAnswer } from '../../protocol/seeder-api.ts';
 import type { Message, Send } from '../../protocol/send.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import type { ChunkRef, FoundPart } from '../core/chunk-standing.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';

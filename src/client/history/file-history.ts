@@ -16,7 +16,7 @@ import { retentionsAnswer } from '../../protocol/namespace-api.ts';
 import type { RemoteFiles } from '../remote-files.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { Query, TrackerClient } from '../../rpc/tracker-client.ts';
-import { runInTransactions } from './run-whole.ts';
+import { runInTransactions } from './run-in-transactions.ts';
 import { buildTree, type TreeCopyOptions } from './tree-copy.ts';
 
 export interface LogFilter {
@@ -64,7 +64,7 @@ export interface FileHistory {
    * once. Missing directories above are made.
    */
   copy(source: { readonly path: string; readonly when: When }, target: string, options: CopyOptions): Promise<{ readonly nodes: number }>;
-  /** Makes all changes or none (`run-whole.ts`), and throws the first refusal. */
+  /** Makes all changes or none (`run-in-transactions.ts`), and throws the first refusal. */
   runWhole(operations: readonly GroupedOperation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<void>;
   /** What would expire if the directory had this rule, or none. Undefined if it would keep no less, and for users, who cannot shorten it. */
   lossOf(path: string, retention: Retention | undefined, signal: AbortSignal): Promise<HistoryLoss | undefined>;

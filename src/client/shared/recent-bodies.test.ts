@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ManualClock } from '../../../test/support/manual-clock.ts';
-import { reclaimMemory } from '../../async/spare-memory.ts';
+import { reclaimMemory } from '../../async/reclaimable-memory.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import { RecentBodies } from './recent-bodies.ts';

@@ -1,7 +1,7 @@
 // The small chunks that the clients of this process have just stored. Programs often read what they have just written, and
 // such a read then needs no seeder. It still gets the chunk's id from a tracker, and verifies the bytes (docs/decisions/0293).
 
-import { registerReclaimableMemory } from '../../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../../async/reclaimable-memory.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';

@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 import type { FileContent } from '../../model/operation.ts';
 import type { Reach } from '../core/reach.ts';
 import { abandonChunks } from '../write/abandon.ts';
-import { type FileToBundle, bundleFiles } from '../write/join-files.ts';
+import { type FileToBundle, bundleFiles } from '../write/bundle-files.ts';
 import { toContent } from '../write/small-contents.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 import type { RecentBodies } from './recent-bodies.ts';

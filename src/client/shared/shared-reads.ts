@@ -3,7 +3,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { matchesSchema } from '../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../protocol/schema/matches-schema.ts';
 import type { TypeOf } from '../../protocol/schema/typed.ts';
 import { readResults, readsAnswer, type SharedRead } from '../../protocol/shared-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';

@@ -6,7 +6,7 @@ import { emptyBytes } from '../../base/bytes.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
 import type { JournalOperation } from '../../model/operation.ts';
 import type { JournaledFile } from '../../model/tree-lease.ts';
-import type { JournalWriter } from '../held-tree.ts';
+import type { JournalWriter } from '../tree-leases.ts';
 import type { Witnesses } from './witnesses.ts';
 
 export interface ClusterStreamDeps {

@@ -15,11 +15,11 @@ import type { GroupedOperation, Operation, OperationId, Outcome } from '../../mo
 import type { WriteBackInfo } from '../../model/tree-lease.ts';
 import { leaseAnswer } from '../../protocol/lease-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { TreeLeaseHandle, JournalWriter } from '../held-tree.ts';
+import type { TreeLeaseHandle, JournalWriter } from '../tree-leases.ts';
 import type { ClientSession } from '../wire/session.ts';
 import { ClusterStream } from './cluster-stream.ts';
-import { ReservedInodes } from './leased-numbers.ts';
-import { type ClockReading, readClocks, msBetween } from './moment.ts';
+import { ReservedInodes } from './reserved-inodes.ts';
+import { type ClockReading, readClocks, msBetween } from './clock-reading.ts';
 import type { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreeDeps {

@@ -11,11 +11,11 @@ import type { Rng } from '../../base/rng.ts';
 import { discardJournalsAnswer } from '../../protocol/lease-api.ts';
 import { nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { TreeLeaseHandle, TreeLeases } from '../held-tree.ts';
+import type { TreeLeaseHandle, TreeLeases } from '../tree-leases.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { ClientSession } from '../wire/session.ts';
 import { ClusterTree, runOne } from './cluster-tree.ts';
-import { readClocks } from './moment.ts';
+import { readClocks } from './clock-reading.ts';
 import { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreesDeps {

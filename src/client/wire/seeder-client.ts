@@ -20,7 +20,7 @@ import { type PageConnection, pagesProtocol } from '../../protocol/page-frame.ts
 import { pathTo } from '../../protocol/routes.ts';
 import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type ReadRangesRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { afterFailure, afterSuccess, unknownHealth, type HealthOf, type SeederHealth } from '../core/copy-rank.ts';
 import type { AskOptions } from './ask-hedged.ts';

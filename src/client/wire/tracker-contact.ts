@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { type ClusterStatus, clusterStatus } from '../../protocol/status-api.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';
 
 export interface UnresponsiveTracker {

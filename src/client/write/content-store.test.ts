@@ -4,7 +4,7 @@ import { KiB, limits } from '../../base/limits.ts';
 import type { FileContent, Operation, Outcome } from '../../model/operation.ts';
 import { refused } from '../../../test/contract/file-outcomes.ts';
 import { type FakeWorld, fakeWorld, patternBytes, readAll } from '../../../test/support/fake-client.ts';
-import type { SmallFileToStore } from '../held-tree.ts';
+import type { SmallFileToStore } from '../tree-leases.ts';
 import { allShortcuts } from './shortcuts.ts';
 
 const pack = 'POST /v1/chunks/pack';

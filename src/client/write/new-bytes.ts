@@ -6,7 +6,7 @@ import { isZero } from '../../base/bytes.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
-import type { SourceChunk } from './chunk-cutter.ts';
+import type { SourceChunk } from './chunker.ts';
 import type { UploadContext } from './upload-context.ts';
 
 /** Calls `mustFit` with the growing sum, so that reading stops as soon as it is too large. */

@@ -13,7 +13,7 @@ import type { PackedChunk } from '../../protocol/seeder-api.ts';
 import type { Reach } from '../core/reach.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import type { Holders, NamedChunk, WriteResult } from './chunk-writer.ts';
-import { type FileToBundle, bundleFiles } from './join-files.ts';
+import { type FileToBundle, bundleFiles } from './bundle-files.ts';
 import { noShortcuts, type Shortcuts, skipsTouch } from './shortcuts.ts';
 import type { UploadContext } from './upload-context.ts';
 

@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import type { FileContent, OperationId, Outcome } from '../../model/operation.ts';
 import { classCode, parseStorageClass } from '../../model/storage-class.ts';
 import type { ChunkRef } from '../core/chunk-standing.ts';
-import { readPiece } from './chunk-cutter.ts';
+import { readPiece } from './chunker.ts';
 import { toFileFailure } from '../file-failure.ts';
 import type { Receipt, TreeFile, TreeOutcome, UploadOptions } from '../remote-files.ts';
 import { type PublishFileOperation, publishFiles } from './publish-file.ts';

@@ -7,7 +7,7 @@ import type { ChunkId, ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import { BudgetShare } from './budget-share.ts';
-import { splitIntoChunks, type SourceChunk } from './chunk-cutter.ts';
+import { splitIntoChunks, type SourceChunk } from './chunker.ts';
 import type { FileSource } from '../remote-files.ts';
 import type { UploadContext } from './upload-context.ts';
 

@@ -13,7 +13,7 @@ import type { Reach } from '../core/reach.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { LayoutCache } from '../wire/layout-cache.ts';
 import type { NewFileClass } from './new-file-class.ts';
-import type { UploadBufferPool } from './piece-memory.ts';
+import type { UploadBufferPool } from './upload-buffer-pool.ts';
 import type { ClientSession } from '../wire/session.ts';
 
 export interface UploadContext {

@@ -10,7 +10,7 @@ import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import type { ExtendedChange, FileContent, Operation, OperationId, Outcome } from '../../model/operation.ts';
 import { abandonChunks, isRefusal } from './abandon.ts';
 import { BudgetShare } from './budget-share.ts';
-import { splitIntoChunks, readPiece, type SourceChunk, withFirst } from './chunk-cutter.ts';
+import { splitIntoChunks, readPiece, type SourceChunk, withFirst } from './chunker.ts';
 import type { Holders, NamedChunk } from './chunk-writer.ts';
 import { closeUpload } from './close-upload.ts';
 import { chunkCount, pageOfChunk } from '../core/chunk-plan.ts';

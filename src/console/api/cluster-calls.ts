@@ -15,7 +15,7 @@ import { settingChangeRequest } from '../../protocol/settings-api.ts';
 import { shareUrl } from '../../protocol/share-api.ts';
 import { count, takeFirst, streamingCall, unaryCall, path, text } from './call.ts';
 import { events } from '../../observe/catalogue.ts';
-import { suggestedFixFor } from '../core/cures.ts';
+import { suggestedFixFor } from '../core/suggested-fixes.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 
 const nodes = v.pipe(v.array(text), v.maxLength(limits.nodesMax));

@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 import { spaceAt } from '../../client/admin/usable-space.ts';
 import { removedPartsOf, removedTrees } from '../../client/history/removed-trees.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
-import { parsePointInTime } from '../../gateway/when-named.ts';
+import { parsePointInTime } from '../../gateway/point-in-time.ts';
 import { isOsMetadataFile, systemPath } from '../../model/console.ts';
 import type { FindTest } from '../../model/find-test.ts';
 import type { NodeInfo } from '../../model/node-info.ts';

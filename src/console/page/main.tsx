@@ -9,10 +9,10 @@ import { Frame } from './parts/frame.tsx';
 import { Login } from './parts/login.tsx';
 import { ErrorMessage } from './parts/page.tsx';
 import { prefetch, type ApiError, toApiError } from './state/api.ts';
-import { followChangeFeed } from './state/news.ts';
-import { interceptLinks, navigate, href, route } from './state/place.ts';
+import { followChangeFeed } from './state/change-feed.ts';
+import { interceptLinks, navigate, href, route } from './state/router.ts';
 import { currentUser } from './state/session.ts';
-import { useQuery } from './state/use-answer.ts';
+import { useQuery } from './state/use-query.ts';
 import { sortedMax } from './files/listing.ts';
 
 const lazyPages: Readonly<Record<string, () => Promise<FunctionComponent>>> = {

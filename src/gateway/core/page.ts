@@ -2,7 +2,7 @@
 
 import type { DirectoryEntry } from '../../model/node-info.ts';
 import { referenceTo } from '../../http/core/names-in-url.ts';
-import { sizeText } from '../../base/words.ts';
+import { sizeText } from '../../base/human-format.ts';
 import { mediaTypeOf } from '../../http/core/media-type.ts';
 
 /** The colours are those of the console. */

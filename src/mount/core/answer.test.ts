@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { answerHead, attributesAnswer, initAnswer, invalidateName, listed, lockAnswer, programKindOf, refusal, sightAnswer, specialFileOf } from './answer.ts';
-import { withPosixMetadata } from './posix-facts.ts';
+import { withPosixMetadata } from './posix-metadata.ts';
 
 const info: NodeInfo = {
   ino: 77 as Ino, kind: 'file', version: 5 as LogIndex, bytes: 5_000_000_000, mode: 0o640, uid: 1, gid: 2, links: 3, mtimeMs: 1500 as WallMillis, ctimeMs: -500 as WallMillis,

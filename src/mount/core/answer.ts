@@ -5,7 +5,7 @@ import { Slab } from '../../base/slab.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { NodeInfo, NodeKind } from '../../model/node-info.ts';
 import { errno, type Errno } from './errno.ts';
-import { posixMetadataOf, type PreciseTime, type SpecialFile } from './posix-facts.ts';
+import { posixMetadataOf, type PreciseTime, type SpecialFile } from './posix-metadata.ts';
 import { abilities, expireOnly, headerBytes, lockAbilities, lockTypes, notices, version } from './protocol.ts';
 import type { LockRequest } from './range-locks.ts';
 

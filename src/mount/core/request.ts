@@ -3,7 +3,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
-import { type PreciseTime, toPreciseTime } from './posix-facts.ts';
+import { type PreciseTime, toPreciseTime } from './posix-metadata.ts';
 import { changed, headerBytes, lockIsFlock, lockTypes, opcodes, openFlags, openKillsPrivileges, writeIsCached, writeKillsPrivileges } from './protocol.ts';
 import type { LockOwner, LockRange, LockRequest } from './range-locks.ts';
 

@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 import { encodeResponse, framePrefixBytes, parseRequestHead, type RequestHead } from '../../protocol/call-frame.ts';
 import type { Answer } from '../../protocol/send.ts';
 import { countSocketBuffer } from '../memory/garbage.ts';
-import { readAvailable } from './read-arrived.ts';
+import { readAvailable } from './read-available.ts';
 import { writeParts } from './write-parts.ts';
 
 export interface FramedRequest extends RequestHead {

@@ -4,7 +4,7 @@
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { sleep } from '../../async/sleep.ts';
-import { reclaimMemory } from '../../async/spare-memory.ts';
+import { reclaimMemory } from '../../async/reclaimable-memory.ts';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { loadFfi } from '../bundled-file.ts';

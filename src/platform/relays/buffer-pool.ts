@@ -3,7 +3,7 @@
 // chunk. Buffers are kept until the process is idle and stops those threads: the threads release shared memory late, so
 // buffers that were reallocated after each pause would accumulate.
 
-import { registerReclaimableMemory } from '../../async/spare-memory.ts';
+import { registerReclaimableMemory } from '../../async/reclaimable-memory.ts';
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 

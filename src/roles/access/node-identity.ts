@@ -6,12 +6,12 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import type { SecureContext } from 'node:tls';
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
-import { memoizeLast } from '../../base/last-result.ts';
+import { memoizeLast } from '../../base/memoize-last.ts';
 import { type NodeRole, type Trust, isFrontendRole } from '../../model/access.ts';
 import { type Invitation, invitationString } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
-import type { ServerTls } from '../../platform/tls/both-protocols.ts';
+import type { ServerTls } from '../../platform/tls/shared-port.ts';
 import { contextOptions, type OwnCertificate, tlsContext } from '../../platform/tls/settings.ts';
 import { trust as trustSchema } from '../../protocol/access-api.ts';
 import { whole } from '../../protocol/schema/values.ts';

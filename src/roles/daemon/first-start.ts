@@ -5,7 +5,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import type { TrackerOptions } from '../../config/core/role-options.ts';
 import { writePrivate } from '../../platform/private-files.ts';
-import { SecretStore } from '../access/secret-folder.ts';
+import { SecretStore } from '../access/secret-store.ts';
 
 /** Runs before the tracker writes anything. A tracker that has data or is joining creates no cluster, so it passes. */
 export function checkFirstStart({ data, start, markerFile, requiresSecret }: TrackerOptions): void {

@@ -6,12 +6,12 @@ import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits, second } from '../../base/limits.ts';
-import { jsonLinesReply, dispatchCall, problemReply } from '../../console/api/answer-call.ts';
+import { jsonLinesReply, dispatchCall, problemReply } from '../../console/api/dispatch.ts';
 import { assetReply, isPagePath } from '../../console/api/assets.ts';
 import type { ConsoleCallContext } from '../../console/api/call.ts';
-import { serveFileContent } from '../../console/api/file-bytes.ts';
-import { ChangeFeed, type LiveSubscription } from '../../console/api/news.ts';
-import { parsePointInTime } from '../../gateway/when-named.ts';
+import { serveFileContent } from '../../console/api/file-content.ts';
+import { ChangeFeed, type LiveSubscription } from '../../console/api/change-feed.ts';
+import { parsePointInTime } from '../../gateway/point-in-time.ts';
 import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { type HttpRequest, readWholeBody } from '../../http/request.ts';
@@ -20,7 +20,7 @@ import { generateAccessKey, hashOfSecret } from '../../security/key-pair.ts';
 import { headlineOf } from '../../shell/reports/health-text.ts';
 import type { RoleDeps } from '../role.ts';
 import { securityHeaders, type UserRequests } from './user-requests.ts';
-import type { AuthenticatedUser } from './visitors.ts';
+import type { AuthenticatedUser } from './user-authenticator.ts';
 
 export class ConsoleService implements HttpService {
   readonly methods = ['GET', 'HEAD'];

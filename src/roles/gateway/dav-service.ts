@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { limits } from '../../base/limits.ts';
-import { handleDav, davOptions, virtualDirectory, isDavPath } from '../../dav/answer-dav.ts';
+import { handleDav, davOptions, virtualDirectory, isDavPath } from '../../dav/handle-dav.ts';
 import { DavError, davErrorResponse } from '../../dav/dav-error.ts';
 import { RecentChanges } from '../../dav/recent-changes.ts';
 import { FairPool } from '../../async/fair-pool.ts';

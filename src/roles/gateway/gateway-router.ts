@@ -1,9 +1,9 @@
 // Routes each request to one of a gateway's interfaces.
 
 import { isPagePath } from '../../console/api/assets.ts';
-import { isDavPath } from '../../dav/answer-dav.ts';
+import { isDavPath } from '../../dav/handle-dav.ts';
 import type { HttpService } from '../../http/service.ts';
-import type { Router } from '../http/frame-listener.ts';
+import type { Router } from '../http/pipeline-listener.ts';
 
 export interface GatewayServices {
   readonly links: HttpService;

@@ -20,17 +20,17 @@ import type { RoleDeps, RunningRole } from '../role.ts';
 import { AccessLog } from './access-log.ts';
 import { Gateway } from './gateway.ts';
 import { ClientPool } from '../access/client-pool.ts';
-import { CustomCertificate } from './owner-certificate.ts';
+import { CustomCertificate } from './custom-certificate.ts';
 import { limits } from '../../base/limits.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
-import { pipelineListener, pipelineServerOptions } from '../http/frame-listener.ts';
+import { pipelineListener, pipelineServerOptions } from '../http/pipeline-listener.ts';
 import { ConsoleService } from './console-service.ts';
 import { DavService } from './dav-service.ts';
 import { gatewayRouter } from './gateway-router.ts';
 import { LinkService } from './link-service.ts';
 import { UserRequests } from './user-requests.ts';
-import { UserAuthenticator } from './visitors.ts';
+import { UserAuthenticator } from './user-authenticator.ts';
 
 export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log, rng } = deps;

@@ -8,7 +8,7 @@ import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange } from '../../http/service.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
-import type { AuthenticatedUser, UserAuthenticator } from './visitors.ts';
+import type { AuthenticatedUser, UserAuthenticator } from './user-authenticator.ts';
 
 /** Browsers also send the cookie for pages on other ports of this host. Such pages must not embed the responses. */
 export const securityHeaders = {

@@ -16,7 +16,7 @@ import { decodeJson, encodeJson } from '../../protocol/json-body.ts';
 import { routes, type RouteName } from '../../protocol/routes.ts';
 import type { Headers as SentHeaders } from '../../protocol/send.ts';
 import type { BodyBudget } from './body-budget.ts';
-import { type ConnectionInfo, connectionOf } from '../../platform/tls/both-protocols.ts';
+import { type ConnectionInfo, connectionOf } from '../../platform/tls/shared-port.ts';
 import { authorizeRoute, type RouteCaller, type Gate, type Credentials } from './gate.ts';
 
 /** What `api.ts` puts into every request's context under `frameKey`. */

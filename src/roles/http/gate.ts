@@ -3,7 +3,7 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { Actor, Requester } from '../../model/access.ts';
-import type { ConnectionInfo } from '../../platform/tls/both-protocols.ts';
+import type { ConnectionInfo } from '../../platform/tls/shared-port.ts';
 import { type Party, type Route, type RouteName, routes } from '../../protocol/routes.ts';
 import type { PeerIdentity } from '../../security/peers.ts';
 

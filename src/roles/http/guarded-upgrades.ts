@@ -8,7 +8,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import type { Logger } from '../../observe/log.ts';
 import { refuseUpgrade } from '../../platform/raft-stream.ts';
-import { connectionOf } from '../../platform/tls/both-protocols.ts';
+import { connectionOf } from '../../platform/tls/shared-port.ts';
 import { authorizeRoute, type RouteCaller, type Gate, type Credentials } from './gate.ts';
 import { RefusalLog } from './refusal-log.ts';
 

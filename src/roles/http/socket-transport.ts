@@ -6,12 +6,12 @@ import { Canceller } from '../../async/canceller.ts';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { HttpTransport } from '../../http/frame.ts';
+import type { HttpTransport } from '../../http/pipeline.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { HttpPeer } from '../../http/service.ts';
 import { askForBody, timeOutOnlySilentPeer } from '../../platform/http-server.ts';
 import { countSocketBuffer } from '../../platform/memory/garbage.ts';
-import { connectionOf } from '../../platform/tls/both-protocols.ts';
+import { connectionOf } from '../../platform/tls/shared-port.ts';
 
 export class SocketTransport implements HttpTransport {
   readonly method: string;

@@ -7,9 +7,9 @@ import type { NodeRole } from '../../model/access.ts';
 import type { Credential } from '../../model/access-strings.ts';
 import { listPrivate } from '../../platform/private-files.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
-import type { SavedKeys } from '../access/kept-keys.ts';
+import type { SavedKeys } from '../access/saved-keys.ts';
 import { hasNodeKey, saveInvitation } from '../access/node-identity.ts';
-import { SecretStore } from '../access/secret-folder.ts';
+import { SecretStore } from '../access/secret-store.ts';
 import { readClusterFile } from './cluster-file.ts';
 
 export interface NodeDirectory {

@@ -1,7 +1,7 @@
 // The cluster for an S3 role: its own requests to the trackers, and one client for each user that it acts for.
 
 import { Coalesce } from '../../async/coalesce.ts';
-import { memoizeLast3 } from '../../base/last-result.ts';
+import { memoizeLast3 } from '../../base/memoize-last.ts';
 import { limits } from '../../base/limits.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
 import { RecentBodies } from '../../client/shared/recent-bodies.ts';
@@ -18,9 +18,9 @@ import { ClientPool } from '../access/client-pool.ts';
 import { clientSend } from '../access/client-send.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import type { RoleDeps } from '../role.ts';
-import { KeyLookupCache } from './place-cache.ts';
-import { ListingBatcher } from './shared-pages.ts';
-import { KeyLookupBatcher } from './shared-places.ts';
+import { KeyLookupCache } from './lookup-cache.ts';
+import { ListingBatcher } from './listing-batcher.ts';
+import { KeyLookupBatcher } from './lookup-batcher.ts';
 
 interface S3ClusterDeps extends RoleDeps {
   readonly access: NodeAccess;

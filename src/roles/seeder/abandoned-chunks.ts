@@ -5,7 +5,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { FeedPage } from '../../model/feed.ts';
-import { type ChunkName, formatChunkName } from './unnamed-chunks.ts';
+import { type ChunkName, formatChunkName } from './unreferenced-chunks.ts';
 
 export type AbandonState = 'abandoned' | 'rescued';
 

@@ -11,7 +11,7 @@ import { encodeJson } from '../../protocol/json-body.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { type StoredChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
 import type { Send } from '../../protocol/send.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import type { ChunkStore } from '../../storage/chunks/chunk-store.ts';
 import type { ChunkSource } from './chunk-source.ts';
 import type { Coordinator, WriteRequest } from './coordinator.ts';

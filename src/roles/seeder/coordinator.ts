@@ -18,13 +18,13 @@ import { fromProblemAnswer } from '../../protocol/problem.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { encodePack, type StoredChunk } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
-import type { RelaySenders } from '../../platform/relays/relay-lines.ts';
+import type { RelaySenders } from '../../platform/relays/relay-senders.ts';
 import type { ChunkStore, ChunkToStore } from '../../storage/chunks/chunk-store.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import type { AbandonedChunks } from './abandoned-chunks.ts';
 import { standingOf, type LayoutView, type Standing } from './layout-view.ts';
 import { PutQueue } from './put-queue.ts';
-import { DeferredRelays } from './relays/spare-relays.ts';
+import { DeferredRelays } from './relays/deferred-relays.ts';
 import { bodiesOf } from './stored-body.ts';
 
 export interface WriteRequest {

@@ -7,7 +7,7 @@ import { startHttpServer } from '../../platform/http-server.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import { drawIncarnation, sha256Of } from '../../platform/node-crypto.ts';
 import { nodeFileIo } from '../../platform/node-file-io.ts';
-import { RelaySenders } from '../../platform/relays/relay-lines.ts';
+import { RelaySenders } from '../../platform/relays/relay-senders.ts';
 import { routes } from '../../protocol/routes.ts';
 import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';

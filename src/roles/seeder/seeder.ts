@@ -11,7 +11,7 @@ import { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import { healthy, unhealthy, type Health } from '../../observe/health.ts';
 import { errorFields } from '../../observe/log.ts';
-import type { RelaySenders } from '../../platform/relays/relay-lines.ts';
+import type { RelaySenders } from '../../platform/relays/relay-senders.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { OpenKv } from '../../storage/kv/kv.ts';
 import { createApi } from '../http/api.ts';

@@ -3,7 +3,7 @@
 
 import { anySignal, orAborted } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
-import { ConditionWaiters } from '../../async/rests.ts';
+import { ConditionWaiters } from '../../async/condition-waiters.ts';
 import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { AssertionError, mustExist, unreachable } from '../../base/assert.ts';
@@ -14,7 +14,7 @@ import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import type { Metrics } from '../../observe/metrics.ts';
-import type { RelaySenders } from '../../platform/relays/relay-lines.ts';
+import type { RelaySenders } from '../../platform/relays/relay-senders.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { ChunkStore, ShardOf, StoreCondition } from '../../storage/chunks/chunk-store.ts';
 import type { FileIo } from '../../storage/file-io.ts';
@@ -28,7 +28,7 @@ import { Collector } from './duties/collect.ts';
 import { FeedFollower } from './duties/follow-feed.ts';
 import { Heartbeat } from './duties/heartbeat.ts';
 import { SecondLook } from './duties/look-again.ts';
-import { QuietHeartbeats } from './duties/quiet-beats.ts';
+import { QuietHeartbeats } from './duties/quiet-heartbeats.ts';
 import { Releaser } from './duties/release.ts';
 import { WantedFetcher } from './duties/fetch-wanted.ts';
 import { Scrubber } from './duties/scrub.ts';
@@ -40,7 +40,7 @@ import { Pace } from './pace.ts';
 import { PartitionLedger } from './partition-ledger.ts';
 import { StampGuard } from './stamp-guard.ts';
 import type { Trackers } from './trackers.ts';
-import { UnreferencedChunks } from './unnamed-chunks.ts';
+import { UnreferencedChunks } from './unreferenced-chunks.ts';
 import { Upkeep } from './upkeep.ts';
 
 export interface StationOptions {

@@ -13,7 +13,7 @@ import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
 import { ownPath } from '../../shell/core/own-folders.ts';
 import { keyVariables } from '../../shell/options/variable-names.ts';
-import { SavedKeys } from '../access/kept-keys.ts';
+import { SavedKeys } from '../access/saved-keys.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 

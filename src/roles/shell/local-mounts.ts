@@ -23,7 +23,7 @@ import { startVariables } from '../../shell/options/variable-names.ts';
 import type { LocalMounts, MountWish } from '../../shell/shell-io.ts';
 import { isAlive, logTail, ownProgram, startProcess } from '../local-cluster/node-process.ts';
 import { errnoCodeOf } from '../../platform/errno-code.ts';
-import type { MountUser } from '../../mount/core/own-ids.ts';
+import type { MountUser } from '../../mount/core/id-mapping.ts';
 import type { MeAnswer } from '../../protocol/access-api.ts';
 import { CallerClients } from './caller-clients.ts';
 

@@ -18,7 +18,7 @@ import { generateAccessKey, hashOfSecret, toBearer } from '../../security/key-pa
 import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
 import { initialTrust, PeerList } from '../access/peer-list.ts';
-import { SecretStore } from '../access/secret-folder.ts';
+import { SecretStore } from '../access/secret-store.ts';
 import { type FoundKey, userKeyStore } from './find-key.ts';
 
 export interface LoginDeps {

@@ -10,7 +10,7 @@ import { encodeBackupHeader } from '../../protocol/backup-file.ts';
 import type { BackupStart } from '../../protocol/backup-api.ts';
 import { decodeClusterConfig } from '../../raft/driver/members/cluster-config.ts';
 import { encodeSnapshotPage } from '../../raft/driver/snapshots/snapshot-page.ts';
-import { hasWitnessedStreams } from '../../storage/meta/held/journal.ts';
+import { hasWitnessedStreams } from '../../storage/meta/claims/journal.ts';
 import type { StatePin } from '../../storage/state-machine.ts';
 import type { StreamRecovery } from './journal/stream-recovery.ts';
 import type { TrackerRaft } from './tracker-raft.ts';

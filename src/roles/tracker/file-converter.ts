@@ -11,7 +11,7 @@ import type { Operation, OperationId, PublishedPage } from '../../model/operatio
 import { anyone } from '../../storage/meta/core/access/batch-user.ts';
 import type { Command, CommandResult } from '../../storage/meta/core/command.ts';
 import type { FileManifest } from '../../storage/meta/query-types.ts';
-import type { BundledBody } from './bundled-bytes.ts';
+import type { BundledBody } from './bundled-file-reader.ts';
 import { ChunkConversions, type ChunkConversionsDeps } from './chunk-conversions.ts';
 import type { Proposer } from './proposer.ts';
 import { readLocal } from './tracker-raft.ts';

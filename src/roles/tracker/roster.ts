@@ -11,7 +11,7 @@ import type { ClassCode } from '../../model/storage-class.ts';
 import type { HeartbeatRequest, PartitionRef } from '../../protocol/heartbeat-api.ts';
 import type { RepairQueue } from '../../protocol/status-api.ts';
 import type { Leadership } from '../../raft/driver/raft-status.ts';
-import { bytesToReclaim } from './core/room.ts';
+import { bytesToReclaim } from './core/low-space.ts';
 import type { SeederEvent } from './duties/wake-ups.ts';
 import { HeartbeatHolds } from './heartbeat-holds.ts';
 import { measureSpeed, toRepairQueue, unknownSpeed, type RepairSpeed } from './core/repair-speed.ts';

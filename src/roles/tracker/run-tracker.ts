@@ -7,7 +7,7 @@ import { Lifecycle } from '../../platform/lifecycle.ts';
 import { nodeFileIo } from '../../platform/node-file-io.ts';
 import { drawIncarnation, drawSecret, sha256Of } from '../../platform/node-crypto.ts';
 import { nodeRaftDial, RaftStreamServer } from '../../platform/raft-stream.ts';
-import { streamTicker } from '../../platform/stream-pulse.ts';
+import { streamTicker } from '../../platform/stream-ticker.ts';
 import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';

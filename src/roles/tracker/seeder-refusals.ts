@@ -2,7 +2,7 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import { limits, second } from '../../base/limits.ts';
-import { countText } from '../../base/words.ts';
+import { countText } from '../../base/human-format.ts';
 import type { Job } from '../../model/job.ts';
 import type { ClassLayout, SeederInfo } from '../../model/layout.ts';
 import { formatStorageClass, fromClassCode } from '../../model/storage-class.ts';

@@ -11,7 +11,7 @@ import { errorFields, type Logger } from '../../observe/log.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
 import { type StateHashAnswer, stateHashAnswer } from '../../protocol/status-api.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import { MetaMachine } from '../../storage/meta/machine.ts';
 import type { TrackerRaft } from './tracker-raft.ts';
 

@@ -9,7 +9,7 @@ import { type TrackerSelf, trackerSelfAnswer } from '../../protocol/membership-a
 import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { TrackerStatus } from '../../protocol/status-api.ts';
-import { mustParse } from '../../protocol/schema/fits.ts';
+import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import type { Member } from '../../raft/driver/members/members.ts';
 import type { RaftStatus } from '../../raft/driver/raft-status.ts';
 import { firstLevel, supportedLevel } from '../../storage/meta/core/levels.ts';

@@ -13,7 +13,7 @@ import { inlineFile } from '../../../test/meta/state-world.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
 import { never } from '../../../test/support/seeder-world.ts';
 import { TrackerWorld } from '../../../test/support/tracker-world.ts';
-import { recallLeasesWithQuotas, rejectLeasesWithQuotas } from './bounded-leases.ts';
+import { recallLeasesWithQuotas, rejectLeasesWithQuotas } from './lease-quotas.ts';
 import type { LeaseReadScope } from './tree-recalls.ts';
 
 const inTree: LeaseReadScope = {

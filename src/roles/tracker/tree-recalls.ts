@@ -14,7 +14,7 @@ import {
   type TreeLease,
   treeLeasesFact,
 } from '../../storage/meta/core/records/records-leases.ts';
-import { type PathLookup, type Footprint, treesReached } from '../../storage/meta/core/leases/tree-reach.ts';
+import { type PathLookup, type Footprint, treesReached } from '../../storage/meta/core/leases/tree-footprint.ts';
 import type { PinnedView } from '../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../storage/meta/queries.ts';
 import type { WakeUps } from './duties/wake-ups.ts';

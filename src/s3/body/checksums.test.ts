@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { runs } from '../../../test/support/properties.ts';
 import { type ChecksumAlgorithm, checksumAlgorithms } from '../../model/s3.ts';
 import { readRequest } from '../core/request.ts';
-import { withQueryHeaders } from '../core/signed-text.ts';
+import { withQueryHeaders } from '../core/string-to-sign.ts';
 import { checksumHeader, digestOf, combineChecksums } from './checksums.ts';
 
 const hexOf = async (algorithm: ChecksumAlgorithm, ...parts: readonly Uint8Array[]): Promise<string> =>

@@ -4,7 +4,7 @@
 import type { BucketRecord, Xml } from '../../model/s3.ts';
 import { publicBlocks } from './acl.ts';
 import { S3Error } from './errors.ts';
-import { bucketTagsMax, tagsOf } from './labels.ts';
+import { bucketTagsMax, tagsOf } from './object-metadata.ts';
 import { childOf, textOf } from './xml.ts';
 
 /** Any text, one of a list of words, or child elements. A child whose name ends with `*` can repeat. */

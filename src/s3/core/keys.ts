@@ -1,6 +1,6 @@
 // Maps an S3 key to the names of its path and to the node at that path. Pure: the nodes come from a tracker's response.
 
-import { memoizeLast } from '../../base/last-result.ts';
+import { memoizeLast } from '../../base/memoize-last.ts';
 import { limits } from '../../base/limits.ts';
 import { splitText } from '../../base/split-text.ts';
 import { exceedsUtf8 } from '../../base/utf8.ts';

@@ -1,7 +1,7 @@
 // The XML subset that S3 uses: each element contains either text or other elements. Serializes documents and queries
 // parsed ones.
 
-import { memoizeLast } from '../../base/last-result.ts';
+import { memoizeLast } from '../../base/memoize-last.ts';
 import type { Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 

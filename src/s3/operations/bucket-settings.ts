@@ -14,12 +14,12 @@ import { checkDocument } from '../core/documents.ts';
 import { type S3Code, S3Error } from '../core/errors.ts';
 import type { KeyState } from '../core/key-state.ts';
 import { pathIn } from '../core/keys.ts';
-import { bucketTagsMax, parseTagging, toTagXml } from '../core/labels.ts';
+import { bucketTagsMax, parseTagging, toTagXml } from '../core/object-metadata.ts';
 import { checkLifecycle } from '../core/lifecycle.ts';
 import { defaultRetention } from '../core/lock-rules.ts';
 import { isPublic, readPolicy, statementsOf, usersOf } from '../core/policy.ts';
 import { childOf, childrenOf, type Element, rejectUnknownChildren, textOf } from '../core/xml.ts';
-import { type AuthorizedRequest, authorize } from '../entered.ts';
+import { type AuthorizedRequest, authorize } from '../authorized-request.ts';
 import { readXml } from '../read-xml.ts';
 
 export type S3Methods = Readonly<Partial<Record<string, S3Handler>>>;

@@ -27,7 +27,7 @@ import { keyAllows } from '../core/key-rights.ts';
 import { pathIn } from '../core/keys.ts';
 import { parseNonNegativeInteger } from '../core/request.ts';
 import { type Element, formatIsoTime } from '../core/xml.ts';
-import { type AuthorizedRequest, authorize, orNoSuchBucket } from '../entered.ts';
+import { type AuthorizedRequest, authorize, orNoSuchBucket } from '../authorized-request.ts';
 import { readXml } from '../read-xml.ts';
 import { bucketAttribute, lockAttribute } from './bucket-settings.ts';
 

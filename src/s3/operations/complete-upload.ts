@@ -18,7 +18,7 @@ import { lockForNewObject } from '../core/lock-rules.ts';
 import { toRuns } from '../core/parts.ts';
 import { objectUrl } from '../core/request.ts';
 import { childrenOf, numberOf, textOf } from '../core/xml.ts';
-import { type AuthorizedRequest, authorize } from '../entered.ts';
+import { type AuthorizedRequest, authorize } from '../authorized-request.ts';
 import { readXml } from '../read-xml.ts';
 import { checksumElements } from './copy-object.ts';
 import { joinedSource } from '../../client/write/joined-source.ts';

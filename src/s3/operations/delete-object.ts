@@ -13,7 +13,7 @@ import { isValidKey, isFolderMarker, namesOf, pathIn } from '../core/keys.ts';
 import { mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, versionIdOf } from '../core/versions.ts';
 import { childrenOf, type Element, textOf } from '../core/xml.ts';
-import { authorize } from '../entered.ts';
+import { authorize } from '../authorized-request.ts';
 
 interface Deletion extends DeleteConditions {
   readonly key: string;

@@ -15,13 +15,13 @@ import { type S3Call, xmlReply } from '../call.ts';
 import { checkReadConditions } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { bytesOf, etagOf, modifiedMsOf, type ObjectVersion } from '../core/key-state.ts';
-import { contentHeaders, isHeaderValue } from '../core/labels.ts';
+import { contentHeaders, isHeaderValue } from '../core/object-metadata.ts';
 import { lockHeaders } from '../core/lock-rules.ts';
 import { partLengths } from '../core/parts.ts';
 import { parseNonNegativeInteger, mustVersionId, type S3Request } from '../core/request.ts';
-import { toByteString } from '../core/signed-text.ts';
+import { toByteString } from '../core/string-to-sign.ts';
 import type { Element } from '../core/xml.ts';
-import { type AuthorizedRequest, authorize } from '../entered.ts';
+import { type AuthorizedRequest, authorize } from '../authorized-request.ts';
 import { expiryHeader, versionHeader } from './store.ts';
 
 export interface OpenedVersion {

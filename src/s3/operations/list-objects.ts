@@ -12,7 +12,7 @@ import { S3Error } from '../core/errors.ts';
 import { parseNonNegativeInteger, encode, encodePath, mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, sortKeyOf, versionIdOf } from '../core/versions.ts';
 import { type Element, escapeText, formatIsoTime, toXml } from '../core/xml.ts';
-import { type AuthorizedRequest, authorizeIdentities, orNoSuchBucket } from '../entered.ts';
+import { type AuthorizedRequest, authorizeIdentities, orNoSuchBucket } from '../authorized-request.ts';
 
 type Query = ReadonlyMap<string, string>;
 

@@ -9,7 +9,7 @@ import { userElement } from '../core/acl.ts';
 import { isValidKey } from '../core/keys.ts';
 import { parseNonNegativeInteger } from '../core/request.ts';
 import { type Element, formatIsoTime } from '../core/xml.ts';
-import { type AuthorizedRequest, authorize } from '../entered.ts';
+import { type AuthorizedRequest, authorize } from '../authorized-request.ts';
 import { uploadsIn } from './open-uploads.ts';
 import { checksumElements } from './copy-object.ts';
 import { listOptions, pageSize } from './list-objects.ts';

@@ -7,7 +7,7 @@ import type { S3Call } from '../call.ts';
 import { objectMode } from '../core/acl.ts';
 import { S3Error } from '../core/errors.ts';
 import { isFolderMarker } from '../core/keys.ts';
-import { type AuthorizedRequest, authorize } from '../entered.ts';
+import { type AuthorizedRequest, authorize } from '../authorized-request.ts';
 
 export async function authorizeCreate(
   call: S3Call,

@@ -16,11 +16,11 @@ import { aclFromHeaders, aclFromXml, aclOf, mustAllowAcl, objectMode, toAclXml }
 import { type KeyChange, updateRecord } from '../core/changes.ts';
 import { S3Error } from '../core/errors.ts';
 import type { KeyState, ObjectVersion } from '../core/key-state.ts';
-import { objectTagsMax, parseTagging, toTagXml } from '../core/labels.ts';
+import { objectTagsMax, parseTagging, toTagXml } from '../core/object-metadata.ts';
 import { isHold, mustHaveLock, parseRetention } from '../core/lock-rules.ts';
 import { mustVersionId } from '../core/request.ts';
 import { textOf, formatIsoTime } from '../core/xml.ts';
-import { type AuthorizedRequest, authorize, type RequiredAccess } from '../entered.ts';
+import { type AuthorizedRequest, authorize, type RequiredAccess } from '../authorized-request.ts';
 import { readXml } from '../read-xml.ts';
 import { readConfiguration } from './bucket-settings.ts';
 import { versionHeader } from './store.ts';

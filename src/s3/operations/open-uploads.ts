@@ -9,7 +9,7 @@ import { objectRecordOf } from '../../protocol/s3-api.ts';
 import type { S3Call } from '../call.ts';
 import { S3Error } from '../core/errors.ts';
 import { pathIn } from '../core/keys.ts';
-import type { AuthorizedRequest } from '../entered.ts';
+import type { AuthorizedRequest } from '../authorized-request.ts';
 
 /**
  * The name of the user who starts an upload. Users admitted by a policy all act as the bucket's owner, so the uid does

@@ -17,7 +17,7 @@ import { isFolderMarker, pathIn, locateObject } from '../core/keys.ts';
 import { type LifecycleObject, expiryOf, readLifecycle } from '../core/lifecycle.ts';
 import { encode } from '../core/request.ts';
 import { versionIdOf } from '../core/versions.ts';
-import type { AuthorizedRequest } from '../entered.ts';
+import type { AuthorizedRequest } from '../authorized-request.ts';
 import { inMemory } from '../../client/write/joined-source.ts';
 
 export interface ObjectWrite {

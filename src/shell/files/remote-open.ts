@@ -3,7 +3,7 @@
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import type { RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import { resolveRemote } from '../core/remote-path.ts';
-import { checkTrailingSlash } from './remote-typed.ts';
+import { checkTrailingSlash } from './path-operands.ts';
 
 /** At least five digits and nothing else: less would be guessing. */
 const contentPrefix = /^[0-9a-f]{5,64}$/;

@@ -6,7 +6,7 @@ import { baseName, joinPath } from '../../base/fs-path.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { meansDirectory } from '../core/remote-path.ts';
 import { quoteName } from '../failure.ts';
-import { endsInDots, requiresDirectory } from './remote-typed.ts';
+import { endsInDots, requiresDirectory } from './path-operands.ts';
 
 export type RemoteTarget =
   | { readonly kind: 'into'; readonly directory: string }

@@ -7,7 +7,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { Outcome } from '../../model/operation.ts';
-import type { MonitoredCommand } from '../cluster/cluster-trouble.ts';
+import type { MonitoredCommand } from '../cluster/outage-reporter.ts';
 import { globMark, type CommandRun } from './command-run.ts';
 import type { OperandSide } from '../core/complete.ts';
 import { escapeControls, formatTime, paint, type Paint, type TimeStyle, toJson } from '../core/format.ts';

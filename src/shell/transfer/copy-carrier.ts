@@ -8,7 +8,7 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { Operation } from '../../model/operation.ts';
 import { mustOk } from '../framework/base-command.ts';
 import type { Carried, Carrier, Planned } from './carrier.ts';
-import { isLinkedTarget } from './elsewhere-too.ts';
+import { isLinkedTarget } from './linked-target.ts';
 import { partialPath } from './partial-file.ts';
 import { attributesOf, type RemoteMaker } from './remote-maker.ts';
 import type { TreeSide } from './tree-side.ts';

@@ -5,7 +5,7 @@
 import * as fs from 'node:fs/promises';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { errnoOf, guarded } from '../files/local-files.ts';
-import { openPathHandle } from './open-place.ts';
+import { openPathHandle } from './path-handle.ts';
 
 /** `uid` and `gid` are absent if the creating user should remain the owner. */
 export type PosixAttributes = Pick<NodeInfo, 'mode'> & {

@@ -7,14 +7,14 @@ import { joinPath } from '../../base/fs-path.ts';
 import type { Rng } from '../../base/rng.ts';
 import { errnoOf, guarded, makeLocalDirectory, removeLocal } from '../files/local-files.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';
-import type { LocalXattrs } from './disk-labels.ts';
+import type { LocalXattrs } from './local-xattrs.ts';
 import { applyAttributesAt, attributesMatch } from './local-attributes.ts';
 import { LocalTree } from './local-tree.ts';
 import { partialPath } from './partial-file.ts';
 import { placeLink } from './place-link.ts';
 import { mustBeReplaceable } from './place-local.ts';
-import { s3Xattrs } from './s3/s3-labels.ts';
-import { missingXattrs } from './same-labels.ts';
+import { s3Xattrs } from './s3/s3-xattrs.ts';
+import { missingXattrs } from './missing-xattrs.ts';
 
 export interface LocalMakerDeps {
   readonly rng: Rng;

@@ -9,7 +9,7 @@ import { baseName, joinPath } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import { escapeControls } from '../core/format.ts';
 import { checked, guarded, statLocal } from '../files/local-files.ts';
-import { openPathHandle } from './open-place.ts';
+import { openPathHandle } from './path-handle.ts';
 
 /** An open directory, and the number of calls that are using it. */
 interface OpenDirectory {

@@ -6,7 +6,7 @@ import { baseName } from '../../base/fs-path.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { quoteName } from '../failure.ts';
 import { errnoOf, findLocal, findLocalNow } from '../files/local-files.ts';
-import { DirectorySyncs } from './folder-syncs.ts';
+import { DirectorySyncs } from './directory-syncs.ts';
 
 /**
  * `replace` writes over a file as cp does; `number` goes to `name(1).ext` when something has the name. `new`: nothing had it when the tree here was looked

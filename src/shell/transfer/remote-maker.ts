@@ -9,8 +9,8 @@ import { mustOk } from '../framework/base-command.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 import { isAbort, toFailure } from '../failure.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';
-import { restoredS3Xattrs } from './s3/s3-labels.ts';
-import { missingXattrs } from './same-labels.ts';
+import { restoredS3Xattrs } from './s3/s3-xattrs.ts';
+import { missingXattrs } from './missing-xattrs.ts';
 import type { TreeNode } from './tree-side.ts';
 
 export interface RemoteMakerOptions {

@@ -13,7 +13,7 @@ import type { RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
 import { findLocal, findLocalNow, listLocal, openLocalSource, readLocalLink, realLocal } from '../files/local-files.ts';
-import type { LocalXattrs } from './disk-labels.ts';
+import type { LocalXattrs } from './local-xattrs.ts';
 import { isPartialName } from './partial-file.ts';
 
 export interface TreeNode {

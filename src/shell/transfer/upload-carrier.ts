@@ -8,9 +8,9 @@ import type { FileSource, Receipt, RemoteFiles, TransferProgress, TreeFile, Tree
 import { isAbort } from '../failure.ts';
 import type { ProgressView } from '../ui/progress.ts';
 import type { Carried, Carrier, Planned } from './carrier.ts';
-import { isLinkedTarget } from './elsewhere-too.ts';
-import { restoredChunkBytes } from './s3/s3-labels.ts';
-import { isXattrError } from './same-labels.ts';
+import { isLinkedTarget } from './linked-target.ts';
+import { restoredChunkBytes } from './s3/s3-xattrs.ts';
+import { isXattrError } from './missing-xattrs.ts';
 import { partialPath } from './partial-file.ts';
 import { attributesOf, type RemoteMaker } from './remote-maker.ts';
 import type { TreeSide } from './tree-side.ts';

@@ -22,7 +22,7 @@ import type { BatchCommand, KeptVersion, RemovedTree } from './core/command.ts';
 import type { ClassPage } from './core/records/records-content.ts';
 import type { ContentNumber } from './core/records/records-names.ts';
 import type { ShareKey } from './core/shares.ts';
-import { type Footprint, treesReached } from './core/leases/tree-reach.ts';
+import { type Footprint, treesReached } from './core/leases/tree-footprint.ts';
 import type { TrimPage } from './query-feed.ts';
 import type {
   ChangesPage, ClusterFacts, CondemnableChunk, ContentMatch, DigestRequest, FileManifest, FileTarget, Listing, ListPage, ManifestRange,
@@ -40,7 +40,7 @@ import { hasQuotaBelow, leasesDue } from './query-leases.ts';
 import { quotas } from './query-quotas.ts';
 import { outOfTurn, type OutOfTurn, type OutOfTurnPlaces, retentions, retentionState } from './query-retention.ts';
 import { type Thinnable, thinnable, type ThinningCursors } from './query-thinning.ts';
-import { type ReclaimableHistory, reclaimableHistory } from './query-yieldable.ts';
+import { type ReclaimableHistory, reclaimableHistory } from './query-reclaimable.ts';
 import { watched, type WatchRequest } from './query-watch.ts';
 import * as past from './query-past.ts';
 import { type AppliedRows, tryOnApplied } from './applied-view.ts';

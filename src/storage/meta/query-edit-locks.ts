@@ -4,11 +4,11 @@ import { limits } from '../../base/limits.ts';
 import { hasExpired, type LeaderTime } from '../../model/access.ts';
 import { type EditLock, ancestorPaths } from '../../model/edit-lock.ts';
 import { editLockTable, editLockResource, isPastGracePeriod, isRenewable } from './core/leases/edit-locks.ts';
-import { lockApplies } from './core/held/binding.ts';
+import { lockApplies } from './core/claims/lock-scope.ts';
 import { readUtf8, utf8 } from './core/records/key.ts';
-import { rowsOf } from './held/rows-of.ts';
+import { rowsOf } from './claims/rows-of.ts';
 import type { PinnedView } from './pinned-view.ts';
-import { memoizeRows } from './read-once.ts';
+import { memoizeRows } from './memoize-rows.ts';
 
 /** The locks above, on and below the path, if they apply there. */
 export async function editLocks(view: PinnedView, path: string, now: LeaderTime): Promise<readonly EditLock[]> {

@@ -6,8 +6,8 @@ import { limits } from '../../base/limits.ts';
 import { readU64, u64 } from './core/records/key.ts';
 import { leaseExpiryOf, isSealed, treeLeasesFact } from './core/records/records-leases.ts';
 import { direntTable, quotaTable, standingTable } from './core/records/records-names.ts';
-import { selfAndAncestors } from './core/leases/tree-reach.ts';
-import { rowsOf } from './held/rows-of.ts';
+import { selfAndAncestors } from './core/leases/tree-footprint.ts';
+import { rowsOf } from './claims/rows-of.ts';
 import { clockOf, type PinnedView } from './pinned-view.ts';
 
 /** The leases whose holders have been silent for so long that they are considered gone. */

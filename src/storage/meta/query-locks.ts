@@ -3,10 +3,10 @@
 import type { ClusterAge, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { LockHolder } from '../../model/lock.ts';
-import { isAbandoned } from './core/held/claims.ts';
+import { isAbandoned } from './core/claims/claims.ts';
 import { readUtf8 } from './core/records/key.ts';
 import { type LockHold, lockTable } from './core/records/records-locks.ts';
-import { rowsOf } from './held/rows-of.ts';
+import { rowsOf } from './claims/rows-of.ts';
 import { clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 
 /** Of one path, or of all in order of paths; those whose lease is over or whose key was revoked are left out. */

@@ -23,7 +23,7 @@ import { bodyBehind, clockOf, mustBeFounded, type PinnedView, type ScannedRow, t
 import { treesOf } from './query-history.ts';
 import { pathOf } from './query-names.ts';
 import { above } from './query-quotas.ts';
-import { memoizeRows } from './read-once.ts';
+import { memoizeRows } from './memoize-rows.ts';
 
 /** All of them, by inode, at most a page; with a path those that may matter for what is there, the nearest first. */
 export async function retentions(view: PinnedView, path: string | undefined): Promise<Retentions> {

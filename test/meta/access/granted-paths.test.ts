@@ -4,7 +4,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Operation } from '../../../src/model/operation.ts';
-import { PermissionChecker } from '../../../src/storage/meta/core/access/may.ts';
+import { PermissionChecker } from '../../../src/storage/meta/core/access/permission-checker.ts';
 import type { Rows } from '../../../src/storage/meta/core/records/tables.ts';
 import { forget } from '../forget.ts';
 import { AccessWorld, ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from './access-world.ts';

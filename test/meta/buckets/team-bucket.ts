@@ -9,11 +9,11 @@ import { type BucketRecord, lockOf, type ObjectRecord, s3Attributes, toAttribute
 import { bucketRecordOf, objectRecordOf } from '../../../src/protocol/s3-api.ts';
 import { asOwnerOf, type SweepIterator, sweepBucket } from '../../../src/roles/tracker/s3/bucket-sweep.ts';
 import { listKeys } from '../../../src/roles/tracker/s3/key-list.ts';
-import { mustBucket, resolveKey } from '../../../src/roles/tracker/s3/place.ts';
+import { mustBucket, resolveKey } from '../../../src/roles/tracker/s3/key-resolver.ts';
 import { type KeyChange, setExtendedOperation, writeObject } from '../../../src/s3/core/changes.ts';
 import { type KeyState, keyStateOf } from '../../../src/s3/core/key-state.ts';
 import { readXml } from '../../../src/s3/read-xml.ts';
-import { PermissionChecker } from '../../../src/storage/meta/core/access/may.ts';
+import { PermissionChecker } from '../../../src/storage/meta/core/access/permission-checker.ts';
 import { day } from '../../../src/base/limits.ts';
 import type { Ino } from '../../../src/base/ids.ts';
 import { AccessWorld, ann, drawHex, mkdir, root, set } from '../access/access-world.ts';

@@ -6,7 +6,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   {
     id: 'past-ignores-chmod',
     what: 'The past of a file stays readable after chmod has closed the file.',
-    file: 'src/storage/meta/access/sight.ts',
+    file: 'src/storage/meta/access/read-filter.ts',
     find: "if (!permissions.has(node, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;",
     replace: "if (!permissions.has(node, 'r')) return false;",
   },
@@ -20,7 +20,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   {
     id: 'key-rights-ignored',
     what: 'A key that is limited to a folder has every right there.',
-    file: 'src/storage/meta/core/access/may.ts',
+    file: 'src/storage/meta/core/access/permission-checker.ts',
     find: 'scope.rights.includes(right) && this.#covers(scope, location)',
     replace: 'this.#covers(scope, location)',
   },
@@ -34,7 +34,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   {
     id: 'deny-binds-only-s3',
     what: 'A Deny of a bucket policy binds S3 and no other interface.',
-    file: 'src/storage/meta/core/access/may.ts',
+    file: 'src/storage/meta/core/access/permission-checker.ts',
     find: 'return isDeniedByPolicy(this.#rows, this, location, right);',
     replace: 'return false;',
   },
@@ -62,7 +62,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   {
     id: 'old-times-expire-objects',
     what: 'Lifecycle rules age an object by its modification time.',
-    file: 'src/roles/tracker/s3/due.ts',
+    file: 'src/roles/tracker/s3/expiration.ts',
     find: 'expires(current, currentSinceMs(current))',
     replace: 'expires(current, current.mtimeMs)',
   },

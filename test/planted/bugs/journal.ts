@@ -6,7 +6,7 @@ export const journalBugs: readonly PlantedBug[] = [
   {
     id: 'record-replayed-twice',
     what: 'A commit of a group leaves its journal records, so the leader applies them again.',
-    file: 'src/storage/meta/core/leases/telling.ts',
+    file: 'src/storage/meta/core/leases/write-back.ts',
     find: 'removeStream(context.draft, { top: lease.top, file: groupStream });',
     replace: '',
     detectors: ['cluster simulator'],
@@ -22,7 +22,7 @@ export const journalBugs: readonly PlantedBug[] = [
   {
     id: 'record-not-replayed',
     what: 'The leader does not replay the last record of a stream.',
-    file: 'src/storage/meta/held/journal.ts',
+    file: 'src/storage/meta/claims/journal.ts',
     find: '{ length: records }',
     replace: '{ length: Math.max(1, records - 1) }',
     detectors: ['cluster simulator'],

@@ -63,7 +63,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   {
     id: 'group-told-under-any-lease',
     what: 'A group that comes after its lease has ended is taken where another client has a lease by now.',
-    file: 'src/storage/meta/core/leases/telling.ts',
+    file: 'src/storage/meta/core/leases/write-back.ts',
     find: 'leasesOf(context.draft).filter((lease) => lease.holder === holder)',
     replace: '[...leasesOf(context.draft)]',
     detectors: ['cluster simulator', 'test/meta/tree-leases.test.ts'],

@@ -3,7 +3,7 @@
 // acknowledged before the read began, unless that step was lost with its lease, in which case it must never appear.
 
 import { assert } from '../../../src/base/assert.ts';
-import type { TreeLeaseHandle } from '../../../src/client/held-tree.ts';
+import type { TreeLeaseHandle } from '../../../src/client/tree-leases.ts';
 import type { World } from '../world.ts';
 
 /** One increment of the counter. It removes the previous entry, so each step can have only one successor. */

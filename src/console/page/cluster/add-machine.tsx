@@ -1,14 +1,14 @@
 // Adds a machine: creates an invitation, shows the command to run there, and waits for the node to join.
 
 import { useState } from 'preact/hooks';
-import { sizeText } from '../../../base/words.ts';
+import { sizeText } from '../../../base/human-format.ts';
 import { CopyText } from '../parts/copy-text.tsx';
 import { Select, Field, Form } from '../parts/dialog.tsx';
 import { Page } from '../parts/page.tsx';
 import { clockText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
 import { currentUser } from '../state/session.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-query.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 
 interface MachineInvitation {

@@ -1,14 +1,14 @@
 // `/cluster/…`: the pages for operators.
 
 import { Page } from '../parts/page.tsx';
-import { href, route } from '../state/place.ts';
+import { href, route } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { AddMachine } from './add-machine.tsx';
 import { AuditLog, Events } from './events.tsx';
 import { Load } from './load.tsx';
 import { Machines } from './machines.tsx';
 import { Overview } from './overview.tsx';
-import { Users } from './people.tsx';
+import { Users } from './users.tsx';
 import { Settings } from './settings.tsx';
 
 const pages = [

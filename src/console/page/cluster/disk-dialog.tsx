@@ -1,6 +1,6 @@
 // The dialog for changing a disk. It shows the effect of a change before asking for confirmation.
 
-import { durationText, listText, sizeText } from '../../../base/words.ts';
+import { durationText, listText, sizeText } from '../../../base/human-format.ts';
 import { Select, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
 import { type CallParams, call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';

@@ -5,7 +5,7 @@ import { Button, type Column, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import type { Item } from '../state/api.ts';
 import { currentUser } from '../state/session.ts';
-import { type QueryState, useQuery } from '../state/use-answer.ts';
+import { type QueryState, useQuery } from '../state/use-query.ts';
 
 type EventRecord = Item<'events'>[number];
 

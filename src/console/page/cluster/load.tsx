@@ -1,10 +1,10 @@
 // The load of the last day in six charts. Each also has a table of its numbers, for accessibility.
 
-import { numberText, sizeText } from '../../../base/words.ts';
+import { numberText, sizeText } from '../../../base/human-format.ts';
 import { Loading, Page, Table, ErrorMessage } from '../parts/page.tsx';
 import { clockText } from '../parts/time.tsx';
 import type { Item } from '../state/api.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-query.ts';
 
 type Minute = NonNullable<Item<'load'>[number]['minutes']>[number];
 

@@ -1,12 +1,12 @@
 // A box for each machine, with its disks and trackers. Selecting one simulates its loss.
 
 import { useState } from 'preact/hooks';
-import { durationText, sizeText } from '../../../base/words.ts';
+import { durationText, sizeText } from '../../../base/human-format.ts';
 import { Button, Loading, Page } from '../parts/page.tsx';
 import type { Item } from '../state/api.ts';
-import { status } from '../state/news.ts';
-import { href } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { status } from '../state/change-feed.ts';
+import { href } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
 import { showDiskDialog } from './disk-dialog.tsx';
 import { WhatIf } from './what-if.tsx';
 

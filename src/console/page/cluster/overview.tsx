@@ -1,14 +1,14 @@
 // The overview: problems that need attention, space, and running jobs.
 
 import type { ComponentChildren } from 'preact';
-import { countText, durationText, sizeText } from '../../../base/words.ts';
+import { countText, durationText, sizeText } from '../../../base/human-format.ts';
 import { Button, Loading, Page, Table, ErrorMessage } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
-import { status } from '../state/news.ts';
+import { status } from '../state/change-feed.ts';
 import { attempt } from '../state/notice.ts';
-import { href } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { href } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
 import { showReplaceDialog } from './disk-dialog.tsx';
 import { showFilesAtRisk } from './what-if.tsx';
 

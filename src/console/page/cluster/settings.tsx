@@ -5,7 +5,7 @@ import { closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-query.ts';
 
 type Setting = Item<'settings'>[number];
 

@@ -1,10 +1,10 @@
 // The effect of losing some nodes: immediately in bytes, and on request as a list of files.
 
-import { countText, durationText, listText, sizeText } from '../../../base/words.ts';
+import { countText, durationText, listText, sizeText } from '../../../base/human-format.ts';
 import { CloseButton, showDialog } from '../parts/dialog.tsx';
 import { Button, Table, ErrorMessage } from '../parts/page.tsx';
 import type { Item } from '../state/api.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-query.ts';
 
 export function WhatIf({ lose }: { readonly lose: readonly string[] }) {
   const { item, failure } = useQuery('whatIf', { lose: [...lose] });

@@ -3,11 +3,11 @@
 
 import { signal } from '@preact/signals';
 import type { FolderEntry } from '../../api/file-calls.ts';
-import { countText } from '../../../base/words.ts';
+import { countText } from '../../../base/human-format.ts';
 import { closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
 import { call } from '../state/api.ts';
 import { runChange, notice } from '../state/notice.ts';
-import { childPath, href, nameOf } from '../state/place.ts';
+import { childPath, href, nameOf } from '../state/router.ts';
 import { numberedName } from './kinds.ts';
 
 /** The entries that were cut or copied with Ctrl+X or Ctrl+C. */

@@ -3,10 +3,10 @@
 import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { undo } from '../state/notice.ts';
-import { href, nameOf, parentOf, route } from '../state/place.ts';
+import { href, nameOf, parentOf, route } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
-import { useQuery } from '../state/use-answer.ts';
-import { describeOperation } from './deed-words.ts';
+import { useQuery } from '../state/use-query.ts';
+import { describeOperation } from './describe-operation.ts';
 
 export function Activity() {
   const { path } = route.value;

@@ -2,10 +2,10 @@
 
 import { useEffect, useRef } from 'preact/hooks';
 import { Loading, Title, ErrorMessage } from '../parts/page.tsx';
-import { folderUpdate, watchedPath } from '../state/news.ts';
+import { folderUpdate, watchedPath } from '../state/change-feed.ts';
 import { localChangeCount } from '../state/notice.ts';
-import { href, nameOf, parentOf, route } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { href, nameOf, parentOf, route } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
 import { Folder } from './folder.tsx';
 import { TimeMachine } from './time-machine.tsx';
 import { Viewer } from './viewer.tsx';

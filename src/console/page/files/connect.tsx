@@ -7,7 +7,7 @@ import { Select, Field, Form } from '../parts/dialog.tsx';
 import { KeyTable } from '../parts/key-table.tsx';
 import { Page } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
-import { href } from '../state/place.ts';
+import { href } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 

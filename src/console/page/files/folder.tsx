@@ -3,15 +3,15 @@
 import { useComputed, useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
-import { countText, numberText, sizeText } from '../../../base/words.ts';
+import { countText, numberText, sizeText } from '../../../base/human-format.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Button, Loading, Title, ErrorMessage } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
-import { folderUpdate, isDisconnected } from '../state/news.ts';
+import { folderUpdate, isDisconnected } from '../state/change-feed.ts';
 import { localChangeCount } from '../state/notice.ts';
-import { navigate, href, nameOf, route } from '../state/place.ts';
+import { navigate, href, nameOf, route } from '../state/router.ts';
 import { saveLocal, loadLocal } from '../state/session.ts';
-import { droppedFiles, pickedFiles } from '../upload/found-files.ts';
+import { droppedFiles, pickedFiles } from '../upload/selected-files.ts';
 import { upload } from '../upload/upload.tsx';
 import {
   showNewFolderDialog,

@@ -1,6 +1,6 @@
 // Keyboard handling for a folder's list while it has the focus.
 
-import { childPath, navigate, href, parentOf } from '../state/place.ts';
+import { childPath, navigate, href, parentOf } from '../state/router.ts';
 import { showRenameDialog, clipboard, paste, remove } from './actions.tsx';
 import type { FolderListing } from './listing.ts';
 

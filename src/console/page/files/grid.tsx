@@ -4,10 +4,10 @@
 import { useComputed } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
-import { sizeText } from '../../../base/words.ts';
+import { sizeText } from '../../../base/human-format.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Time } from '../parts/time.tsx';
-import { childPath, focusAfterNavigation, href, nameOf } from '../state/place.ts';
+import { childPath, focusAfterNavigation, href, nameOf } from '../state/router.ts';
 import { restoreVersions, move } from './actions.tsx';
 import { onGridKey } from './grid-keys.ts';
 import { kindOf } from './kinds.ts';

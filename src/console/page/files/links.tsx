@@ -5,9 +5,9 @@ import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
-import { href, nameOf } from '../state/place.ts';
+import { href, nameOf } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-query.ts';
 
 const accessLabels = { read: 'View and download', write: 'Upload this file', add: 'Upload files' };
 

@@ -5,7 +5,7 @@ import { batch, computed, signal } from '@preact/signals';
 import { isOsMetadataFile, systemPath } from '../../../model/console.ts';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { call, type ApiError, stream, toApiError } from '../state/api.ts';
-import { childPath } from '../state/place.ts';
+import { childPath } from '../state/router.ts';
 
 export type ListingOrder = { readonly by: 'name' | 'mtimeMs' | 'bytes'; readonly sign: 1 | -1 };
 

@@ -3,7 +3,7 @@
 
 import { Lexer, type MarkedToken, type Token } from 'marked';
 import { type ComponentChildren, h } from 'preact';
-import { href } from '../state/place.ts';
+import { href } from '../state/router.ts';
 
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', nbsp: '\u00a0' };
 

@@ -2,12 +2,12 @@
 
 import { useRef, useState } from 'preact/hooks';
 import { systemPath } from '../../../model/console.ts';
-import { countText } from '../../../base/words.ts';
+import { countText } from '../../../base/human-format.ts';
 import { closeDialog, showDialog } from '../parts/dialog.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Button, ErrorMessage } from '../parts/page.tsx';
-import { childPath, nameOf, parentOf } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { childPath, nameOf, parentOf } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
 import { copy, move } from './actions.tsx';
 import { sortedMax } from './listing.ts';
 

@@ -1,11 +1,11 @@
 // `/search/PATH`: names below a folder, shown as they are found.
 
-import { countText, sizeText } from '../../../base/words.ts';
+import { countText, sizeText } from '../../../base/human-format.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
-import { navigate, href, nameOf, parentOf, route } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { navigate, href, nameOf, parentOf, route } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
 import { extensions, kindOf } from './kinds.ts';
 
 const filters = [

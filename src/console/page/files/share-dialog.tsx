@@ -6,7 +6,7 @@ import { Select, CloseButton, Form, showDialog } from '../parts/dialog.tsx';
 import { exactText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
 import { base } from '../state/base.ts';
-import { childPath } from '../state/place.ts';
+import { childPath } from '../state/router.ts';
 
 const dayMs = 86_400_000;
 

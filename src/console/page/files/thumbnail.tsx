@@ -4,9 +4,9 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { Icon } from '../parts/icon.tsx';
-import { href } from '../state/place.ts';
+import { href } from '../state/router.ts';
 import { kindOf } from './kinds.ts';
-import { storeThumbnail, generateThumbnail, originalBytesMax } from './make-thumbnail.ts';
+import { storeThumbnail, generateThumbnail, originalBytesMax } from './generate-thumbnail.ts';
 
 interface ThumbnailProps {
   readonly path: string;

@@ -3,14 +3,14 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
-import { durationText } from '../../../base/words.ts';
+import { durationText } from '../../../base/human-format.ts';
 import { Button, ErrorMessage } from '../parts/page.tsx';
 import { exactText, timeText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
 import { runChange } from '../state/notice.ts';
-import { focusAfterNavigation, navigate, href, nameOf } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
-import { describeOperation } from './deed-words.ts';
+import { focusAfterNavigation, navigate, href, nameOf } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
+import { describeOperation } from './describe-operation.ts';
 
 export function TimeMachine({
   path,

@@ -1,13 +1,13 @@
 // `/trash`: deleted entries that can be restored, newest first.
 
-import { durationText, sizeText } from '../../../base/words.ts';
+import { durationText, sizeText } from '../../../base/human-format.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { runChange } from '../state/notice.ts';
-import { childPath, nameOf, parentOf } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { childPath, nameOf, parentOf } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
 import { freeNames } from './actions.tsx';
 import { kindOf } from './kinds.ts';
 

@@ -3,12 +3,12 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
-import { listText, sizeText } from '../../../base/words.ts';
+import { listText, sizeText } from '../../../base/human-format.ts';
 import { Button, Loading, Table, Title } from '../parts/page.tsx';
 import { exactText, Time } from '../parts/time.tsx';
-import { isDisconnected } from '../state/news.ts';
-import { childPath, navigate, href, parentOf } from '../state/place.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { isDisconnected } from '../state/change-feed.ts';
+import { childPath, navigate, href, parentOf } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
 import { restoreVersions, remove } from './actions.tsx';
 import { extensionOf, kindOf } from './kinds.ts';
 import { FolderListing } from './listing.ts';

@@ -1,10 +1,10 @@
 // The keys of one user, each with its scope, its last use, and a button to revoke it.
 
-import { listText } from '../../../base/words.ts';
+import { listText } from '../../../base/human-format.ts';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
 import { currentUser } from '../state/session.ts';
-import { useQuery } from '../state/use-answer.ts';
+import { useQuery } from '../state/use-query.ts';
 import { closeDialog, Form, showDialog } from './dialog.tsx';
 import { Button, Table } from './page.tsx';
 import { Time } from './time.tsx';

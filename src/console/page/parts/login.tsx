@@ -3,8 +3,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import { findLoginCode, parseLoginCode } from '../../../model/console.ts';
 import { type ApiError, toApiError } from '../state/api.ts';
-import { backOff } from '../state/news.ts';
-import { navigate, route } from '../state/place.ts';
+import { backOff } from '../state/change-feed.ts';
+import { navigate, route } from '../state/router.ts';
 import { loadCurrentUser, logIn, currentUser } from '../state/session.ts';
 import { Field, Form } from './dialog.tsx';
 import { Button, Title, ErrorMessage } from './page.tsx';

@@ -4,8 +4,8 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { ApiError } from '../state/api.ts';
 import { failureText } from '../state/notice.ts';
-import { focusAfterNavigation } from '../state/place.ts';
-import type { QueryState } from '../state/use-answer.ts';
+import { focusAfterNavigation } from '../state/router.ts';
+import type { QueryState } from '../state/use-query.ts';
 
 export function Title({ text }: { readonly text: string }) {
   const heading = useRef<HTMLHeadingElement>(null);

@@ -2,7 +2,7 @@
 // reports success or failure.
 
 import { signal } from '@preact/signals';
-import type { calls, ResponseLine, ApiProblem } from '../../api/answer-call.ts';
+import type { calls, ResponseLine, ApiProblem } from '../../api/dispatch.ts';
 import type { ConsoleCall } from '../../api/call.ts';
 import type { binaryCalls } from '../../api/uploads.ts';
 import { base } from './base.ts';

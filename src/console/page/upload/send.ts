@@ -2,7 +2,7 @@
 // the browser stores the upload's id: after a reload only the missing pieces are sent.
 
 import { call, generateId, ApiError, sendBytes, toApiError } from '../state/api.ts';
-import { backOff } from '../state/news.ts';
+import { backOff } from '../state/change-feed.ts';
 import { saveLocal, loadLocal } from '../state/session.ts';
 
 export interface UploadFile {

@@ -2,17 +2,17 @@
 // result.
 
 import { signal } from '@preact/signals';
-import { countText, listText, sizeText } from '../../../base/words.ts';
+import { countText, listText, sizeText } from '../../../base/human-format.ts';
 import { findExisting, freeNames } from '../files/actions.tsx';
 import { kindOf } from '../files/kinds.ts';
-import { storeThumbnail, generateThumbnail, originalBytesMax } from '../files/make-thumbnail.ts';
+import { storeThumbnail, generateThumbnail, originalBytesMax } from '../files/generate-thumbnail.ts';
 import { closePrompt, showPrompt } from '../parts/dialog.tsx';
 import { Button } from '../parts/page.tsx';
 import { call, generateId, ApiError } from '../state/api.ts';
 import { failureText, notice, localChangeCount } from '../state/notice.ts';
-import { childPath, nameOf, parentOf } from '../state/place.ts';
+import { childPath, nameOf, parentOf } from '../state/router.ts';
 import { saveLocal } from '../state/session.ts';
-import type { SelectedFile } from './found-files.ts';
+import type { SelectedFile } from './selected-files.ts';
 import { isResumed, type UploadObserver, withRetries, type UploadFile, sendAll } from './send.ts';
 
 export interface ActiveUpload {

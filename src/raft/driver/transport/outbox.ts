@@ -1,9 +1,9 @@
 // Decides which of a turn's messages to peers are sent now, and sends the others later if they are still needed.
 
 import { localAppendThread, localApplyThread, type Message, type Ready } from '../../core/types.ts';
-import { DeferredCommits } from './held-commits.ts';
-import { DeferredAppends, type DeferredAppendsDeps } from './spare-appends.ts';
-import { DeferredHeartbeats } from './spare-heartbeats.ts';
+import { DeferredCommits } from './deferred-commits.ts';
+import { DeferredAppends, type DeferredAppendsDeps } from './deferred-appends.ts';
+import { DeferredHeartbeats } from './deferred-heartbeats.ts';
 
 export class Outbox {
   readonly #appends: DeferredAppends;

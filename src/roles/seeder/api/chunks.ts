@@ -23,7 +23,7 @@ import type { WriteRequest } from '../coordinator.ts';
 import { shardIn } from '../layout-view.ts';
 import type { Station } from '../station.ts';
 import { bodyFor, mustBeBody } from '../stored-body.ts';
-import type { Uploader } from '../unnamed-chunks.ts';
+import type { Uploader } from '../unreferenced-chunks.ts';
 
 export interface ChunkApiDeps {
   /** Throws `starting` until the store is open. */

@@ -10,7 +10,7 @@ import { noMetrics } from '../../../observe/metrics.ts';
 import { encodeJson } from '../../../protocol/json-body.ts';
 import { type HeldAnswer, heldAnswer } from '../../../protocol/seeder-api.ts';
 import type { Answer } from '../../../protocol/send.ts';
-import { matchesSchema } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/matches-schema.ts';
 import { MemoryChunkStore } from '../../../../test/doubles/storage/memory-chunk-store.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { ManualClock, settle } from '../../../../test/support/manual-clock.ts';

@@ -11,7 +11,7 @@ import type { HeldPart } from '../../../model/held-part.ts';
 import { findHeldRequest, type HeldAnswer, heldQuery } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import { answerJson, mount, readJson, readQuery } from '../../http/exchange.ts';
-import type { Uploader } from '../unnamed-chunks.ts';
+import type { Uploader } from '../unreferenced-chunks.ts';
 import { parseClass, senderOf } from './chunks.ts';
 
 export interface HeldApiDeps {

@@ -26,7 +26,7 @@ import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
 import { startHttpServer } from '../../../platform/http-server.ts';
 import { nodeClock } from '../../../platform/node-clock.ts';
-import { RelaySenders } from '../../../platform/relays/relay-lines.ts';
+import { RelaySenders } from '../../../platform/relays/relay-senders.ts';
 import { relayHeadBytes } from '../../../protocol/relay-frame.ts';
 import type { ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import { RelayIntake, type RelayIntakeDeps } from './relay-intake.ts';

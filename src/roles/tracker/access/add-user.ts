@@ -10,11 +10,11 @@ import { accountsFact, userTable } from '../../../storage/meta/core/access/recor
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
-import { lookUp } from '../../../storage/meta/core/leases/tree-reach.ts';
+import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import { frameOf } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
-import { proposeAccessChange, type AccessRouteDeps, mustActorOf, readRows } from './desk.ts';
+import { proposeAccessChange, type AccessRouteDeps, mustActorOf, readRows } from './route-helpers.ts';
 import type { FileOwners } from './file-owners.ts';
 
 export interface AddUserDeps extends AccessRouteDeps {

@@ -5,14 +5,14 @@ import type { Context } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { InviteeRole } from '../../../model/access-strings.ts';
 import type { Logger } from '../../../observe/log.ts';
-import type { ConnectionInfo } from '../../../platform/tls/both-protocols.ts';
+import type { ConnectionInfo } from '../../../platform/tls/shared-port.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import type { Admission } from '../../../storage/meta/core/access/change.ts';
 import { invitationsFact } from '../../../storage/meta/core/access/records.ts';
 import { knockOf } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
-import type { SecretManager } from './custodian.ts';
+import type { SecretManager } from './secret-manager.ts';
 
 export interface AdmissionDeps {
   readonly raft: TrackerRaft;

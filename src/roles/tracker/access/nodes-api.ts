@@ -39,11 +39,11 @@ import type { RouteCaller } from '../../http/gate.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { validateInvitation, type AdmissionDeps, mustBeTls } from './admission.ts';
-import type { SecretManager } from './custodian.ts';
-import { proposeAccessChange, type AccessRouteDeps, nowOf, readRows, mustActorOf } from './desk.ts';
+import type { SecretManager } from './secret-manager.ts';
+import { proposeAccessChange, type AccessRouteDeps, nowOf, readRows, mustActorOf } from './route-helpers.ts';
 import type { SeederTrust } from './seeder-trust.ts';
 import { empty } from '../../../protocol/schema/values.ts';
-import { fixedExpiryOf } from '../../../storage/meta/core/access/people.ts';
+import { fixedExpiryOf } from '../../../storage/meta/core/access/users.ts';
 
 export interface NodesApiDeps extends AccessRouteDeps, AdmissionDeps {
   readonly secretManager: Pick<SecretManager, 'mustSecret' | 'reconcile'>;

@@ -10,7 +10,7 @@ import { seal, unseal } from '../../../security/sealed-text.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { accessFact, s3KeyFact, s3SecretTable } from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
-import type { SecretStore } from '../../access/secret-folder.ts';
+import type { SecretStore } from '../../access/secret-store.ts';
 
 const keyName = 'key of S3 secrets';
 

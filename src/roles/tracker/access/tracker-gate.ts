@@ -27,7 +27,7 @@ import type { MetaMachine } from '../../../storage/meta/machine.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type RouteCaller, type Gate, type Credentials, partiesOf, unauthenticatedCaller } from '../../http/gate.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
-import { CallerCache } from './known-callers.ts';
+import { CallerCache } from './caller-cache.ts';
 import type { S3Secrets } from './s3-secrets.ts';
 
 export interface TrackerGateDeps {

@@ -7,7 +7,7 @@ import type { TrackerOptions } from '../../../config/core/role-options.ts';
 import type { Logger } from '../../../observe/log.ts';
 import { hasClosedMarker, NodeIdentity, writeClosedMarker } from '../../access/node-identity.ts';
 import { initialTrust } from '../../access/peer-list.ts';
-import { SecretStore } from '../../access/secret-folder.ts';
+import { SecretStore } from '../../access/secret-store.ts';
 import { toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 

@@ -11,7 +11,7 @@ import { pathTo, type RouteName } from '../../../protocol/routes.ts';
 import { mustSucceed } from '../../../rpc/send-within.ts';
 import { batchAnswer, type SessionAnswer, sessionAnswer } from '../../../protocol/batch-api.ts';
 import { empty } from '../../../protocol/schema/values.ts';
-import { matchesSchema, mustParse } from '../../../protocol/schema/fits.ts';
+import { matchesSchema, mustParse } from '../../../protocol/schema/matches-schema.ts';
 import type { Answer } from '../../../protocol/send.ts';
 import { StateWorld } from '../../../../test/meta/state-world.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';

@@ -12,21 +12,21 @@ import { empty } from '../../../protocol/schema/values.ts';
 import { type BatchesAnswer, batchesRequest } from '../../../protocol/shared-api.ts';
 import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand, Command, CommandResult } from '../../../storage/meta/core/command.ts';
-import { sessionsToEvict } from '../../../storage/meta/held/crowding-sessions.ts';
+import { sessionsToEvict } from '../../../storage/meta/claims/session-eviction.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { answerJson, frameOf, inRaft, knockOf, mount, mustFitSchema, readJson } from '../../http/exchange.ts';
 import { drawSecret } from '../../../platform/node-crypto.ts';
-import { recallLeasesWithQuotas, rejectLeasesWithQuotas } from '../bounded-leases.ts';
+import { recallLeasesWithQuotas, rejectLeasesWithQuotas } from '../lease-quotas.ts';
 import type { Proposer } from '../proposer.ts';
 import { resolvePrecondition } from '../s3/plain-change.ts';
-import { resultOf } from '../shared-result.ts';
+import { resultOf } from '../batched-result.ts';
 import { metaMachine, readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { anyone, sessionOwner } from '../../../storage/meta/core/access/batch-user.ts';
 import { sessionTable } from '../../../storage/meta/core/records/records-cluster.ts';
 import type { RouteCaller } from '../../http/gate.ts';
-import { queriesForCaller } from '../access/desk.ts';
+import { queriesForCaller } from '../access/route-helpers.ts';
 import { mustLead } from '../must-lead.ts';
 
 export interface BatchApiDeps {

@@ -14,7 +14,7 @@ import { mustLead } from '../must-lead.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
-import { auditCommand } from '../access/desk.ts';
+import { auditCommand } from '../access/route-helpers.ts';
 
 export interface CollectionApiDeps {
   readonly raft: TrackerRaft;

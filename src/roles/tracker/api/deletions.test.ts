@@ -9,7 +9,7 @@ import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
 import { encodeJson } from '../../../protocol/json-body.ts';
 import { verdictsAnswer } from '../../../protocol/collection-api.ts';
-import { matchesSchema } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/matches-schema.ts';
 import { chunkedFile, chunkNamed, clusterId, copies3, entriesOf, incarnationOf } from '../../../../test/meta/state-world.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { never } from '../../../../test/support/seeder-world.ts';

@@ -9,7 +9,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import { type FeedAnswer, feedQuery } from '../../../protocol/inventory-api.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
-import { waitForEntry } from '../applied-before.ts';
+import { waitForEntry } from '../wait-for-entry.ts';
 import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
 
 export interface FeedApiDeps {

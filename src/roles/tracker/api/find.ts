@@ -11,7 +11,7 @@ import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { searchTree } from '../tree-search.ts';
 import { holderOf } from './holder.ts';
-import { queriesForCaller } from '../access/desk.ts';
+import { queriesForCaller } from '../access/route-helpers.ts';
 
 export interface FindApiDeps {
   readonly raft: TrackerRaft;

@@ -9,11 +9,11 @@ import {
   type LogAnswer, logQuery, type MomentAnswer, momentQuery, type RemovedAnswer, removedQuery, type SnapshotsAnswer, type UndoAnswer, undoQuery, type VersionsAnswer, versionsQuery,
 } from '../../../protocol/history-api.ts';
 import { hex, readHex } from '../../../storage/meta/core/records/key.ts';
-import type { PathLookup, Footprint } from '../../../storage/meta/core/leases/tree-reach.ts';
+import type { PathLookup, Footprint } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
-import { queriesForCaller } from '../access/desk.ts';
+import { queriesForCaller } from '../access/route-helpers.ts';
 import { holderOf } from './holder.ts';
 
 type Recalls = Pick<TreeRecalls, 'read'>;

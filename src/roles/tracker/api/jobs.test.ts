@@ -8,7 +8,7 @@ import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
 import { jobAnswer, type JobsAnswer, jobsAnswer } from '../../../protocol/job-api.ts';
 import { encodeJson } from '../../../protocol/json-body.ts';
-import { matchesSchema } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/matches-schema.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { clusterId } from '../../../../test/meta/state-world.ts';
 import { never } from '../../../../test/support/seeder-world.ts';

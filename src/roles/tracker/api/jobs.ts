@@ -13,7 +13,7 @@ import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
 import type { Proposer } from '../proposer.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
-import { auditCommand } from '../access/desk.ts';
+import { auditCommand } from '../access/route-helpers.ts';
 
 export interface JobApiDeps {
   readonly raft: TrackerRaft;

@@ -11,17 +11,17 @@ import {
 } from '../../../protocol/namespace-api.ts';
 import { isUnrestrictedRoot } from '../../../model/permission.ts';
 import { lossByRule } from '../../../storage/meta/history/loss.ts';
-import type { PathLookup } from '../../../storage/meta/core/leases/tree-reach.ts';
+import type { PathLookup } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
-import type { BundledFileReader } from '../bundled-bytes.ts';
+import type { BundledFileReader } from '../bundled-file-reader.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { mapLimit } from '../../../async/for-each-limit.ts';
 import type { AuthorizedManifest, UserQueries } from '../../../storage/meta/access/user-queries.ts';
-import { queriesForCaller } from '../access/desk.ts';
+import { queriesForCaller } from '../access/route-helpers.ts';
 import { editLocksQuery } from '../../../protocol/console-api.ts';
 
 export interface NamespaceApiDeps {

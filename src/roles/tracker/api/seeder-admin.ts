@@ -12,7 +12,7 @@ import type { Roster } from '../roster.ts';
 import { SeederChanges, type SeederChangesDeps } from '../seeder-changes.ts';
 import { readState } from '../tracker-raft.ts';
 import { requireParty } from '../../http/gate.ts';
-import { auditCommand } from '../access/desk.ts';
+import { auditCommand } from '../access/route-helpers.ts';
 
 export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps & { readonly clock: Clock }): void {
   const changes = new SeederChanges(deps);

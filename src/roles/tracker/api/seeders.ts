@@ -15,7 +15,7 @@ import type { Roster } from '../roster.ts';
 import { refuseEmptied, refuseSecond } from '../seeder-refusals.ts';
 import type { StrayWatch } from '../stray-watch.ts';
 import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
-import { mustMatchSeeder } from '../access/desk.ts';
+import { mustMatchSeeder } from '../access/route-helpers.ts';
 
 export interface SeederApiDeps {
   readonly raft: TrackerRaft;

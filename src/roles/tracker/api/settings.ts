@@ -13,7 +13,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
 import { requireParty } from '../../http/gate.ts';
 import { describeTransport, parseTransport, transportName } from '../access/chunk-transport.ts';
-import { proposeAccessChange as changeAccess, auditCommand } from '../access/desk.ts';
+import { proposeAccessChange as changeAccess, auditCommand } from '../access/route-helpers.ts';
 import { lossBySettings } from '../../../storage/meta/history/loss.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 

@@ -21,7 +21,7 @@ import { noGateway } from '../../../storage/meta/core/settings.ts';
 import type { ShareKey } from '../../../storage/meta/core/shares.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
-import { proposeAccessChange, type AccessRouteDeps, nowOf, readRows } from '../access/desk.ts';
+import { proposeAccessChange, type AccessRouteDeps, nowOf, readRows } from '../access/route-helpers.ts';
 import type { TrackerGate } from '../access/tracker-gate.ts';
 import { mustLead } from '../must-lead.ts';
 import { readSettings } from '../read-settings.ts';

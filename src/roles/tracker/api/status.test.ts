@@ -13,7 +13,7 @@ import type { TrackerSelf } from '../../../protocol/membership-api.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import type { Answer, Message, Send } from '../../../protocol/send.ts';
 import { type ClusterStatus, clusterStatus } from '../../../protocol/status-api.ts';
-import { matchesSchema } from '../../../protocol/schema/fits.ts';
+import { matchesSchema } from '../../../protocol/schema/matches-schema.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { clusterId, incarnationOf } from '../../../../test/meta/state-world.ts';
 import { never } from '../../../../test/support/seeder-world.ts';

@@ -8,15 +8,15 @@ import { encodeJson } from '../../../protocol/json-body.ts';
 import { changeRequest, type CompactAnswer, compactAnswer, type CompactedLog, type CompactRequest, compactRequest, type LeaderAnswer, transferRequest } from '../../../protocol/membership-api.ts';
 import { headerNames, jsonType } from '../../../protocol/headers.ts';
 import { pathTo } from '../../../protocol/routes.ts';
-import { mustParse } from '../../../protocol/schema/fits.ts';
+import { mustParse } from '../../../protocol/schema/matches-schema.ts';
 import type { Member } from '../../../raft/driver/members/members.ts';
 import { answerJson, mount, readJson } from '../../http/exchange.ts';
 import { TrackerChanges } from '../tracker-changes.ts';
 import { trackerSelf, type TrackerViewDeps } from '../tracker-view.ts';
 import type { ChangeAnswer, ChangeRequest } from '../../../protocol/membership-api.ts';
-import type { SecretStore } from '../../access/secret-folder.ts';
-import type { SecretManager } from '../access/custodian.ts';
-import { proposeAccessChange, auditCommand } from '../access/desk.ts';
+import type { SecretStore } from '../../access/secret-store.ts';
+import type { SecretManager } from '../access/secret-manager.ts';
+import { proposeAccessChange, auditCommand } from '../access/route-helpers.ts';
 import type { Proposer } from '../proposer.ts';
 
 export interface TrackerApiDeps extends TrackerViewDeps {

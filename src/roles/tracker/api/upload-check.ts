@@ -14,7 +14,7 @@ import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { tightestQuota } from '../../../storage/meta/query-upload.ts';
 import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
-import { uploadCapacity } from '../core/upload-room.ts';
+import { uploadCapacity } from '../core/upload-capacity.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Roster } from '../roster.ts';
 import type { TrackerRaft } from '../tracker-raft.ts';

@@ -10,11 +10,11 @@ import { limits } from '../../../base/limits.ts';
 import { type WatchAnswer, watchQuery } from '../../../protocol/watch-api.ts';
 import type { ChangesPage } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
-import { waitForEntry } from '../applied-before.ts';
+import { waitForEntry } from '../wait-for-entry.ts';
 import { RequestSlots } from '../shares/request-slots.ts';
 import { metaMachine, readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
 import { holderOf } from './holder.ts';
-import { queriesForCaller } from '../access/desk.ts';
+import { queriesForCaller } from '../access/route-helpers.ts';
 
 export interface WatchApiDeps {
   readonly raft: TrackerRaft;

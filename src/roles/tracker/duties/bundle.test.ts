@@ -28,7 +28,7 @@ import type { BundleRequest } from '../../../protocol/seeder-api.ts';
 import type { Send } from '../../../protocol/send.ts';
 import { Bundler } from './bundle.ts';
 import { Collector } from './collect.ts';
-import type { SpacePressure } from './make-room.ts';
+import type { SpacePressure } from './reclaim-space.ts';
 
 interface Fixture {
   readonly world: TrackerWorld;

@@ -12,12 +12,12 @@ import { spanOf } from '../../../storage/meta/core/content/bundles.ts';
 import type { ClassPage } from '../../../storage/meta/core/records/records-content.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { filesToMerge, type SmallFile } from '../../../storage/meta/query-bundles.ts';
-import { BundleBuilder, type BundleBuilderDeps } from '../bundle-maker.ts';
+import { BundleBuilder, type BundleBuilderDeps } from '../bundle-builder.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { readLocal } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
-import type { SpaceReclaimer } from './make-room.ts';
+import type { SpaceReclaimer } from './reclaim-space.ts';
 
 export type BundlerDeps = BundleBuilderDeps & {
   readonly proposer: Pick<Proposer, 'propose' | 'clusterAge'>;

@@ -15,7 +15,7 @@ import type { Proposer } from '../proposer.ts';
 import type { StrayWatch } from '../stray-watch.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
-import { ScanBackoff } from './pass-rest.ts';
+import { ScanBackoff } from './scan-backoff.ts';
 
 export interface CollectorDeps {
   readonly raft: Pick<TrackerRaft, 'useMachine'>;

@@ -5,7 +5,7 @@ import type { WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import type { Command } from '../../../storage/meta/core/command.ts';
-import { findAbandoned } from '../../../storage/meta/held/abandoned.ts';
+import { findAbandoned } from '../../../storage/meta/claims/abandoned.ts';
 import { clockOf } from '../../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { Proposer } from '../proposer.ts';

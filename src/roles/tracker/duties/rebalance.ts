@@ -6,7 +6,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { SeederId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import { countText } from '../../../base/words.ts';
+import { countText } from '../../../base/human-format.ts';
 import type { Layout } from '../../../model/layout.ts';
 import { formatStorageClass, fromClassCode, widthOf, type ClassCode } from '../../../model/storage-class.ts';
 import type { Logger } from '../../../observe/log.ts';

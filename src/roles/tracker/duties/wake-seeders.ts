@@ -7,7 +7,7 @@ import type { Term } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { SeederInfo } from '../../../model/layout.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { type SeederRequestDeps, postToSeeder } from '../ask-seeder.ts';
+import { type SeederRequestDeps, postToSeeder } from '../seeder-request.ts';
 import type { Roster } from '../roster.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';

@@ -3,7 +3,7 @@
 // the work.
 
 import type { Clock } from '../../../base/clock.ts';
-import { ConditionWaiters } from '../../../async/rests.ts';
+import { ConditionWaiters } from '../../../async/condition-waiters.ts';
 import type { ChangeCounts, CountedTable } from '../../../storage/meta/core/change-counts.ts';
 
 /**

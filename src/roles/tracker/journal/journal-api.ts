@@ -16,7 +16,7 @@ import {
 import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
 import { answer, answerJson, frameOf, mount, readBody, readJson } from '../../http/exchange.ts';
 import { holderOf } from '../api/holder.ts';
-import { auditCommand } from '../access/desk.ts';
+import { auditCommand } from '../access/route-helpers.ts';
 import { mustLead } from '../must-lead.ts';
 import type { ReplayDeps } from './replay.ts';
 import type { Replayer } from './replayer.ts';

@@ -13,7 +13,7 @@ import { type ClassCode, classCode, parseStorageClass } from '../../../model/sto
 import { bytesType, headerNames } from '../../../protocol/headers.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import type { ReadPartsRequest } from '../../../protocol/seeder-api.ts';
-import { postToSeeder, type SeederRequestDeps, sendToSeeder, chunkWriteHeaders } from '../ask-seeder.ts';
+import { postToSeeder, type SeederRequestDeps, sendToSeeder, chunkWriteHeaders } from '../seeder-request.ts';
 import type { Rebalancer } from '../duties/rebalance.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import type { Roster } from '../roster.ts';

@@ -19,7 +19,7 @@ import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand } from '../../../storage/meta/core/command.ts';
 import { groupStream } from '../../../storage/meta/core/journal/records.ts';
 import type { TreeLease } from '../../../storage/meta/core/records/records-leases.ts';
-import { journaledFile, journalOf, newFileClass } from '../../../storage/meta/held/journal.ts';
+import { journaledFile, journalOf, newFileClass } from '../../../storage/meta/claims/journal.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import type { FileBody } from '../../../storage/meta/query-types.ts';
 import type { Proposer } from '../proposer.ts';

@@ -1,4 +1,4 @@
-// One pass through one bucket. It removes expired items (`due.ts`) as the bucket's owner. It also restricts directories
+// One pass through one bucket. It removes expired items (`expiration.ts`) as the bucket's owner. It also restricts directories
 // of older versions that grant more access than their keys' directories, which was possible before format level 5. It
 // yields after each page, so that other buckets get their turns.
 
@@ -15,7 +15,7 @@ import { describe } from '../../../storage/meta/core/namespace/describe.ts';
 import { narrowed, directoryPairs } from '../../../storage/meta/core/s3/version-directories.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { list } from '../../../storage/meta/query-names.ts';
-import { expiredKeys, expiredUploads, isAbandoned, type Removals, type SweepContext } from './due.ts';
+import { expiredKeys, expiredUploads, isAbandoned, type Removals, type SweepContext } from './expiration.ts';
 
 export interface SweepPorts {
   read<Value>(read: (view: PinnedView) => Promise<Value>): Promise<Value>;

@@ -17,13 +17,13 @@ import { accountsFact, s3KeyFact } from '../../../storage/meta/core/access/recor
 import { settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
-import { nowOf } from '../access/desk.ts';
+import { nowOf } from '../access/route-helpers.ts';
 import type { Duty } from '../duties/duty.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 import { asOwnerOf, directoriesIn, type SweepIterator, sweepBucket } from './bucket-sweep.ts';
-import type { Removals } from './due.ts';
+import type { Removals } from './expiration.ts';
 import type { S3ApiDeps } from './s3-api.ts';
-import { SweepScheduler } from './sweep-turns.ts';
+import { SweepScheduler } from './sweep-scheduler.ts';
 
 interface Round {
   readonly scheduler: SweepScheduler;

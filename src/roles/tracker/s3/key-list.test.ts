@@ -9,7 +9,7 @@ import { deleteKey, deleteVersion } from '../../../s3/core/changes.ts';
 import { isValidKey } from '../../../s3/core/keys.ts';
 import { isDeleteMarker, versionIdOf } from '../../../s3/core/versions.ts';
 import { listKeys } from './key-list.ts';
-import { mustBucket } from './place.ts';
+import { mustBucket } from './key-resolver.ts';
 
 /** Includes characters that sort before and after the slash, and a pair that UTF-16 and UTF-8 order differently. */
 const textOf = (maxLength: number) =>

@@ -26,22 +26,22 @@ import { isValidKey, namesOf, pathIn } from '../../../s3/core/keys.ts';
 import { isSameSecret, signingKeyOf, signV2, signV4 } from '../../../security/s3-signature.ts';
 import { scopesWithPaths } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
-import { denied, PermissionChecker } from '../../../storage/meta/core/access/may.ts';
+import { denied, PermissionChecker } from '../../../storage/meta/core/access/permission-checker.ts';
 import { mustSupportPolicy } from '../../../storage/meta/core/bucket-policy/denials.ts';
 import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { rootIno } from '../../../storage/meta/core/namespace/resolve.ts';
-import type { PathLookup } from '../../../storage/meta/core/leases/tree-reach.ts';
+import type { PathLookup } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answer, answerJson, frameOf, jsonAnswer, mount, readJson, readQuery } from '../../http/exchange.ts';
-import { type AccessRouteDeps, nowOf, readRows } from '../access/desk.ts';
+import { type AccessRouteDeps, nowOf, readRows } from '../access/route-helpers.ts';
 import type { S3Secrets } from '../access/s3-secrets.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { mustLead } from '../must-lead.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { toWireContent } from '../api/namespace.ts';
-import { resultOf } from '../shared-result.ts';
+import { resultOf } from '../batched-result.ts';
 import { listKeys } from './key-list.ts';
-import { mustBucket, KeyResolver, resolveKey } from './place.ts';
+import { mustBucket, KeyResolver, resolveKey } from './key-resolver.ts';
 
 export interface S3ApiDeps extends AccessRouteDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'beginReads' | 'change'>;

@@ -5,7 +5,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
-import type { ReclaimableChange } from '../../../storage/meta/query-yieldable.ts';
+import type { ReclaimableChange } from '../../../storage/meta/query-reclaimable.ts';
 
 export class HistoryShares {
   readonly #clock: Clock;

@@ -6,7 +6,7 @@ import type { Setting } from '../../../protocol/settings-api.ts';
 import { Option } from '../../framework/base-command.ts';
 import { isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { confirmShortening, missingUnitWarning } from '../history/shortening.ts';
+import { confirmShortening, missingUnitWarning } from '../history/confirm-shortening.ts';
 import { OwnConfigCommand } from './own-config-command.ts';
 
 export class Config extends OwnConfigCommand {

@@ -10,7 +10,7 @@ import { parseOwner } from '../../core/accounts.ts';
 import { parseMode } from '../../core/mode.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { remoteRealPath } from '../../files/remote-real-path.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { walkRemote } from '../../files/remote-walk.ts';
 
 /** `shown`: the path below the operand as it was typed. */

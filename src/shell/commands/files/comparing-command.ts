@@ -2,7 +2,7 @@
 
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { splitSide, type SidedPath } from '../../transfer/sided-path.ts';
 
 /** With the name that it was given by. */

@@ -13,9 +13,9 @@ import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { walkRemote } from '../../files/remote-walk.ts';
 import { remoteRealPath } from '../../files/remote-real-path.ts';
-import { CreatedNames, checkTrailingSlash, requiresDirectory } from '../../files/remote-typed.ts';
+import { CreatedNames, checkTrailingSlash, requiresDirectory } from '../../files/path-operands.ts';
 import { mustTake, placeOf, remoteTarget, type RemoteTarget } from '../../files/target.ts';
-import { MergeChecker } from './merged-tree.ts';
+import { MergeChecker } from './merge-checker.ts';
 import { PlacingCommand } from './placing-command.ts';
 
 export class Cp extends PlacingCommand {

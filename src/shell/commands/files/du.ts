@@ -7,7 +7,7 @@ import { formatSize, type SizeStyle } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { walkRemote, type WalkedNode } from '../../files/remote-walk.ts';
 
 export class Du extends LookCommand {

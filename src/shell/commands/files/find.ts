@@ -12,7 +12,7 @@ import { parseFind, type FindPlan, type FindWorld } from '../../core/find-expres
 import { unescapeGlob } from '../../core/glob.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { nodeJson } from '../../reports/node-view.ts';
 
 /** Paths that one command of `-exec … +` gets. */

@@ -7,7 +7,7 @@ import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { CreatedNames, checkTrailingSlash } from '../../files/remote-typed.ts';
+import { CreatedNames, checkTrailingSlash } from '../../files/path-operands.ts';
 import { mustTake, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 
 export class Ln extends ShellCommand {

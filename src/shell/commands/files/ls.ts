@@ -10,7 +10,7 @@ import { parentOf } from '../../core/remote-path.ts';
 import { formatSize, timeStyles, toColumns, toTable, type SizeStyle, type TimeStyle } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { kindMark, modeText, nodeJson, shortId } from '../../reports/node-view.ts';
 
 interface Shown {

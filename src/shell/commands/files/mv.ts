@@ -7,7 +7,7 @@ import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
 import { mustOk, type Operand } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { endsInDots, CreatedNames, checkTrailingSlash } from '../../files/remote-typed.ts';
+import { endsInDots, CreatedNames, checkTrailingSlash } from '../../files/path-operands.ts';
 import { mustTake, placeIn, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 import { PlacingCommand } from './placing-command.ts';
 

@@ -5,7 +5,7 @@ import { joinPath } from '../../../base/fs-path.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { quoteName } from '../../failure.ts';
-import { endsInDots, checkTrailingSlash } from '../../files/remote-typed.ts';
+import { endsInDots, checkTrailingSlash } from '../../files/path-operands.ts';
 import { limits } from '../../../base/limits.ts';
 
 export class Rm extends ShellCommand {

@@ -4,7 +4,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName } from '../../failure.ts';
-import { endsInDots, checkTrailingSlash } from '../../files/remote-typed.ts';
+import { endsInDots, checkTrailingSlash } from '../../files/path-operands.ts';
 
 export class Rmdir extends ShellCommand {
   static override readonly names = ['rmdir'];

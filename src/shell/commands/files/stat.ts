@@ -6,7 +6,7 @@ import { Option } from '../../framework/base-command.ts';
 import { nameOf, parseAccounts } from '../../core/accounts.ts';
 import { counted } from '../../core/format.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { modeText, nodeJson } from '../../reports/node-view.ts';
 import { quotaText } from '../../reports/quota-text.ts';
 import { retentionText } from '../../reports/retention-text.ts';

@@ -6,7 +6,7 @@ import { emptyBytes } from '../../../base/bytes.ts';
 import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseStamp, parseTime } from '../../core/parse-time.ts';
 import { UsageProblem } from '../../failure.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 
 export class Touch extends ShellCommand {
   static override readonly names = ['touch'];

@@ -5,7 +5,7 @@ import type { DirectoryEntry } from '../../../model/node-info.ts';
 import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { nodeJson } from '../../reports/node-view.ts';
 
 interface Branch {

@@ -5,7 +5,7 @@ import type { FileEdit } from '../../../client/remote-files.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseSize } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { checkTrailingSlash } from '../../files/remote-typed.ts';
+import { checkTrailingSlash } from '../../files/path-operands.ts';
 import { editedText } from '../../reports/edited-text.ts';
 
 export class Truncate extends ShellCommand {

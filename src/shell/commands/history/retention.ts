@@ -6,7 +6,7 @@ import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { counted, isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { retentionText } from '../../reports/retention-text.ts';
-import { confirmShortening } from './shortening.ts';
+import { confirmShortening } from './confirm-shortening.ts';
 
 /** Parts as they were named; absent ones stay as they are. */
 type Wish = { readonly [Part in keyof Kept]?: number | 'none' };

@@ -15,7 +15,7 @@ import { size } from '../../reports/health-text.ts';
 import { findLocal } from '../../files/local-files.ts';
 import { atHelp, filesAsOf } from '../../framework/look-command.ts';
 import { findNamed } from '../../files/remote-open.ts';
-import { endsInDots, CreatedNames } from '../../files/remote-typed.ts';
+import { endsInDots, CreatedNames } from '../../files/path-operands.ts';
 import { DownloadCarrier } from '../../transfer/download-carrier.ts';
 import { fetchFile, type FetchDeps, type Fetched } from '../../transfer/fetch-file.ts';
 import { LeftPartials } from '../../transfer/left-partials.ts';

@@ -3,9 +3,9 @@
 
 import { limits } from '../../../base/limits.ts';
 import { thumbnailsPath } from '../../../model/console.ts';
-import type { ReadFilter } from './sight.ts';
+import type { ReadFilter } from './read-filter.ts';
 import { inodeTable } from '../core/records/records-names.ts';
-import { lookUp } from '../core/leases/tree-reach.ts';
+import { lookUp } from '../core/leases/tree-footprint.ts';
 import type { PinnedView } from '../pinned-view.ts';
 import { findContent } from '../query-names.ts';
 import type { ContentMatch, FileTarget } from '../query-types.ts';

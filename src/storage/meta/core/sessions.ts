@@ -8,7 +8,7 @@ import type { Outcome } from '../../../model/operation.ts';
 import { leaderTimeOf } from './access/fact.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
-import { isRevoked } from './held/claims.ts';
+import { isRevoked } from './claims/claims.ts';
 import { outcomesTable, type SequenceRange, type SessionRow, sessionTable } from './records/records-cluster.ts';
 import { countsFact } from './records/records-facts.ts';
 

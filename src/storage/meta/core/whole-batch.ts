@@ -9,7 +9,7 @@ import type { BatchCommand, CommandResult } from './command.ts';
 import { type Context, Refusal, type Steps } from './context.ts';
 import { foundedFact } from './records/records-facts.ts';
 import { leasesOf, TreesLeased } from './leases/tree-leases.ts';
-import { treesChanged } from './leases/tree-reach.ts';
+import { treesChanged } from './leases/tree-footprint.ts';
 import { actorOfBatch } from './access/batch-user.ts';
 import { mayRestore, rebindKeys } from './access/restored-keys.ts';
 import { toDisplayedOutcomes } from './stored-texts.ts';

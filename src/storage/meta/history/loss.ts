@@ -17,7 +17,7 @@ import { shownBy } from '../core/history/snapshots.ts';
 import type { Rows, Table } from '../core/records/tables.ts';
 import { isMarked, isTransientVersion } from '../core/history/thinning.ts';
 import { bodyBehind, clockOf, type PinnedView } from '../pinned-view.ts';
-import { memoizeRows } from '../read-once.ts';
+import { memoizeRows } from '../memoize-rows.ts';
 
 interface ProposedRetention {
   readonly rows: Rows;

@@ -20,12 +20,12 @@ import { shareKeyFact } from '../shares.ts';
 import { mustActor } from './actor.ts';
 import { writeAuditRecord } from './audit-log.ts';
 import type { AccessChange, ChangeOf } from './change.ts';
-import { auditText } from './deed-text.ts';
+import { auditText } from './audit-text.ts';
 import { updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { invite, withdraw } from './invitations.ts';
 import { addLink, sweepLinks, recordUse, removeLink } from './links.ts';
 import { join, markTracker, removeNode } from './nodes.ts';
-import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './people.ts';
+import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './users.ts';
 import {
   accessFact,
   invitationsFact,

@@ -9,8 +9,8 @@ import { changeTable } from '../records/records-change.ts';
 import { type Dirent, direntTable } from '../records/records-names.ts';
 import { type Found, rootIno } from '../namespace/resolve.ts';
 import type { Rows, Table } from '../records/tables.ts';
-import { lookUp } from '../leases/tree-reach.ts';
-import { identityOf, lastPathOf } from './folders.ts';
+import { lookUp } from '../leases/tree-footprint.ts';
+import { identityOf, lastPathOf } from './directory-identity.ts';
 import type { LinkRow, LinkTarget } from './records.ts';
 
 /** The fields of a link's row that identify its target. A signed link has no user. */

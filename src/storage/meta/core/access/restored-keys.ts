@@ -12,8 +12,8 @@ import { direntTable, standingTable } from '../records/records-names.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import type { Rows } from '../records/tables.ts';
 import { topOf } from '../namespace/tree.ts';
-import { selfAndAncestors, lookUp } from '../leases/tree-reach.ts';
-import { identityOf, lastPathOf } from './folders.ts';
+import { selfAndAncestors, lookUp } from '../leases/tree-footprint.ts';
+import { identityOf, lastPathOf } from './directory-identity.ts';
 import { type ScopeDirectory, keyTable, accountsFact, userTable } from './records.ts';
 
 export function mayRestore({ level }: Context, { operations }: BatchCommand): boolean {

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { StateWorld } from '../../../../../test/meta/state-world.ts';
 import { type Actor, type Right, rights } from '../../../../model/access.ts';
 import { s3Attributes, toAttribute } from '../../../../model/s3.ts';
-import { PermissionChecker, treeLocationOf } from '../access/may.ts';
+import { PermissionChecker, treeLocationOf } from '../access/permission-checker.ts';
 import { mustSupportPolicy } from './denials.ts';
 
 const bob: Actor = { name: 'bob', uid: 1001, gid: 1001, groups: [1001], scopes: [] };

@@ -13,7 +13,7 @@ import type { WriteBackInfo } from '../../../../model/tree-lease.ts';
 import { readContent, readEntries, writeContent, writeEntries } from './content-codec.ts';
 import { readHexField, readQuota, readRetention, readSigned, readSince, readVariant, writeHex, writeQuota, writeRetention, writeSigned, writeSince } from '../records/record-parts.ts';
 import { lockModes } from '../records/records-locks.ts';
-import { editLockStepShape } from '../held/edit-lock-shapes.ts';
+import { editLockStepShape } from '../claims/edit-lock-shapes.ts';
 
 /** Tags that stand for an option of an operation, or wrap operations. */
 const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory', 'witnessed-journal'] as const;

@@ -18,7 +18,7 @@ import type { Draft } from '../draft.ts';
 import { holdPage, holdStaged, maybeHoldAgain, releasePage } from './pages.ts';
 import { type ClassPage, contentCountTable, contentTable, pageTable } from '../records/records-content.ts';
 import { type FileBodyRef, hasContent } from '../records/records-names.ts';
-import { releaseInSteps } from '../held/release-in-steps.ts';
+import { releaseInSteps } from '../claims/release-in-steps.ts';
 
 export interface PreparedContent {
   readonly bytes: number;

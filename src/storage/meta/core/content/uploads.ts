@@ -8,7 +8,7 @@ import { anyone } from '../access/batch-user.ts';
 import { leaderTimeOf } from '../access/fact.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
-import { claim, type ClaimedResource, isAbandoned, release } from '../held/claims.ts';
+import { claim, type ClaimedResource, isAbandoned, release } from '../claims/claims.ts';
 import { holdPage, releasePage } from './pages.ts';
 import { countsFact } from '../records/records-facts.ts';
 import { stagedTable, type UploadRow, uploadTable } from '../records/records-data.ts';

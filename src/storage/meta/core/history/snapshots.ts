@@ -9,7 +9,7 @@ import type { Operation, Outcome } from '../../../../model/operation.ts';
 import type { CommandResult, KeptVersion } from '../command.ts';
 import { releaseContent } from '../content/contents.ts';
 import { type Context, refusal } from '../context.ts';
-import { isOverShare } from '../held/shares.ts';
+import { isOverShare } from '../claims/shares.ts';
 import type { Since } from '../records/record-parts.ts';
 import { collectionFact, noCollection } from '../records/records-facts.ts';
 import { type Dirent, type DirentName, direntTable, type HistoryName, historyTable, type Inode, inodeTable } from '../records/records-names.ts';

@@ -9,7 +9,7 @@ import type { BatchCommand } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { mustResolve } from '../namespace/resolve.ts';
 import { leasesOf, mustHolder, nestedWith } from '../leases/tree-leases.ts';
-import { selfAndAncestors } from '../leases/tree-reach.ts';
+import { selfAndAncestors } from '../leases/tree-footprint.ts';
 import { groupStream, journalRecordTable, journalTable, removeStream, withMark } from './records.ts';
 
 export function appendToJournal(context: Context, operation: JournalOperation, batch: BatchCommand): Outcome {

@@ -10,16 +10,16 @@ import type { Operation, Outcome } from '../../../../model/operation.ts';
 import { leaderTimeOf } from '../access/fact.ts';
 import { leaderTimeShape, table } from '../access/records.ts';
 import { type Context, refusal } from '../context.ts';
-import { lockApplies } from '../held/binding.ts';
-import { claim, type ClaimedResource, isAbandoned, release } from '../held/claims.ts';
-import { editLockFields } from '../held/edit-lock-shapes.ts';
-import { isAtHolderLimit } from '../held/shares.ts';
+import { lockApplies } from '../claims/lock-scope.ts';
+import { claim, type ClaimedResource, isAbandoned, release } from '../claims/claims.ts';
+import { editLockFields } from '../claims/edit-lock-shapes.ts';
+import { isAtHolderLimit } from '../claims/shares.ts';
 import { utf8 } from '../records/key.ts';
 import { parsePath } from '../namespace/path.ts';
 import { lockTable } from '../records/records-locks.ts';
 import { inodeTable } from '../records/records-names.ts';
 import { type Rows, tableNumbers } from '../records/tables.ts';
-import { lookUp } from './tree-reach.ts';
+import { lookUp } from './tree-footprint.ts';
 
 export interface EditLockHolder extends EditLockOptions {
   readonly user: string;

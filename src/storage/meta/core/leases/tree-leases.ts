@@ -1,5 +1,5 @@
-// Leases on trees: granting, renewal, recall and expiry. `telling.ts` applies a holder's write-back, and
-// `tree-reach.ts` finds the leases that other clients run into. Times are in cluster age, so a missing leader, a pause
+// Leases on trees: granting, renewal, recall and expiry. `write-back.ts` applies a holder's write-back, and
+// `tree-footprint.ts` finds the leases that other clients run into. Times are in cluster age, so a missing leader, a pause
 // or a wrong clock can only lengthen a lease. An expired lease stays in effect until another client needs the tree,
 // because its holder may come back.
 
@@ -13,7 +13,7 @@ import { allocate } from '../allocate.ts';
 import type { BatchCommand, CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Draft } from '../draft.ts';
-import { isOverShare } from '../held/shares.ts';
+import { isOverShare } from '../claims/shares.ts';
 import { removeJournal, streamsOf } from '../journal/records.ts';
 import { allocatorsFact } from '../records/records-facts.ts';
 import {
@@ -26,7 +26,7 @@ import {
 } from '../records/records-leases.ts';
 import { inodeTable, quotaTable } from '../records/records-names.ts';
 import { inoOf, mustResolve } from '../namespace/resolve.ts';
-import { selfAndAncestors, treesBelow, treesChanged } from './tree-reach.ts';
+import { selfAndAncestors, treesBelow, treesChanged } from './tree-footprint.ts';
 import { overlapsLockedBucket } from '../s3/object-lock.ts';
 
 const stickyBit = 0o1000;

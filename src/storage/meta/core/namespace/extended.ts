@@ -10,7 +10,7 @@ import { mustInode, putInode } from '../history/history.ts';
 import { utf8 } from '../records/key.ts';
 import { isWellFormed } from '../../../../base/utf8.ts';
 import { inoOf, mustResolve } from './resolve.ts';
-import { afterSetAttribute } from '../s3/labels.ts';
+import { afterSetAttribute } from '../s3/system-attributes.ts';
 import { checkAttributeChange } from '../s3/object-lock.ts';
 
 type Attributes = readonly ExtendedAttribute[];

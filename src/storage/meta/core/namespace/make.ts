@@ -11,7 +11,7 @@ import { type InodeDraft, insertInode, mustInode, putDirent } from '../history/h
 import { checkName, checkTarget } from './path.ts';
 import { standingTable } from '../records/records-names.ts';
 import { resolve, resolveThrough, type Vacant } from './resolve.ts';
-import { afterSetAttribute } from '../s3/labels.ts';
+import { afterSetAttribute } from '../s3/system-attributes.ts';
 import { checkDepth, growTree } from './tree.ts';
 import { asCreatedBy } from '../access/batch-user.ts';
 

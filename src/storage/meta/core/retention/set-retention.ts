@@ -11,7 +11,7 @@ import { inoOf, mustResolveThrough } from '../namespace/resolve.ts';
 import { dropCarried } from './carry.ts';
 import { isSettingValue } from '../settings.ts';
 import { isWithin } from '../namespace/tree.ts';
-import { lookUp } from '../leases/tree-reach.ts';
+import { lookUp } from '../leases/tree-footprint.ts';
 
 export function setRetention(context: Context, operation: Extract<Operation, { kind: 'set-retention' }>): Outcome {
   const { path, retention } = operation;

@@ -10,7 +10,7 @@ import { settingsFact } from '../records/records-facts.ts';
 import { direntTable, inodeTable, standingTable } from '../records/records-names.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import type { Rows } from '../records/tables.ts';
-import { selfAndAncestors } from '../leases/tree-reach.ts';
+import { selfAndAncestors } from '../leases/tree-footprint.ts';
 
 type S3Requester = Extract<Requester, { readonly kind: 's3' }>;
 

@@ -12,7 +12,7 @@ import { mustInode, putInode } from '../history/history.ts';
 import { changeTable } from '../records/records-change.ts';
 import { direntTable } from '../records/records-names.ts';
 import { standingOf, tallyOf } from '../namespace/tree.ts';
-import { lookUp } from '../leases/tree-reach.ts';
+import { lookUp } from '../leases/tree-footprint.ts';
 import { bucketsIno, isS3 } from './actor.ts';
 import { type IncomingNode, locator } from './location.ts';
 

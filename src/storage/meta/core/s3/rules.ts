@@ -10,14 +10,14 @@ import { mustInode } from '../history/history.ts';
 import { namesOf } from '../namespace/names.ts';
 import { type DirentName, direntTable, type Inode } from '../records/records-names.ts';
 import { rootIno } from '../namespace/resolve.ts';
-import { lookUp } from '../leases/tree-reach.ts';
+import { lookUp } from '../leases/tree-footprint.ts';
 import { bucketsIno, isS3 } from './actor.ts';
-import { checkNoncurrentVersion, checkStaysReadable, lockIncomingNode, afterLockAttribute } from './arrival-lock.ts';
+import { checkNoncurrentVersion, checkStaysReadable, lockIncomingNode, afterLockAttribute } from './incoming-lock.ts';
 import { checkHiddenName, checkHiddenNode } from './hidden-names.ts';
-import { keepEmptied, markBucketsRoot } from './labels.ts';
+import { keepEmptied, markBucketsRoot } from './system-attributes.ts';
 import { type IncomingNode, type Locate, locator } from './location.ts';
 import { restrictIncomingNode } from './private-modes.ts';
-import { checkQuotasPreserved } from './quota-stays.ts';
+import { checkQuotasPreserved } from './quota-protection.ts';
 import { mirrorPermissionChange, mirrorKeyDirectories } from './version-directories.ts';
 
 /** Undefined below level 5. */

@@ -1,0 +1,92 @@
+// The status sentence at the top of every page: whether the data is safe, and what to do. It is derived from the
+// verdict of `status`, so the two never disagree.
+
+import type { ClusterStatus } from '../../protocol/status-api.ts';
+import { countText, durationText, listText, sizeText } from '../../base/human-format.ts';
+
+export interface HealthVerdict {
+  readonly alarm: 'none' | 'look' | 'act';
+  /** The word that `status` begins with, such as `OK` or `DEGRADED`. */
+  readonly word: string;
+  readonly text: string;
+}
+
+export type StatusBanner = Pick<HealthVerdict, 'alarm' | 'text'>;
+
+export function statusBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {
+  const { alarm, text } = mainBanner(status, verdict);
+  // The verdict may mention this in addition to a more or less severe condition.
+  if (!verdict.text.includes('cannot be stored') || text.includes('cannot be stored')) return { alarm, text };
+  const subject = verdict.text.includes('New files cannot be stored') ? 'New files' : 'In some folders, new files';
+  return { alarm, text: `${text} ${subject} cannot be stored.` };
+}
+
+function mainBanner(status: ClusterStatus, { alarm, word, text }: HealthVerdict): StatusBanner {
+  const rows = status.classes.flatMap(({ survival }) => survival).filter(({ bytes }) => bytes > 0);
+  const sizeOf = (subset: typeof rows): string => sizeText(subset.reduce((sum, { bytes }) => sum + bytes, 0));
+  const readable = rows.filter(({ state }) => state === 'readable');
+  const losses = Math.min(...readable.map((row) => row.losses));
+  const seeders = status.seeders
+    .filter(({ state, wiped }) => ['suspect', 'down', 'maintenance'].includes(state) && wiped !== true)
+    .map(({ name }) => name);
+  const trackers = status.trackers.filter(({ role }) => role === 'unreachable').map(({ name }) => name);
+  const wipedSeeders = status.seeders.filter(({ wiped }) => wiped === true).map(({ name }) => name);
+  const failing = status.seeders
+    .filter(({ name, condition, wiped }) => condition === 'closed' && wiped !== true && !seeders.includes(name))
+    .map(({ name }) => name);
+  const advise = (names: readonly string[], singular: string, plural: string): string =>
+    names.length === 0 ? '' : ` ${listText(names.toSorted())} ${names.length === 1 ? singular : plural}.`;
+  const advice =
+    advise([...seeders, ...trackers], 'is not responding. Start it', 'are not responding. Start them') +
+    advise(
+      wipedSeeders,
+      'has an empty disk. Replace it on the Cluster page',
+      'have empty disks. Replace them on the Cluster page',
+    ) +
+    advise(failing, 'cannot write. Check its disk', 'cannot write. Check their disks');
+  const { remainingMs } = status.repair;
+  const repair = remainingMs === undefined ? '' : ` Repair is in progress, about ${durationText(remainingMs)} left.`;
+  const banner = (message: string, level = alarm): StatusBanner => ({ alarm: level, text: message });
+  switch (word) {
+    case 'OK':
+      if (readable.length === 0) return banner('All files are safe.');
+      return banner(
+        losses === 0
+          ? 'All files are available, but some have only one copy.'
+          : `All files are safe, even if ${losses === 1 ? 'a disk fails' : `${losses} disks fail`}.`,
+      );
+    case 'CHECKING':
+      return banner(`Files are available.${advice === '' ? ' The disks are still being verified.' : advice}`);
+    case 'DEGRADED': {
+      if (status.classes.every(({ belowClass }) => belowClass === 0))
+        return banner(`All files are safe.${advice === '' ? ` However, ${text.replace(/^.*but /, '')}.` : advice}`);
+      const nextSteps = advice + repair === '' ? ' If repair does not start soon, add more disks.' : advice + repair;
+      if (losses === 0)
+        return banner(
+          `If one more disk fails, ${sizeOf(readable.filter((row) => row.losses === 0))} could be lost.${nextSteps} Do not shut down any machines.`,
+          'act',
+        );
+      return banner(
+        `All files are available${readable.length === 0 ? '' : `, but ${sizeOf(readable.filter((row) => row.losses === losses))} of data has too few copies`}.${nextSteps}`,
+      );
+    }
+    case 'NOT ALL READABLE':
+      return banner(
+        `${sizeOf(rows.filter(({ state }) => state === 'unreadable'))} of data is currently unavailable. No data has been lost.${advice}`,
+      );
+    case 'NO LEADER':
+      if (2 * trackers.length < status.trackers.length)
+        return banner('The trackers are electing a leader, which takes a few seconds. No data has been lost.', 'look');
+      return banner(
+        `Files are unavailable because ${trackers.length} of ${countText(status.trackers.length, 'tracker')} ${trackers.length === 1 ? 'is' : 'are'} not responding. No data has been lost. Start ${listText(trackers)}.`,
+      );
+    case 'DATA LOST':
+      return banner(
+        `${sizeOf(rows.filter(({ state }) => state === 'lost'))} of data has no remaining copies. It may still be recoverable from a disk that was removed.`,
+      );
+    case 'FULL':
+      return banner('The disks are full, so new files cannot be stored. Delete files, or add a disk.');
+    default:
+      return banner(`New files cannot be stored.${advice === '' ? ' Add a disk.' : advice}`);
+  }
+}

@@ -1,0 +1,33 @@
+// Describes a logged operation in a sentence: "anna deleted “Trips” and 213 more".
+
+import { countText, numberText } from '../../../base/human-format.ts';
+import type { Item } from '../state/api.ts';
+import { nameOf, parentOf } from '../state/router.ts';
+
+const verbs: Partial<Record<Item<'log'>['what'], string>> = {
+  publish: 'saved',
+  'make-directory': 'created the folder',
+  remove: 'deleted',
+  copy: 'copied',
+  attach: 'copied or restored',
+  'copy-node': 'copied',
+  symlink: 'linked',
+  link: 'linked',
+  'take-back': 'undid a change to',
+  'set-quota': 'changed the quota for',
+  'make-snapshot': 'created a snapshot',
+  'drop-snapshot': 'deleted a snapshot',
+};
+
+export function describeOperation({ user, what, paths: [from, to], changes = 1 }: Item<'log'>): string {
+  const name = from === undefined ? '' : ` “${nameOf(from)}”`;
+  const more =
+    changes === 1
+      ? ''
+      : what === 'remove'
+        ? ` and ${numberText(changes - 1)} more`
+        : ` and made ${countText(changes - 1, 'other change')}`;
+  if (what !== 'rename' || from === undefined || to === undefined)
+    return `${user} ${verbs[what] ?? 'changed'}${name}${more}`;
+  return `${user} ${parentOf(from) === parentOf(to) ? `renamed${name} to “${nameOf(to)}”` : `moved${name} to “${nameOf(parentOf(to))}”`}${more}`;
+}

@@ -1,0 +1,324 @@
+// The mount's view of the cluster's files, with a write-back cache. In a leased tree, names, attributes and small files
+// are read and changed in memory, and flushed to the trackers soon afterwards. All other requests pass through.
+
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { baseName } from '../../base/fs-path.ts';
+import type { Ino, LogIndex } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import type { ContentStore, TreeLeases } from '../../client/tree-leases.ts';
+import type { DraftStart, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
+import type { WatchOptions } from '../../client/watch.ts';
+import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
+import type { Operation, Outcome } from '../../model/operation.ts';
+import type { WatchAnswer } from '../../protocol/watch-api.ts';
+import type { OperationOfKind } from './core/validation.ts';
+import type { CachedNode } from './core/tree-cache.ts';
+import { isWithin, parentOf, pathsOf } from './core/paths.ts';
+import { ProvisionalVersions } from './core/provisional-versions.ts';
+import { RewriteBudget } from './core/rewrite-budget.ts';
+import { LeasedDrafts } from './leased-drafts.ts';
+import type { LeasedTree, CommittedChange } from './leased-tree.ts';
+import { memoryFile, withInfo } from './memory-file.ts';
+import type { MountDraft } from './mount-draft.ts';
+import { LeaseManager } from './lease-manager.ts';
+import { RecentFiles } from './recent-files.ts';
+import { SiblingReads } from './sibling-reads.ts';
+import type { User } from '../../model/permission.ts';
+
+/** What a mount needs of the cluster. */
+export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' | 'status' | 'locks' | 'history'> {
+  draft(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft>;
+  stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo>;
+  list(path: string, signal: AbortSignal): AsyncIterable<DirectoryEntry>;
+}
+
+export type Entries = Iterable<DirectoryEntry> | AsyncIterable<DirectoryEntry>;
+
+export interface LeasedFilesDeps {
+  readonly remote: MountFiles & Pick<RemoteFiles, 'readMany' | 'manifests'>;
+  readonly leases: TreeLeases;
+  readonly contents: ContentStore;
+  readonly clock: Clock;
+  readonly warn: (text: string) => void;
+  /** The user of the mount's key; absent for root, and in an open cluster. */
+  readonly user?: User | undefined;
+  /** The current path of a file, as programs see it. */
+  readonly pathOf: (ino: Ino) => string | undefined;
+  /** Called when changes to these nodes have been committed in this log entry. */
+  readonly onCommitted: (changes: readonly CommittedChange[], index: LogIndex) => void;
+  /** Called when changes were lost: the kernel's cache of these paths and nodes must be invalidated. */
+  readonly lost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
+}
+
+export class LeasedFiles implements MountFiles {
+  readonly #deps: LeasedFilesDeps;
+  readonly #trees: LeaseManager;
+  readonly #versions = new ProvisionalVersions();
+  /** The log entries that hold this mount's own changes. */
+  readonly #ownIndexes = new Set<LogIndex>();
+  /** Nodes with lost changes, kept until the loss has been reported to a program. */
+  readonly #lost = new Map<Ino, number>();
+  readonly #recent: RecentFiles;
+  readonly #siblings: SiblingReads;
+  readonly #drafts: LeasedDrafts;
+
+  constructor(deps: LeasedFilesDeps) {
+    this.#deps = deps;
+    this.#recent = new RecentFiles(deps.clock);
+    this.#siblings = new SiblingReads({ remote: deps.remote, recent: this.#recent });
+    const wholeStores = new RewriteBudget();
+    this.#trees = new LeaseManager({
+      ...deps,
+      versions: this.#versions,
+      wholeStores,
+      onCommitted: (changes, index) => this.#onCommitted(changes, index),
+      lost: (paths, inos) => this.#onLost(paths, inos),
+    });
+    this.#drafts = new LeasedDrafts({
+      ...deps,
+      trees: this.#trees,
+      versions: this.#versions,
+      wholeStores,
+      recent: this.#recent,
+      files: this,
+      lost: (ino) => this.#onLost([], new Set([ino])),
+    });
+  }
+
+  get status(): MountFiles['status'] {
+    return (signal) => this.#deps.remote.status(signal);
+  }
+
+  get locks(): MountFiles['locks'] {
+    return this.#deps.remote.locks;
+  }
+
+  get history(): MountFiles['history'] {
+    return this.#deps.remote.history;
+  }
+
+  async stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo> {
+    for (;;) {
+      const tree = this.#trees.covering(path);
+      const node = tree === undefined ? 'remote' : await tree.lookup(path, signal);
+      if (node === 'closed') continue;
+      if (tree !== undefined && node !== 'remote') return tree.attributesOf(node);
+      await tree?.flush(signal);
+      const info = await this.#deps.remote.stat(path, follow, signal).catch(async (error: unknown) => {
+        if (isOffshoreError(error, 'not-found')) await this.#trees.recordMiss(path);
+        throw error;
+      });
+      this.#versions.observe(info.version);
+      return info;
+    }
+  }
+
+  /** A fast path of `stat`; false is inconclusive. If true, no other client creates the name for `pinMs`. */
+  isKnownAbsent(path: string, pinMs = 0): boolean {
+    const tree = this.#trees.covering(path);
+    if (tree?.isKnownAbsent(path) !== true) return false;
+    tree.lease.pinFor(pinMs);
+    return true;
+  }
+
+  /** A fast path of `stat`; undefined is inconclusive. */
+  maybeStatAtOnce(path: string): NodeInfo | undefined {
+    const tree = this.#trees.covering(path);
+    const node = tree?.maybeCached(path);
+    return node === undefined ? undefined : tree?.attributesOf(node);
+  }
+
+  /** The fast path of `open`. */
+  maybeOpenAtOnce(path: string): RemoteFile | undefined {
+    const node = this.#trees.covering(path)?.maybeCached(path);
+    return node === undefined ? undefined : this.#maybeOpenCached(path, node);
+  }
+
+  /** The fast path of `draft`, for an edit of the file's current content. */
+  maybeDraftAtOnce(path: string, ino: Ino): MountDraft | undefined {
+    return this.#drafts.maybeStartAtOnce(path, ino);
+  }
+
+  /** A fast path of `run`. Undefined means that nothing was changed. */
+  maybeRemoveAtOnce(removal: OperationOfKind<'remove'>, operationId: string | undefined): Outcome | undefined {
+    return this.#trees.strictlyCovering(removal.path)?.maybeChangeAtOnce(removal, operationId);
+  }
+
+  /** A fast path of `run`, for the publish of an empty file. Undefined means that nothing was changed. */
+  maybeCreateAtOnce(publish: OperationOfKind<'publish'>): Outcome | undefined {
+    const { empty } = this.#drafts;
+    return empty && this.#trees.strictlyCovering(publish.path)?.maybeChangeAtOnce(publish, undefined, empty);
+  }
+
+  async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
+    yield* await this.entries(path, signal);
+  }
+
+  /** Like `list`, but avoids a promise for each cached entry. */
+  async entries(path: string, signal: AbortSignal): Promise<Entries> {
+    for (;;) {
+      const tree = this.#trees.covering(path);
+      const entries = tree === undefined ? 'remote' : await tree.entries(path, signal);
+      if (entries === 'closed') continue;
+      if (entries !== 'remote') return entries;
+      await tree?.flush(signal);
+      return this.#listRemote(path, signal);
+    }
+  }
+
+  async run(
+    operations: readonly Operation[],
+    options: { readonly signal: AbortSignal; readonly operationId?: string },
+  ): Promise<readonly Outcome[]> {
+    const paths = operations.flatMap(pathsOf);
+    const tree = paths.length < operations.length ? undefined : await this.#trees.acquireFor(paths);
+    if (tree === undefined) return this.#passThrough(operations, options);
+    const outcomes: Outcome[] = [];
+    for (const operation of operations) {
+      const outcome = await tree.change(operation, options, await this.#drafts.contentIn(operation));
+      if (outcome === 'closed') return [...outcomes, ...(await this.run(operations.slice(outcomes.length), options))];
+      if (outcome === 'remote') outcomes.push(...(await this.#passThrough([operation], options)));
+      else outcomes.push(outcome);
+    }
+    return outcomes;
+  }
+
+  async open(path: string, signal: AbortSignal): Promise<RemoteFile> {
+    for (let hasReadAhead = false; ; ) {
+      const tree = this.#trees.covering(path);
+      if (tree === undefined) return this.#deps.remote.open(path, signal);
+      const node = await tree.lookup(path, signal);
+      if (node === 'closed') continue;
+      const cached = node === 'remote' ? undefined : this.#maybeOpenCached(path, node);
+      if (cached !== undefined) return cached;
+      if (node !== 'remote' && !hasReadAhead && path !== tree.path) {
+        hasReadAhead = true;
+        await this.#readSiblings(tree, path, signal);
+        continue;
+      }
+      await (node === 'remote' ? tree.flush(signal) : tree.flushPath(path, signal));
+      const file = await this.#deps.remote.open(path, signal);
+      if (node === 'remote') return file;
+      // The file was changed locally while the request was in flight.
+      if (node.body !== undefined) continue;
+      if (file.node.ino === node.ino && file.node.contentId === node.info.contentId) {
+        this.#recent.putOpened(path, file);
+        return withInfo(file, node.info);
+      }
+      tree.invalidate(path, 'node');
+      return file;
+    }
+  }
+
+  draft(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft> {
+    return this.#drafts.start(path, start, signal);
+  }
+
+  /** Yields the changes of other clients. */
+  async *watch(path: string, options: WatchOptions): AsyncGenerator<WatchAnswer, void, undefined> {
+    for await (const { index, changes } of this.#deps.remote.watch(path, { ...options, whose: 'others' })) {
+      // The watch may deliver this mount's own change before the response to its commit arrives.
+      for (const tree of this.#trees.all) {
+        if (changes.some(({ paths }) => paths.some((each) => isWithin(each, tree.path)))) await tree.pendingCommit;
+      }
+      this.#versions.observe(index);
+      yield { index, changes: changes.filter((change) => !this.#ownIndexes.has(change.index)) };
+      for (const ownIndex of this.#ownIndexes) if (ownIndex <= index) this.#ownIndexes.delete(ownIndex);
+    }
+  }
+
+  /** Waits until all local changes are committed. */
+  flush(): Promise<void> {
+    return this.#trees.flush();
+  }
+
+  /** True if `sync` would not wait. */
+  get isDurable(): boolean {
+    for (const tree of this.#trees.all) if (!tree.isDurable) return false;
+    return true;
+  }
+
+  /** Waits until all local changes are durable. Throws if changes to the node were lost. */
+  async sync(ino: Ino): Promise<void> {
+    await this.#trees.sync();
+    this.throwIfLost(ino);
+  }
+
+  /** Whether `throwIfLost` may throw. */
+  hasLost(ino: Ino): boolean {
+    return this.#lost.has(ino);
+  }
+
+  /** Throws if changes to the node were lost. The loss is reported only once. */
+  throwIfLost(ino: Ino): void {
+    const lostMs = this.#lost.get(ino);
+    this.#lost.delete(ino);
+    if (lostMs !== undefined && this.#deps.clock.monotonicMs() < lostMs + limits.mountLossToldMsMax)
+      throw new OffshoreError('local-io', { ino });
+  }
+
+  /** Flushes all changes and releases all leases. */
+  async close(): Promise<void> {
+    await this.#trees.close();
+  }
+
+  async *#listRemote(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
+    for await (const { name, node } of this.#deps.remote.list(path, signal)) {
+      this.#versions.observe(node.version);
+      yield { name, node: this.#rootInfoOf(node.ino) ?? node };
+    }
+  }
+
+  #maybeOpenCached(path: string, node: CachedNode): RemoteFile | undefined {
+    const bytes = this.#recent.maybeBytesOf(node);
+    if (bytes !== undefined) return memoryFile(node.info, bytes);
+    const manifest = this.#recent.maybeManifestOf(node);
+    if (manifest === undefined) return this.#recent.maybeOpened(path, node.info);
+    return this.#deps.remote.manifests?.open(path, node.info, manifest);
+  }
+
+  async #readSiblings(tree: LeasedTree, file: string, signal: AbortSignal): Promise<void> {
+    const path = parentOf(file);
+    const directory = await tree.lookup(path, signal);
+    if (typeof directory === 'string') return;
+    await this.#siblings.onOpen(directory, { path, name: baseName(file), lost: tree.lost }, signal);
+  }
+
+  /**
+   * A lease does not cover the parent of its root, and the trackers' listing of that parent has a stale size and time
+   * for the root.
+   */
+  #rootInfoOf(ino: Ino): NodeInfo | undefined {
+    for (const { root, state } of this.#trees.all) if (root.ino === ino && state !== 'closed') return root;
+    return undefined;
+  }
+
+  async #passThrough(
+    operations: readonly Operation[],
+    options: { readonly signal: AbortSignal; readonly operationId?: string },
+  ): Promise<readonly Outcome[]> {
+    const part = operations.every(({ kind }) => kind === 'set-attributes' || kind === 'set-extended') ? 'node' : 'name';
+    return this.#trees.withClaim(operations.flatMap(pathsOf), part, async () => {
+      const outcomes = await this.#deps.remote.run(
+        operations.map((each) => this.#versions.forTrackers(each)),
+        options,
+      );
+      for (const outcome of outcomes) if (outcome.ok) this.#versions.observe(outcome.index);
+      return outcomes;
+    });
+  }
+
+  #onCommitted(changes: readonly CommittedChange[], index: LogIndex): void {
+    if (this.#ownIndexes.size >= limits.mountOwnChangesMax) this.#ownIndexes.clear();
+    this.#ownIndexes.add(index);
+    this.#deps.onCommitted(changes, index);
+  }
+
+  #onLost(paths: readonly string[], inos: ReadonlySet<Ino>): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    for (const [ino, lostMs] of this.#lost) if (nowMs >= lostMs + limits.mountLossToldMsMax) this.#lost.delete(ino);
+    for (const ino of inos) this.#lost.set(ino, nowMs);
+    this.#deps.lost(paths, inos);
+  }
+}

@@ -1,0 +1,249 @@
+// Routes for users, their keys and the audit log. Changes go through the leader.
+
+import type { Context, Hono } from 'hono';
+import { OffshoreError } from '../../../base/errors.ts';
+import { limits } from '../../../base/limits.ts';
+import { timeAfter, type Scope } from '../../../model/access.ts';
+import { isUnrestrictedRoot } from '../../../model/permission.ts';
+import {
+  type AddKeyAnswer,
+  addKeyRequest,
+  type DeedsAnswer,
+  deedsQuery,
+  type KeysAnswer,
+  keysQuery,
+  loginRequest,
+  type MeAnswer,
+  noteUseRequest,
+  type RemoveKeyAnswer,
+  removeKeyRequest,
+  type UsersAnswer,
+  userChangeRequest,
+} from '../../../protocol/access-api.ts';
+import { listAuditRecords, keysOfUser, scopesWithPaths } from '../../../storage/meta/access/lists.ts';
+import {
+  accessFact,
+  keyTable,
+  accountsFact,
+  userTable,
+  s3SecretTable,
+} from '../../../storage/meta/core/access/records.ts';
+import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
+import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { mustLead } from '../must-lead.ts';
+import { metaMachine } from '../tracker-raft.ts';
+import type { TreeRecalls } from '../tree-recalls.ts';
+import { addUser, type AddUserDeps } from './add-user.ts';
+import { validateInvitation, type AdmissionDeps, mustBeTls } from './admission.ts';
+import {
+  proposeAccessChange,
+  mustActorOf,
+  nowOf,
+  readRows,
+  queriesForCaller,
+  proposeAccessChanges,
+} from './route-helpers.ts';
+import { matchesSecretHash } from '../../../security/key-pair.ts';
+import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
+import type { Proposer } from '../proposer.ts';
+import { ensureBucketsDirectory } from '../s3/s3-api.ts';
+import type { SecretManager } from './secret-manager.ts';
+
+export interface UsersApiDeps extends AddUserDeps, AdmissionDeps {
+  readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
+  readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'sealS3Secret' | 'noteKeyRemoved'>;
+  readonly drawSecret: () => string;
+}
+
+export function mountUsersApi(app: Hono, deps: UsersApiDeps): void {
+  mount(app, 'me', async (c, signal) => answerJson(c, await readRows(deps, signal, (view) => describeCaller(c, view))));
+  mount(app, 'users', async (c, signal) => answerJson(c, await readRows(deps, signal, listUsers)));
+  mount(app, 'changeUser', (c, signal) => changeUser(c, deps, signal));
+  mount(app, 'keys', (c, signal) => listUserKeys(c, deps, signal));
+  mount(app, 'addKey', (c, signal) => addKey(c, deps, signal));
+  mount(app, 'login', (c, signal) => login(c, deps, signal));
+  mount(app, 'removeKey', (c, signal) => removeKey(c, deps, signal));
+  mount(app, 'noteUse', async (c, signal) => {
+    const { kind, id } = await readJson(c, noteUseRequest, limits.jsonBodyBytesMax, signal);
+    if (kind !== 'backup') await proposeAccessChange(c, deps, { kind: 'note-use', used: { kind, id } }, signal);
+    else
+      await deps.proposer.one(
+        { kind: 'access', by: { kind: 'key', id }, change: { kind: 'deed', what: 'tracker backup' } },
+        signal,
+        'frees',
+      );
+    return answerJson(c, {});
+  });
+  mount(app, 'deeds', async (c, signal) => {
+    const { before } = readQuery(c, deedsQuery);
+    return answerJson(c, {
+      deeds: await readRows(deps, signal, (view) => listAuditRecords(view, before)),
+    } satisfies DeedsAnswer);
+  });
+}
+
+function describeCaller(c: Context, view: PinnedView): MeAnswer {
+  const { actor, by } = frameOf(c).caller;
+  if (actor === undefined || by === undefined) return {};
+  const { name, uid, gid, groups, scopes } = actor;
+  return {
+    user: {
+      name,
+      uid,
+      gid,
+      groups,
+      key: by.id,
+      scopes: scopesWithPaths(view, scopes),
+      isFirstKey: view.get(accessFact, 'only')?.firstKey === by.id,
+      clusterAccess: view.get(accessFact, 'only')?.access ?? 'open',
+    },
+  };
+}
+
+function listUsers(view: PinnedView): UsersAnswer {
+  const { users: all = [], groups = [] } = view.get(accountsFact, 'only') ?? {};
+  const groupNames = new Map(groups.map(({ id, name }) => [id, name]));
+  return {
+    users: all.flatMap(({ name }) => {
+      const user = view.get(userTable, name);
+      return user === undefined
+        ? []
+        : [
+            {
+              name,
+              uid: user.uid,
+              groups: user.groups.map((gid) => groupNames.get(gid) ?? String(gid)),
+              state: user.state,
+              keys: user.keys.length,
+            },
+          ];
+    }),
+    groups: groups.map(({ name, id }) => ({ name, gid: id })),
+  };
+}
+
+/** Names are stored in lower case, however they were typed. */
+async function changeUser(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
+  const request = await readJson(c, userChangeRequest, limits.jsonBodyBytesMax, signal);
+  const name = request.name.toLowerCase();
+  if (request.kind === 'state')
+    await proposeAccessChange(c, deps, { kind: 'change-user', name, state: request.state }, signal);
+  else {
+    const { kind, ...rest } = request;
+    const user = { ...rest, name, groups: request.groups.map((group) => group.toLowerCase()) };
+    if (kind === 'add') return answerJson(c, await addUser(c, user, deps, signal));
+    await proposeAccessChange(c, deps, { kind: 'change-user', ...user }, signal);
+  }
+  return answerJson(c, {});
+}
+
+async function removeKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
+  const { id } = await readJson(c, removeKeyRequest, limits.jsonBodyBytesMax, signal);
+  const actor = mustActorOf(c);
+  await proposeAccessChange(c, deps, { kind: 'remove-key', id }, signal);
+  deps.secretManager.noteKeyRemoved();
+  const createdKeys = await readRows(deps, signal, (view) => {
+    const allUsers = view.get(accountsFact, 'only')?.users ?? [];
+    const visible = isUnrestrictedRoot(actor) ? allUsers : actor.scopes.length === 0 ? [actor] : [];
+    return visible
+      .flatMap(({ name }) => keysOfUser(view, name, nowOf(deps)))
+      .flatMap(([key, { user, name, madeBy }]) => (madeBy === id ? [{ id: key, user, name }] : []));
+  });
+  return answerJson(c, (createdKeys.length === 0 ? {} : { made: createdKeys }) satisfies RemoveKeyAnswer);
+}
+
+async function listUserKeys(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
+  const actor = mustActorOf(c);
+  const { user = actor.name } = readQuery(c, keysQuery);
+  if (user !== actor.name && !isUnrestrictedRoot(actor))
+    throw new OffshoreError('permission-denied', { hint: "Only root can list other users' keys." });
+  const callerKeyId = frameOf(c).caller.by?.id;
+  const response = await readRows(deps, signal, (view): KeysAnswer => {
+    if (view.get(userTable, user) === undefined) throw new OffshoreError('no-such-user', { user });
+    const visible = keysOfUser(view, user, nowOf(deps)).filter(
+      ([id]) => actor.scopes.length === 0 || id === callerKeyId,
+    );
+    return {
+      keys: visible.map(([id, { name, use, scopes, madeMs, ends, usedMs }]) => ({
+        id,
+        user,
+        name,
+        use,
+        ...(view.get(s3SecretTable, id) === undefined ? {} : { s3: true }),
+        scopes: scopesWithPaths(view, scopes),
+        madeMs,
+        ...(ends === undefined ? {} : { endsMs: ends.wallMs }),
+        ...(usedMs === undefined ? {} : { usedMs }),
+      })),
+    };
+  });
+  return answerJson(c, response);
+}
+
+async function addKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
+  const {
+    lastsMs,
+    user = mustActorOf(c).name,
+    scopes: requestedScopes,
+    s3Secret,
+    ...key
+  } = await readJson(c, addKeyRequest, limits.jsonBodyBytesMax, signal);
+  mustLead(deps.raft);
+  if (s3Secret !== undefined) await ensureBucketsDirectory(deps, signal);
+  const scopes: Scope[] = [];
+  for (const { path, rights } of requestedScopes) {
+    const reach = { looks: [{ path, follow: 'final-symlink', extent: 'itself' } as const] };
+    scopes.push({
+      ino: (
+        await deps.recalls.read({ holder: undefined, reach }, signal, (queries) =>
+          queriesForCaller(c, queries).directoryAt(path, user),
+        )
+      ).value,
+      rights,
+    });
+  }
+  const changes: AccessChange[] = [
+    {
+      kind: 'add-key',
+      ...key,
+      user,
+      scopes,
+      ...(lastsMs === undefined ? {} : { ends: timeAfter(nowOf(deps), lastsMs) }),
+    },
+  ];
+  if (s3Secret !== undefined) {
+    if (!matchesSecretHash(key.key.hash, s3Secret))
+      throw new OffshoreError('bad-request', { field: 's3Secret', problem: 'does not match the key' });
+    changes.push({
+      kind: 'keep-s3-secret',
+      key: key.key,
+      sealed: await deps.secretManager.sealS3Secret(key.key.id, s3Secret, signal),
+    });
+  }
+  await proposeAccessChanges(deps.proposer, { by: frameOf(c).caller.by, changes }, signal);
+  return answerJson(c, toKeyResponse({ user, id: key.key.id }, deps));
+}
+
+async function login(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
+  const connection = mustBeTls(c);
+  const { token, ...request } = await readJson(c, loginRequest, limits.unauthenticatedBodyBytesMax, signal);
+  const isRetry = metaMachine(deps.raft).rows.get(keyTable, request.key.id)?.hash === request.key.hash;
+  const admission = validateInvitation({ role: 'user', name: request.user, token, isRetry }, deps);
+  await proposeAccessChange(c, deps, { kind: 'log-in', admission, ...request }, signal);
+  deps.log.info('access.login', { user: request.user, key: request.key.id, address: connection.address });
+  return answerJson(c, toKeyResponse({ user: request.user, id: request.key.id }, deps));
+}
+
+function toKeyResponse(
+  { user, id }: { readonly user: string; readonly id: string },
+  { raft, secretManager }: UsersApiDeps,
+): AddKeyAnswer {
+  const endsMs = metaMachine(raft).rows.get(keyTable, id)?.ends?.wallMs;
+  return {
+    user,
+    authority: secretManager.mustSecret().authority,
+    trackers: raft.status().members.map(({ url }) => url),
+    ...(endsMs === undefined ? {} : { endsMs }),
+  };
+}

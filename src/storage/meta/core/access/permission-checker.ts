@@ -1,0 +1,237 @@
+// Permission checks for a place in the tree, based on the node's mode, its ancestor directories and the key's scopes.
+// Changes (`authorize.ts`) and reads (`../../access/`) use the same functions. It never writes rows.
+
+import type { Ino } from '../../../../base/ids.ts';
+import { limits } from '../../../../base/limits.ts';
+import type { Actor, Right, Scope } from '../../../../model/access.ts';
+import type { Follow } from '../../../../model/operation.ts';
+import { type AccessMode, type OwnedNode, owns, passesSticky, permits } from '../../../../model/permission.ts';
+import { isDeniedByPolicy } from '../bucket-policy/denials.ts';
+import { type Refusal, refusal } from '../context.ts';
+import { type Dirent, type DirentName, direntTable, type Inode, inodeTable } from '../records/records-names.ts';
+import { type Found, resolve, rootIno } from '../namespace/resolve.ts';
+import { isClosedByS3 } from '../s3/closed-directories.ts';
+import type { Rows, Table } from '../records/tables.ts';
+import { lastNamesOf } from './directory-identity.ts';
+
+/** A directory entry and its node. The root has no name. */
+export interface TreeLocation extends Partial<DirentName> {
+  readonly ino?: Ino;
+}
+
+export function denied(path: string): Refusal {
+  return refusal('permission-denied', path === '' ? {} : { path });
+}
+
+export function treeLocationOf(found: Found): TreeLocation {
+  if (found.kind === 'root') return { ino: rootIno };
+  const { parent, name } = found;
+  return found.kind === 'entry' ? { parent, name, ino: found.dirent.ino } : { parent, name };
+}
+
+export class PermissionChecker {
+  readonly actor: Actor;
+  readonly #rows: Rows;
+  readonly #owners: 'by-mode' | 'unhindered';
+
+  /**
+   * With `unhindered`, the mode never restricts the owner. This is for changes that a lease holder authorized
+   * individually and then merged, such as a new file with its final mode. An owner could change the mode anyway.
+   */
+  constructor(rows: Rows, actor: Actor, owners: 'by-mode' | 'unhindered' = 'by-mode') {
+    this.#rows = rows;
+    this.actor = actor;
+    this.#owners = owners;
+  }
+
+  inode(ino: Ino): Inode | undefined {
+    return this.#rows.get(inodeTable, ino);
+  }
+
+  has(node: OwnedNode | undefined, access: AccessMode): boolean {
+    return (
+      node !== undefined &&
+      !isClosedByS3(this.#rows, this.actor, node) &&
+      (permits(this.actor, node, access) || (this.#owners === 'unhindered' && owns(this.actor, node)))
+    );
+  }
+
+  /**
+   * Like `resolve`, but throws `permission-denied` at the first directory that the user may not search. Reveals nothing
+   * about paths outside the key's scopes.
+   */
+  resolve(path: string, follow: Follow): Found {
+    const passesScopes = this.#scopeCheck();
+    const get = <K, V>(table: Table<K, V>, name: K): V | undefined => {
+      const row = this.#rows.get(table, name);
+      if (table.number !== direntTable.number) return row;
+      const { parent, name: own } = name as DirentName;
+      const ino = (row as { readonly ino: Ino } | undefined)?.ino;
+      const location = ino === undefined ? { parent, name: own } : { parent, name: own, ino };
+      if (!this.has(this.inode(parent), 'x') || !passesScopes(location)) throw denied(path);
+      return row;
+    };
+    const found = resolve({ get, follower: this.#rows.follower }, path, follow);
+    if (!this.canSee(treeLocationOf(found)) || (found.kind === 'entry' && this.#isHiddenFromLink(found.dirent)))
+      throw denied(path);
+    return found;
+  }
+
+  /** Whether the place is inside the scopes, or is an ancestor directory of one. */
+  canSee(location: TreeLocation): boolean {
+    const { scopes, link } = this.actor;
+    return this.#overlaps(scopes, location) && (link === undefined || this.#overlaps([link], location));
+  }
+
+  grants(location: TreeLocation, right: Right): boolean {
+    return this.scopesGrant(location, right) && !this.isDenied(location, right);
+  }
+
+  /** Whether a bucket policy denies the right. A policy applies to all of the user's keys. */
+  isDenied(location: TreeLocation, right: Right): boolean {
+    return isDeniedByPolicy(this.#rows, this, location, right);
+  }
+
+  /**
+   * Whether the scopes grant the right at this place. A scope covers its own directory only if `location` includes that
+   * directory's inode.
+   */
+  scopesGrant(location: TreeLocation, right: Right): boolean {
+    const { scopes, link } = this.actor;
+    const grantsRight = (scope: Scope): boolean => scope.rights.includes(right) && this.#covers(scope, location);
+    return (scopes.length === 0 || scopes.some(grantsRight)) && (link === undefined || grantsRight(link));
+  }
+
+  canCreate({ parent, name }: DirentName): boolean {
+    return this.has(this.inode(parent), 'wx') && this.grants({ parent, name }, 'write');
+  }
+
+  /** Whether the user may remove this name of the node. Replacing it requires the right `write`. */
+  canUnlink({ parent, name }: DirentName, ino: Ino, right: 'remove' | 'write'): boolean {
+    const [directory, node] = [this.inode(parent), this.inode(ino)];
+    if (directory === undefined || node === undefined) return false;
+    return (
+      this.has(directory, 'wx') && passesSticky(this.actor, directory, node) && this.grants({ parent, name }, right)
+    );
+  }
+
+  /** A directory that moves to another parent must itself be writable (rename(2)). */
+  canMoveAway(name: DirentName, ino: Ino): boolean {
+    const node = this.inode(ino);
+    return this.canUnlink(name, ino, 'remove') && (node?.kind !== 'directory' || this.has(node, 'w'));
+  }
+
+  /**
+   * Whether the user may search the directory and all its ancestors. The ancestors of a removed tree are the
+   * directories that it was removed from.
+   */
+  canTraverse(directory: Ino): boolean {
+    let root: Ino = directory;
+    for (const ino of this.#ancestors(directory)) {
+      if (!this.has(this.inode(ino), 'x')) return false;
+      root = ino;
+    }
+    return root === rootIno || this.isOwn(root);
+  }
+
+  canList(directory: Ino): boolean {
+    return (
+      this.has(this.inode(directory), 'r') &&
+      this.canTraverse(directory) &&
+      this.grants({ ...this.namesOf(directory)[0], ino: directory }, 'list')
+    );
+  }
+
+  /**
+   * For requests that refer to a node by number: at least one path to it must be accessible. Without `right`, the node
+   * only has to be visible in the scopes.
+   */
+  canReach(ino: Ino, right?: Right): boolean {
+    const isAllowed = (location: TreeLocation): boolean =>
+      right === undefined ? this.canSee(location) : this.grants(location, right);
+    if (ino === rootIno) return isAllowed({ ino });
+    const names = this.namesOf(ino);
+    if (names.length === 0) return this.isOwn(ino) && this.actor.scopes.length === 0 && this.actor.link === undefined;
+    return names.some((name) => this.canTraverse(name.parent) && isAllowed({ ...name, ino }));
+  }
+
+  isOwn(ino: Ino): boolean {
+    const node = this.inode(ino);
+    return node !== undefined && owns(this.actor, node);
+  }
+
+  namesOf(ino: Ino): readonly DirentName[] {
+    return lastNamesOf(this.#rows, ino);
+  }
+
+  /** Whether the key may read everything at the place. A key that may not must not expose the place to other users. */
+  canExpose(location: TreeLocation, { kind }: Pick<OwnedNode, 'kind'>): boolean {
+    return this.grants(location, 'read') && (kind !== 'directory' || this.grants(location, 'list'));
+  }
+
+  /** Whether group or others may search the path to `to` but not the path to `from`. Common ancestors are ignored. */
+  isMoreAccessible({ from, to }: { readonly from: Ino; readonly to: Ino }): boolean {
+    const searchBits = (directory: Ino, other: Ino): number => {
+      const common = new Set(this.#ancestors(other));
+      const own = [...this.#ancestors(directory)].filter((ino) => !common.has(ino));
+      return own.reduce((bits, ino) => bits & (this.inode(ino)?.mode ?? 0), 0o011);
+    };
+    return (searchBits(to, from) & ~searchBits(from, to)) !== 0;
+  }
+
+  /** `#overlaps` for the successive names of one path, in time linear in its depth. */
+  #scopeCheck(): (location: TreeLocation) => boolean {
+    const { scopes } = this.actor;
+    if (scopes.length === 0) return () => true;
+    let last: { readonly ino: Ino | undefined; readonly isInside: boolean } | undefined;
+    let aboveScopes: ReadonlySet<Ino> | undefined;
+    return (location) => {
+      const { parent, ino } = location;
+      const isParentInside = last !== undefined && last.ino === parent ? last.isInside : undefined;
+      const isInside =
+        isParentInside === true ||
+        scopes.some(
+          (scope) =>
+            scope.name === undefined && (isParentInside === false ? ino === scope.ino : this.#covers(scope, location)),
+        );
+      last = { ino, isInside };
+      if (isInside || scopes.some((scope) => scope.name !== undefined && this.#covers(scope, location))) return true;
+      aboveScopes ??= new Set(scopes.flatMap((scope) => [...this.#ancestors(scope.ino)]));
+      return ino !== undefined && aboveScopes.has(ino);
+    };
+  }
+
+  #isHiddenFromLink({ movedUnread, since }: Dirent): boolean {
+    return movedUnread === true && since.index > (this.actor.linkMade ?? Infinity);
+  }
+
+  *#ancestors(directory: Ino): Generator<Ino, void, undefined> {
+    let steps = 0;
+    for (let ino: Ino | undefined = directory; ino !== undefined; ino = this.#parentOf(ino, steps++)) yield ino;
+  }
+
+  /** Avoids `#ancestors`, because every operation of a limited key calls this several times, and a generator is slower. */
+  #isWithin(inside: Ino, root: Ino): boolean {
+    let steps = 0;
+    for (let ino: Ino | undefined = inside; ino !== undefined; ino = this.#parentOf(ino, steps++))
+      if (ino === root) return true;
+    return false;
+  }
+
+  #parentOf(ino: Ino, stepsTaken: number): Ino | undefined {
+    return stepsTaken < 2 * limits.directoryDepthMax ? this.namesOf(ino)[0]?.parent : undefined;
+  }
+
+  #covers(scope: Scope, { parent, name, ino }: TreeLocation): boolean {
+    if (scope.name !== undefined) return parent === scope.ino && name === scope.name;
+    return ino === scope.ino || (parent !== undefined && this.#isWithin(parent, scope.ino));
+  }
+
+  #overlaps(scopes: readonly Scope[], location: TreeLocation): boolean {
+    const { ino } = location;
+    return (
+      scopes.length === 0 ||
+      scopes.some((scope) => this.#covers(scope, location) || (ino !== undefined && this.#isWithin(scope.ino, ino)))
+    );
+  }
+}
