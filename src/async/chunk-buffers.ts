@@ -53,7 +53,7 @@ export class ChunkBuffers {
     return this.#checkedOut.has(buffer);
   }
 
-  /** For a lent buffer that comes back from another thread, as a new object. */
+  /** For a checked-out buffer that comes back from another thread, as a new object. */
   adopt({ buffer }: Uint8Array): void {
     this.#checkedOut.add(buffer);
   }

@@ -70,15 +70,21 @@ export interface TreeLeaseHandle {
    * be called while `isSilent`.
    */
   pinFor(ms: number): void;
-  /** Resolves when that time has passed. */
+  /** Resolves when the period set by `pinFor` has elapsed. */
   kept(): Promise<void>;
   /** Releases the lease. All changes must have been flushed. */
   release(): Promise<void>;
 }
 
-/** The leader replays its records when the lease ends, unless they are superseded: those of a file by its next publish, any others by the next `commit`. The stream must not be used after that. */
+/**
+ * The leader replays a stream's records when the lease ends, unless they are superseded: a file's records by its next
+ * publish, and all others by the next commit (`tell`). The stream must not be used after that.
+ */
 export interface JournalWriter {
-  /** Makes a record durable (`protocol/journal-record.ts`), one call at a time. If this throws, the record may have been appended all the same, and no other one may follow. */
+  /**
+   * Makes a record durable (`protocol/journal-record.ts`), one call at a time. If this throws, the record may still
+   * have been appended, and no further record may follow.
+   */
   append(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void>;
   /** Removes the records of a group. */
   clear(signal: AbortSignal): Promise<void>;

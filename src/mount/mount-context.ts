@@ -15,7 +15,7 @@ import type { KernelRequest } from './core/request.ts';
 import type { KernelDevice } from './device.ts';
 import type { OperationOfKind } from './leased/core/validation.ts';
 import { LeasedFiles, type MountFiles } from './leased/leased-files.ts';
-import type { CommittedChange } from './leased/leased-tree.ts';
+import type { CommittedChange } from './leased/leased-tree-deps.ts';
 import { ProgramRuns } from './program-runs.ts';
 import { type MountUser, toLocalIds } from './core/id-mapping.ts';
 import type { NodeInfo } from '../model/node-info.ts';

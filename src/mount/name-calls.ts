@@ -1,8 +1,7 @@
 // Requests about names and what they lead to. Every change is one batch of the namespace, done when it is answered. What the kernel is told about a node that was
 // just changed it asks for again: the times are the cluster's.
 
-import { emptyBytes } from '../base/bytes.ts';
-import { concatBytes } from '../base/bytes.ts';
+import { concatBytes, emptyBytes } from '../base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
 import type { ContentId } from '../base/ids.ts';

@@ -29,7 +29,7 @@ interface PendingChanges {
   /** The file was resized to at least this length. The resulting hole does not overwrite another writer's data. */
   readonly bytesMin: number;
   /** `appended`: every write was an append, so it follows the end of the file. */
-  readonly mode: 'nothing' | 'appended' | 'placed';
+  readonly mode: 'nothing' | 'appended' | 'positioned';
 }
 
 const noChanges: PendingChanges = { spans: [], bytesMin: 0, mode: 'nothing' };
@@ -55,7 +55,7 @@ export class ClusterDraft implements FileDraft {
     const base = await baseOf(path, { ino, from }, deps.context, signal);
     const draft = new ClusterDraft(path, ino, base, deps);
     if (hasNoQuota) draft.#check = undefined;
-    if (from.kind === 'nothing') draft.#pending = { ...noChanges, cutTo: 0, mode: 'placed' };
+    if (from.kind === 'nothing') draft.#pending = { ...noChanges, cutTo: 0, mode: 'positioned' };
     return draft;
   }
 
@@ -114,8 +114,8 @@ export class ClusterDraft implements FileDraft {
     const { spans, cutTo = Number.POSITIVE_INFINITY } = this.#pending;
     this.#pending =
       bytes < before
-        ? { spans: spansBefore(spans, bytes), cutTo: Math.min(cutTo, bytes), bytesMin: bytes, mode: 'placed' }
-        : { ...this.#pending, bytesMin: bytes, mode: 'placed' };
+        ? { spans: spansBefore(spans, bytes), cutTo: Math.min(cutTo, bytes), bytesMin: bytes, mode: 'positioned' }
+        : { ...this.#pending, bytesMin: bytes, mode: 'positioned' };
   }
 
   async store(): Promise<void> {
@@ -170,7 +170,7 @@ export class ClusterDraft implements FileDraft {
   }
 
   #recordWrite(at: number | 'end', span: ByteSpan): void {
-    const mode = at === 'end' && this.#pending.mode !== 'placed' ? 'appended' : 'placed';
+    const mode = at === 'end' && this.#pending.mode !== 'positioned' ? 'appended' : 'positioned';
     this.#pending = { ...this.#pending, spans: withSpan(this.#pending.spans, span), mode };
   }
 

@@ -7,7 +7,7 @@ import { limits } from '../../base/limits.ts';
 import type { RemovedNode } from '../../model/history.ts';
 import type { FileHistory } from './file-history.ts';
 
-/** Where a removed node was, relative to the top of its tree: '' or '/below/it'. */
+/** Where a removed node was, relative to the root of its tree: '' or '/below/it'. */
 export interface RemovedPart {
   readonly ino: Ino;
   readonly below: string;

@@ -5,7 +5,7 @@ import type { ChunkId, ContentId } from '../../base/ids.ts';
 import type { ByteSpan } from '../core/chunk-plan.ts';
 
 export interface BlockCache {
-  /** It holds no reference to the bytes that `put` is given, so their buffer may be reused. */
+  /** It holds no reference to the bytes that `keep` is given, so their buffer may be reused. */
   readonly keepsCopies?: boolean;
   /**
    * Reads a range that starts at a block boundary, and ends at one or at the end of the data. Undefined unless the

@@ -74,7 +74,7 @@ export class SharedRanges {
       { ...bounds, gathering: 'after-turn', bytesOf: ({ bytes }) => bytes },
       { clock, call },
     );
-    const queue = { calls, unknownUntilMs: 0 };
+    const queue: SeederQueue = { calls, unknownUntilMs: 0 };
     this.#queues.set(key, queue);
     return queue;
   }

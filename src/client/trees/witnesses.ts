@@ -28,7 +28,7 @@ export class Witnesses {
     return this.#deps.clock.monotonicMs() >= this.#retryMs;
   }
 
-  /** Throws `busy` without a majority. The record may have been stored all the same. */
+  /** Throws `busy` without a majority. The record may still have been stored. */
   store(request: WitnessRequest, signal: AbortSignal): Promise<void> {
     const { trackers, clock } = this.#deps;
     const post = { body: witnessRequest.encode(request), schema: witnessAnswer, timeoutMs: limits.witnessRequestMs };

@@ -1,5 +1,5 @@
 // Splits a source into chunks, in order, one buffer each. Each chunk is charged to the upload's memory budget: before
-// it is read for a file, and once it has arrived for a stream. The consumer of the piece releases it. A piece shorter
+// it is read for a file, and once it has arrived for a stream. The consumer of the chunk releases it. A chunk shorter
 // than `chunkBytes` is the last one.
 
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
@@ -20,11 +20,11 @@ export interface SourceChunk {
 export interface ChunkerOptions {
   readonly path: string;
   readonly chunkBytes: number;
-  /** The source's offset within its first chunk. The first piece is shorter by this much. */
+  /** The source's offset within its first chunk. The first chunk is shorter by this much. */
   readonly skew?: number;
   /** Numbers of the file's chunks to skip. The set may grow meanwhile. */
   readonly settled?: ReadonlySet<number>;
-  /** Buffers for the pieces of a file. If set, any piece may be overwritten after its `release`, even a stream's. */
+  /** Buffers for the chunks of a file. If set, any chunk may be overwritten after its `release`, even a stream's. */
   readonly memory?: UploadBufferPool;
 }
 
@@ -39,7 +39,7 @@ export function splitIntoChunks(
     : splitStream(source.stream, options, budget, signal);
 }
 
-/** Puts a peeked piece back in front of the rest, unless it has been settled since. */
+/** Puts a peeked chunk back in front of the rest, unless it has been settled since. */
 export async function* withFirst(
   first: IteratorResult<SourceChunk, unknown>,
   rest: AsyncGenerator<SourceChunk>,

@@ -9,7 +9,7 @@ export class UploadBufferPool {
   readonly #free: Uint8Array[] = [];
   #users = 0;
 
-  /** `bytes`: the size of one piece. */
+  /** `bytes`: the size of one buffer. */
   constructor(bytes: number) {
     this.#bytes = bytes;
   }

@@ -43,7 +43,7 @@ type MetadataSource = Pick<NodeInfo, 'kind' | 'bytes' | 'mtimeMs' | 'extended'>;
 /** Cached, because the kernel queries the same file several times in a row. */
 let lastParsed: { readonly value: string; readonly metadata: PosixMetadata } = { value: '', metadata: {} };
 
-/** The facts that are valid for this version of the node. */
+/** The metadata that is valid for this version of the node. */
 export function posixMetadataOf({ kind, bytes, mtimeMs, extended }: MetadataSource): PosixMetadata {
   const { value } = storedPosixMetadata(extended);
   if (value === undefined) return {};
@@ -56,7 +56,7 @@ export function posixMetadataOf({ kind, bytes, mtimeMs, extended }: MetadataSour
   };
 }
 
-/** The node's facts after a program has set its times. */
+/** The node's metadata after a program has set its times. */
 export function posixMetadataAfter(info: MetadataSource, { atime, mtime }: TimesUpdate, nowMs: number): PosixMetadata {
   const { special, accessed, modified } = posixMetadataOf(info);
   // As in touch(1): the modification time alone records this.
@@ -81,7 +81,7 @@ export function encodePosixMetadata({ special, accessed, modified }: PosixMetada
   return words.length === 0 ? undefined : toBase64(encodeUtf8(words.join(' ')));
 }
 
-/** A node's extended attributes with its facts replaced. */
+/** A node's extended attributes with its POSIX metadata replaced. */
 export function withPosixMetadata(
   extended: readonly ExtendedAttribute[] = [],
   metadata: PosixMetadata,

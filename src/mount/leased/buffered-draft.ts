@@ -117,7 +117,7 @@ export class BufferedDraft implements MountDraft {
     this.#free();
     const contentId = await this.#backend.contentIdOf(bytes);
     const { doneMs, ...plain } = options;
-    const content = { body: bytes, contentId, ino: this.#ino, over: this.#baseContentId, doneMs };
+    const content: PendingContent = { body: bytes, contentId, ino: this.#ino, over: this.#baseContentId, doneMs };
     const receipt = await this.#backend.publish(path, content, plain);
     if (receipt === 'remote') return this.#publishToCluster(await this.#moveToCluster(), path, options);
     this.#baseContentId = contentId;

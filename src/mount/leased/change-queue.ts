@@ -14,6 +14,7 @@ import type { KnownManifests } from '../../client/remote-files.ts';
 import { allShortcuts, noShortcuts, type Shortcuts } from '../../client/write/shortcuts.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, OperationId } from '../../model/operation.ts';
+import { CommitWaiters } from './commit-waiters.ts';
 import { ChangeGroup, doneBefore, type GroupedChange } from './core/change-group.ts';
 import type { LocalChange, ChangeContext } from './core/validation.ts';
 import type { CachedNode } from './core/tree-cache.ts';
@@ -51,16 +52,10 @@ interface ClosedGroup {
   partSize: number;
 }
 
-interface Waiter {
-  readonly isDone: () => boolean;
-  readonly resolve: () => void;
-  readonly fail: (error: unknown) => void;
-}
-
 export class ChangeQueue {
   readonly #deps: ChangeQueueDeps;
   readonly #closed: ClosedGroup[] = [];
-  readonly #waiters = new Set<Waiter>();
+  readonly #waiters: CommitWaiters;
   #open = new ChangeGroup();
   #journal: GroupJournal;
   #cancel: CancelTimer | undefined;
@@ -76,6 +71,7 @@ export class ChangeQueue {
 
   constructor(deps: ChangeQueueDeps) {
     this.#deps = deps;
+    this.#waiters = new CommitWaiters(deps);
     this.#journal = new GroupJournal(this.#open, deps);
     onAbort(deps.leaseSignal, () => void this.#onLeaseLost());
   }
@@ -156,7 +152,7 @@ export class ChangeQueue {
       let isDone = false;
       void journal.append().then(() => {
         isDone = true;
-        this.#wake();
+        this.#waiters.wake();
       });
       await this.#wait(() => isDone, signal);
       if (journal.synced >= upTo) return;
@@ -233,12 +229,12 @@ export class ChangeQueue {
         this.#lastCommitted = next.group.last;
         onGroupCommitted(next.group);
         if (this.#isDue) this.#close();
-        this.#wake();
+        this.#waiters.wake();
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
         if (leaseSignal.aborted) break;
         // Unreachable trackers have not rejected the changes. Waiters have their own timeout for this case.
-        if (!lease.isSilent) this.#fail(error);
+        if (!lease.isSilent) this.#waiters.fail(error);
         await sleep(limits.mountTellRestMs, clock, leaseSignal).catch(() => undefined);
       }
     }
@@ -351,39 +347,7 @@ export class ChangeQueue {
   async #wait(isDone: () => boolean, signal: AbortSignal): Promise<void> {
     if (isDone()) return;
     if (this.#state === 'lost') throw toAbortError(this.#deps.leaseSignal);
-    await new Promise<void>((resolve, reject) => {
-      let stopListening = (): void => undefined;
-      let cancelTimeout = (): void => undefined;
-      const complete = (finish: () => void): void => {
-        stopListening();
-        cancelTimeout();
-        this.#waiters.delete(waiter);
-        finish();
-      };
-      const waiter: Waiter = {
-        isDone,
-        resolve: () => complete(resolve),
-        fail: (error) => complete(() => reject(error)),
-      };
-      this.#waiters.add(waiter);
-      cancelTimeout = this.#startOutageTimer((error) => waiter.fail(error));
-      stopListening = onAbort(signal, () => waiter.fail(toAbortError(signal)));
-    });
-  }
-
-  /** Only the waiter fails: the changes are still committed once the trackers respond again. */
-  #startOutageTimer(fail: (error: OffshoreError) => void): CancelTimer {
-    const { clock, lease } = this.#deps;
-    const timeoutMs = limits.requestTimeoutMs;
-    let cancel: CancelTimer = () => undefined;
-    const scheduleCheck = (outageMs: number): void => {
-      cancel = clock.schedule(limits.mountTellRestMs, () => {
-        if (outageMs >= timeoutMs) fail(new OffshoreError('timeout', { timeoutMs }));
-        else scheduleCheck(lease.isSilent ? outageMs + limits.mountTellRestMs : 0);
-      });
-    };
-    scheduleCheck(0);
-    return () => cancel();
+    await this.#waiters.wait(isDone, signal);
   }
 
   /** Waits for the commit in flight: only the response shows whether it succeeded. */
@@ -396,14 +360,6 @@ export class ChangeQueue {
       ...this.#closed.flatMap(({ journal, remaining }) => journal.unsynced(new Set(remaining))),
       ...this.#journal.unsynced(this.#open.changes),
     ]);
-    this.#fail(toAbortError(leaseSignal));
-  }
-
-  #wake(): void {
-    for (const waiter of [...this.#waiters]) if (waiter.isDone()) waiter.resolve();
-  }
-
-  #fail(error: unknown): void {
-    for (const waiter of [...this.#waiters]) waiter.fail(error);
+    this.#waiters.fail(toAbortError(leaseSignal));
   }
 }

@@ -12,9 +12,10 @@ import type { GroupedChange } from './core/change-group.ts';
 import { LeaseBackoff } from './core/lease-backoff.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
 import { RepeatedMisses } from './core/repeated-misses.ts';
-import { LeasedTree, type LeasedTreeDeps } from './leased-tree.ts';
+import type { SharedTreeDeps } from './leased-tree-deps.ts';
+import { LeasedTree } from './leased-tree.ts';
 
-export interface LeaseManagerDeps extends Omit<LeasedTreeDeps, 'refused' | 'lost' | 'claimed'> {
+export interface LeaseManagerDeps extends SharedTreeDeps {
   readonly leases: TreeLeases;
   readonly clock: Clock;
   readonly warn: (text: string) => void;
@@ -96,7 +97,7 @@ export class LeaseManager {
     const over = new Promise<void>((resolve) => {
       releaseClaim = resolve;
     });
-    const claim = { paths, over };
+    const claim: Claim = { paths, over };
     this.#claims.add(claim);
     const changesRoot = (tree: LeasedTree): boolean =>
       part !== 'nothing' && paths.some((path) => path === tree.path || (part === 'name' && isWithin(tree.path, path)));

@@ -14,7 +14,7 @@ import type { ProvisionalVersions } from './core/provisional-versions.ts';
 import type { RewriteBudget } from './core/rewrite-budget.ts';
 import { contentOf, type PendingContent } from './core/write-nodes.ts';
 import { type DraftBackend, BufferedDraft, type BufferedDraftStart } from './buffered-draft.ts';
-import { JournaledDraft } from './journal/journaled-draft.ts';
+import { JournaledDraft, type JournaledDraftDeps } from './journal/journaled-draft.ts';
 import type { LeasedTree } from './leased-tree.ts';
 import type { MountDraft, PlainPublishOptions } from './mount-draft.ts';
 import type { LeaseManager } from './lease-manager.ts';
@@ -129,7 +129,7 @@ export class LeasedDrafts {
         { signal: this.#neverAborted },
         content,
       );
-      // The labels are optional, and must not make the publish fail.
+      // The extended attributes are optional, and must not make the publish fail.
       if (typeof outcome !== 'string' && !outcome.ok && outcome.code === 'attributes-full')
         outcome = await tree.change(operation, { signal: this.#neverAborted }, content);
       if (outcome === 'closed') continue;
@@ -185,7 +185,7 @@ export class LeasedDrafts {
       begin(from.kind === 'present' ? from : { ...from, version: versions.committedOf(from.version) });
     const cached = from.kind === 'present' ? await this.#maybeCachedStart(path, ino, signal) : undefined;
     const draft = await (cached === undefined ? trees.withClaim([path], 'nothing', beginAtTrackers) : begin(cached));
-    const deps = {
+    const deps: JournaledDraftDeps = {
       trees,
       versions,
       signal: this.#neverAborted,

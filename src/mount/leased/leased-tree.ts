@@ -5,16 +5,14 @@
 import { anySignal, onAbort } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
 import { sleep } from '../../async/sleep.ts';
-import type { Clock } from '../../base/clock.ts';
 import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../base/errors.ts';
-import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
+import type { Ino, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { ContentStore, TreeLeaseHandle } from '../../client/tree-leases.ts';
-import type { RemoteFiles } from '../../client/remote-files.ts';
+import type { TreeLeaseHandle } from '../../client/tree-leases.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
+import { applyCommit, releaseGroup } from './after-commit.ts';
 import { ChangeQueue } from './change-queue.ts';
-import type { ChangeGroup, GroupedChange } from './core/change-group.ts';
 import { isDentry, type ChangeContext } from './core/validation.ts';
 import { entriesOf, hasExternallyLinkedFile, isFullyCached } from './core/cached-listing.ts';
 import {
@@ -27,34 +25,10 @@ import {
 } from './core/tree-cache.ts';
 import { isWithin } from './core/paths.ts';
 import { applyLocally } from './core/apply-locally.ts';
-import type { ProvisionalVersions } from './core/provisional-versions.ts';
-import type { RewriteBudget } from './core/rewrite-budget.ts';
 import type { PendingContent } from './core/write-nodes.ts';
-import type { User } from '../../model/permission.ts';
 import { SyncedFiles } from './journal/synced-files.ts';
+import type { LeasedTreeDeps } from './leased-tree-deps.ts';
 import { TreeLookups } from './tree-lookups.ts';
-
-export interface LeasedTreeDeps {
-  readonly remote: Pick<RemoteFiles, 'stat' | 'list' | 'manifests'>;
-  readonly contents: ContentStore;
-  readonly clock: Clock;
-  readonly versions: ProvisionalVersions;
-  readonly wholeStores: RewriteBudget;
-  readonly user?: User | undefined;
-  /** Called when changes to these nodes have been committed in this log entry. */
-  readonly onCommitted: (changes: readonly CommittedChange[], index: LogIndex) => void;
-  readonly refused: (change: GroupedChange, error: OffshoreError) => void;
-  /** Called with the changes that are discarded because the lease was lost. */
-  readonly lost: (changes: readonly GroupedChange[]) => void;
-  /** If a direct request to the trackers overlaps the operation, resolves when that request completes. */
-  readonly claimed: (operation: Operation) => Promise<void> | undefined;
-}
-
-export interface CommittedChange {
-  readonly ino: Ino;
-  /** The node's provisional version before the commit. */
-  readonly before: LogIndex;
-}
 
 /** `flushing`: new changes are rejected, and the rest are being flushed. `closed`: others may change the tree. */
 type LeasedTreeState = 'held' | 'flushing' | 'closed';
@@ -94,10 +68,10 @@ export class LeasedTree {
       classDirectoryOf: (file) => this.classDirectoryOf(file),
       leaseSignal: this.#lost,
       abandoned: this.#abandoned.signal,
-      onCommitted: (changes, index) => this.#onCommitted(changes, index),
+      onCommitted: (changes, index) => applyCommit(changes, index, deps),
       onRejected: deps.refused,
       onLost: deps.lost,
-      onGroupCommitted: (group) => this.#onGroupCommitted(group),
+      onGroupCommitted: (group) => releaseGroup(group, this.#cache),
     });
     this.#lookups = new TreeLookups({
       ...deps,
@@ -307,7 +281,7 @@ export class LeasedTree {
     await within(signal, limits.requestTimeoutMs, this.#deps.clock, (inner) => this.lease.heard(inner));
   }
 
-  /** Returns false if `work` does, or if it fails after the lease is over, when the error no longer matters. */
+  /** Returns false if `work` does, or if it fails after the tree is closed, when the error no longer matters. */
   async #tryWhileLeased(work: () => Promise<unknown>): Promise<boolean> {
     try {
       return (await work()) !== false;
@@ -402,27 +376,5 @@ export class LeasedTree {
     }
     await this.#queue.flush(miss.changed, signal);
     return await this.#lookups.fetchMissing(miss, signal);
-  }
-
-  #onCommitted(changes: readonly GroupedChange[], index: LogIndex): void {
-    const { versions, wholeStores, onCommitted } = this.#deps;
-    versions.observe(index);
-    for (const { version, node, operation } of changes) {
-      versions.recordCommit(version, index);
-      if (operation.kind === 'publish' && operation.content.kind === 'inline')
-        wholeStores.record(node.ino, operation.content.bytes.length);
-    }
-    // A node that has changed again keeps the provisional version of that change, which is below this index.
-    const latest = changes.filter(({ node, version }) => node.info.version === version);
-    for (const { node } of latest) node.info = { ...node.info, version: index };
-    onCommitted(
-      latest.map(({ node, version }) => ({ ino: node.ino, before: version })),
-      index,
-    );
-  }
-
-  #onGroupCommitted({ changes, dentries, last }: ChangeGroup): void {
-    for (const { directory, name } of dentries) this.#cache.dropNegativeEntry(directory, name, last);
-    for (const { node } of changes) if (node.changed <= last) node.body = undefined;
   }
 }

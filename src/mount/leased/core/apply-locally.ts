@@ -1,4 +1,4 @@
-// Validates namespace operations as the trackers would, and applies them to the known tree.
+// Validates namespace operations as the trackers would, and applies them to the tree cache.
 
 import { limits } from '../../../base/limits.ts';
 import type { Operation } from '../../../model/operation.ts';

@@ -1,4 +1,4 @@
-// Creates nodes in the known tree: directories, symbolic links, and files that `write-nodes` publishes for the first
+// Creates nodes in the tree cache: directories, symbolic links, and files that `write-nodes` publishes for the first
 // time.
 
 import { limits } from '../../../base/limits.ts';
@@ -11,6 +11,7 @@ import {
   needsTrackers,
   isDentry,
   type OperationOfKind,
+  type LocalChange,
   type LocalResult,
   resolveDentry,
   touch,
@@ -68,13 +69,13 @@ export function createNode(
   const node = tree.createNode({ ino, version, links: 1, ctimeMs: wallMs, mtimeMs: wallMs, ...info }, 'complete');
   node.changed = number;
   tree.put(dentry.directory, dentry.name, node, number);
-  const change = {
+  const change: LocalChange = {
     operation,
     node,
     what: 'creates',
     spots: [dentry],
     times: touch([dentry.directory], context),
-  } as const;
+  };
   return { outcome: { ok: true, index: version, ino, version }, change };
 }
 

@@ -12,10 +12,10 @@ export interface DirtyRanges {
   /** The size set by the last resize. The file must be at least this long. */
   readonly bytesMin: number;
   /** `end`: all writes were appends. */
-  readonly at: 'nowhere' | 'end' | 'offsets';
+  readonly at: 'none' | 'end' | 'offsets';
 }
 
-export const noDirtyRanges: DirtyRanges = { spans: [], bytesMin: 0, at: 'nowhere' };
+export const noDirtyRanges: DirtyRanges = { spans: [], bytesMin: 0, at: 'none' };
 
 /** Beyond this count, the spans are merged into one that includes the gaps. */
 const spansMax = 256;

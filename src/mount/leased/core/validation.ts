@@ -1,4 +1,4 @@
-// Helpers shared by the operations on a known tree: path resolution and validation. The rules and their order must
+// Helpers shared by the operations on a tree cache: path resolution and validation. The rules and their order must
 // match `storage/meta/core`.
 
 import { unreachable } from '../../../base/assert.ts';

@@ -1,4 +1,4 @@
-// Validates changes to content and attributes as the trackers would, and applies them to the known tree.
+// Validates changes to content and attributes as the trackers would, and applies them to the tree cache.
 
 import type { ContentId, Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
