@@ -59,7 +59,7 @@ export interface ObjectMetadata {
   readonly acl?: CannedAcl | undefined;
 }
 
-/** The fields other than the labels are valid only while the file has the content that `content` identifies. */
+/** The fields declared here are valid only while the file has the content that `content` identifies. */
 export interface ObjectRecord extends ObjectMetadata {
   readonly content?: string | undefined;
   /** Without quotes. */

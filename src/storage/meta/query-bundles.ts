@@ -42,7 +42,7 @@ export interface BundlePage {
 }
 
 export function bundleOf(view: PinnedView, name: ClassPage): BundleChunk {
-  const [entry] = decodePage(mustExist(view.get(pageTable, name), 'a content holds its page'));
+  const [entry] = decodePage(mustExist(view.get(pageTable, name), 'a referenced page exists'));
   assert(entry?.kind === 'chunk', 'a bundle is one chunk');
   return { chunk: entry.chunk, bytes: entry.bytes };
 }
@@ -144,12 +144,12 @@ export async function unbundledFiles(view: PinnedView, span: number): Promise<re
 
 /**
  * The files of one span whose bundles are worth rewriting: small bundles from concurrent requests, and bundles that
- * contain the bytes of a rejected file. `isSpoiled` marks the second kind.
+ * contain the bytes of a rejected file. `hasOrphans` marks the second kind.
  */
 export async function filesToMerge(
   view: PinnedView,
   span: number,
-): Promise<readonly (SmallFile & { readonly isSpoiled: boolean })[]> {
+): Promise<readonly (SmallFile & { readonly hasOrphans: boolean })[]> {
   const bundles = new Map<string, Omit<SmallFile, 'chunk'>[]>();
   for (const { body, row } of await contentsIn(view, span)) {
     if (row.kind !== 'bundled') continue;
@@ -161,11 +161,11 @@ export async function filesToMerge(
   }
   const found = [];
   for (const files of bundles.values()) {
-    const name = mustExist(files[0], 'a bundle was found by a file');
-    const bundle = { chunk: bundleOf(view, name), isSpoiled: await hasOrphanedBytes(view, name) };
+    const name = mustExist(files[0], 'a listed bundle has at least one file');
+    const bundle = { chunk: bundleOf(view, name), hasOrphans: await hasOrphanedBytes(view, name) };
     // A bundle with many files does not count as small, or a span of tiny files would be merged forever.
     const isSmall = bundle.chunk.bytes < limits.bundleSmallBytes && files.length < limits.bundleFilesMax / 2;
-    if (isSmall || bundle.isSpoiled) found.push(...files.map((file) => ({ ...file, ...bundle })));
+    if (isSmall || bundle.hasOrphans) found.push(...files.map((file) => ({ ...file, ...bundle })));
   }
   return found;
 }

@@ -19,7 +19,7 @@ export function leasesDue(view: PinnedView, now: ClusterAge = clockOf(view)): re
 }
 
 /**
- * Whether there is a quota at or below `top`. Scans the quotas or, if there are many, the tree. Also returns true if
+ * Whether there is a quota at or below `root`. Scans the quotas or, if there are many, the tree. Also returns true if
  * both are too large to scan.
  */
 export async function hasQuotaBelow(view: PinnedView, root: Ino): Promise<boolean> {

@@ -9,7 +9,7 @@ import { PackedRows } from './packed-rows.ts';
 
 export class UnwrittenRows {
   #pending = new PackedRows();
-  /** Waiting rows that already exist in the store, or will after a write that is in flight. */
+  /** Pending rows that already exist in the store, or will after a write that is in flight. */
   #stored = new Set<Key>();
   /** Batches that are being written to the store, newest first. */
   #writing: readonly PackedRows[] = [];

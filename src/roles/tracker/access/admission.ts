@@ -24,7 +24,7 @@ export interface Invitee {
   readonly role: InviteeRole;
   readonly name: string;
   readonly token: string;
-  /** The guest is already registered, and is retrying after a lost response. */
+  /** The invitee is already registered, and is retrying after a lost response. */
   readonly isRetry: boolean;
 }
 

@@ -227,5 +227,5 @@ function nodeCredentials(
 
 export function currentTrust({ raft }: Pick<AccessRouteDeps, 'raft'>): Trust {
   const { rows } = metaMachine(raft);
-  return trustOf(rows, mustExist(rows.get(accessFact, 'only'), 'a state with a secret says so'));
+  return trustOf(rows, mustExist(rows.get(accessFact, 'only'), 'a state with a secret has an access row'));
 }

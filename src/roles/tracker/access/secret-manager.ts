@@ -67,7 +67,7 @@ export class SecretManager implements Duty {
   }
 
   /** The key's links stop counting against its user at the next round. */
-  noteKeyRemoved(): void {
+  onKeyRemoved(): void {
     this.#keysRemoved += 1;
   }
 

@@ -52,7 +52,7 @@ import type { SecretManager } from './secret-manager.ts';
 export interface UsersApiDeps extends AddUserDeps, AdmissionDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
   readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
-  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'sealS3Secret' | 'noteKeyRemoved'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'sealS3Secret' | 'onKeyRemoved'>;
   readonly drawSecret: () => string;
 }
 
@@ -142,7 +142,7 @@ async function removeKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): P
   const { id } = await readJson(c, removeKeyRequest, limits.jsonBodyBytesMax, signal);
   const actor = mustActorOf(c);
   await proposeAccessChange(c, deps, { kind: 'remove-key', id }, signal);
-  deps.secretManager.noteKeyRemoved();
+  deps.secretManager.onKeyRemoved();
   const createdKeys = await readRows(deps, signal, (view) => {
     const allUsers = view.get(accountsFact, 'only')?.users ?? [];
     const visible = isUnrestrictedRoot(actor) ? allUsers : actor.scopes.length === 0 ? [actor] : [];

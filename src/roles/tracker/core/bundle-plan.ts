@@ -43,7 +43,7 @@ export function planBundle<File extends FileInChunk>(candidates: readonly File[]
     }
   }
   const offsetOf = (file: File): number =>
-    mustExist(offsets.get(`${file.chunk.chunk} ${rangeKey(file)}`), 'every file that was taken has a part');
+    mustExist(offsets.get(`${file.chunk.chunk} ${rangeKey(file)}`), 'every selected file has a part');
   return { bytes, chunks: sources, files: selected.map((file) => ({ file, offset: offsetOf(file) })) };
 }
 

@@ -73,14 +73,14 @@ export class Bundler implements Duty {
       const startMs = clock.monotonicMs();
       const {
         level,
-        found: candidates,
+        candidates,
         restFactor,
       } = await readLocal(raft, async (queries) => {
         const facts = await queries.facts();
         const level = facts?.level ?? 1;
         return {
           level,
-          found: level < 2 ? undefined : await this.#find(queries, startMs),
+          candidates: level < 2 ? undefined : await this.#find(queries, startMs),
           restFactor: facts?.settings.restFactor ?? limits.restFactor,
         };
       });
@@ -204,8 +204,8 @@ export class Bundler implements Duty {
       const all = [...(await queries.lonelyFiles(this.#span)), ...bundled];
       for (const code of new Set(all.map(({ classCode }) => classCode))) {
         const files = all.filter(({ classCode }) => classCode === code);
-        const isSpoiled = bundled.some((each) => each.isSpoiled && each.classCode === code);
-        if (isSpoiled || new Set(files.map(({ page }) => page)).size > 1) return { files, bundles: [] };
+        const hasOrphans = bundled.some((each) => each.hasOrphans && each.classCode === code);
+        if (hasOrphans || new Set(files.map(({ page }) => page)).size > 1) return { files, bundles: [] };
       }
       this.#span += 1;
     }

@@ -56,7 +56,7 @@ function noteOf(job: Job, seeder: SeederId, layout: Layout, full: ReadonlySet<Se
   const progress = { done: total - left, total, failed: 0, cursor: '' };
   if (left === 0) return { kind: 'note-job', job: job.id, progress, state: 'done' };
   const isStuck = partitions > 0 && layout.classes.every(({ classCode }) => planLayout(layout, classCode, { full, optionalMovesMax: 0 }).moves.length === 0);
-  const problem = isStuck ? { problem: 'waits for another seeder with space' } : {};
+  const problem = isStuck ? { problem: 'waiting for another seeder with free space' } : {};
   if (progress.done === job.done && total === job.total && problem.problem === job.problem) return undefined;
   return { kind: 'note-job', job: job.id, progress, state: 'running', ...problem };
 }

@@ -40,7 +40,7 @@ interface PendingReclaim {
   readonly freedBytes: number;
 }
 
-/** The commands of one turn. `bytes`: the size of the chunks that they condemn, counting all copies. */
+/** The commands of one step. `bytes`: the size of the chunks that they condemn, counting all copies. */
 interface ReclaimStep {
   readonly commands: readonly Command[];
   readonly bytes: number;
@@ -88,7 +88,7 @@ export class SpaceReclaimer implements Duty {
     const shares = await readLocal(raft, (queries) => this.#countShares(queries, seeders));
     let freedBytes = pendingBytes;
     let index: LogIndex | undefined;
-    // Changes to prune per turn. It starts low, because one large file may be enough, and grows for small files.
+    // Changes to prune per step. It starts low, because one large file may be enough, and grows for small files.
     let batchSize = 1;
     let last: Command['kind'] | undefined;
     let pressure = this.#pressure;

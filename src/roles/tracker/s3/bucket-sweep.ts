@@ -81,7 +81,7 @@ async function* sweepDirectories(sweep: BucketSweep, ports: SweepPorts): SweepIt
       return (
         listing && {
           ...listing,
-          closings: isVersionTree ? listing.entries.flatMap((each) => restrictionsFor(view, sweep, names, each)) : [],
+          restrictions: isVersionTree ? listing.entries.flatMap((each) => restrictionsFor(view, sweep, names, each)) : [],
         }
       );
     });
@@ -102,7 +102,7 @@ async function* sweepDirectories(sweep: BucketSweep, ports: SweepPorts): SweepIt
       else if (node.children !== 0 && path.length < limits.pathBytesMax / 2 && name !== reserved.uploads)
         pending.push({ names: [...names, name] });
     }
-    await ports.change(page.closings, asRoot);
+    await ports.change(page.restrictions, asRoot);
     await ports.change(removals, asOwnerOf(bucketNode.ino));
     yield;
   }

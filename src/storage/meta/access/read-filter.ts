@@ -30,7 +30,7 @@ export class ReadFilter {
     this.permissions = new PermissionChecker(memoizeRows(view), actor);
   }
 
-  /** Whether the user may read the file, or list the directory, at this place. */
+  /** Whether the user may read the file, or list the directory, at this location. */
   canRead(node: NodeInfo, place: TreeLocation): boolean {
     return this.permissions.has(node, 'r') && this.permissions.grants(place, rightFor(node));
   }

@@ -24,7 +24,7 @@ export async function journalOf(view: PinnedView, top: Ino): Promise<StoredJourn
   const streams = (view.get(journalTable, top)?.streams ?? []).map(async ({ file, records }) => {
     const names = Array.from({ length: records }, (_, number) => ({ top, file, number }));
     const rows = await view.getMany(journalRecordTable, names);
-    return { file, records: rows.map((row) => mustExist(row, 'a stream counts its records')) };
+    return { file, records: rows.map((row) => mustExist(row, 'every record of a stream is stored')) };
   });
   const inlineBytes = Math.min(limits.inlineBytesMax, view.get(settingsFact, 'only')?.inlineBytes ?? 0);
   return { path: pathOf(view, top) ?? '', streams: await Promise.all(streams), inlineBytes };

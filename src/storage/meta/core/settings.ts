@@ -95,7 +95,7 @@ export const settingRows = {
   'rest-factor': { field: 'restFactor', form: number(0, 1000), about: 'pause after each background step, as a multiple of its duration' },
   'balance': { field: 'balance', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether chunks are rebalanced automatically' },
   'gateway': { field: 'gateway', form: { kind: 'url' }, about: 'base URL of share links' },
-  'history-thinning': { field: 'historyThinning', form: { kind: 'thinning' }, about: 'keep one version per DISTANCE after AGE: AGE/DISTANCE, …', level: 2 },
+  'history-thinning': { field: 'historyThinning', form: { kind: 'thinning' }, about: 'keep one version per INTERVAL after AGE: AGE/INTERVAL, …', level: 2 },
   's3-public': { field: 's3Public', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether unsigned S3 requests are accepted for all buckets', level: 4 },
   'console-http': { field: 'consoleHttp', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console and WebDAV accept keys without TLS', level: 4 },
   'thumbnails': { field: 'thumbnails', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console stores thumbnails', level: 4 },

@@ -6,26 +6,23 @@ import { unreachable } from '../../../../base/assert.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import { rights } from '../../../../model/access.ts';
 import { lockedIno } from '../../../../model/lock.ts';
-import type { AttributeChange, Follow, SingleOperation } from '../../../../model/operation.ts';
-import {
-  isUnrestrictedRoot,
-  isOperator,
-  mayChange,
-  mayLink,
-  permittedMode,
-  owns,
-  widensAccess,
-  withoutSetIds,
-  withoutWidening,
-} from '../../../../model/permission.ts';
+import type { Follow, SingleOperation } from '../../../../model/operation.ts';
+import { isOperator, isUnrestrictedRoot, mayLink, owns } from '../../../../model/permission.ts';
 import type { Retention } from '../../../../model/retention.ts';
-import { type Context, Refusal, refusal } from '../context.ts';
+import { type Context, Refusal } from '../context.ts';
 import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../records/records-names.ts';
 import { type Found, rootIno } from '../namespace/resolve.ts';
 import { isTakenOver } from './batch-user.ts';
+import {
+  authorizeAttributes,
+  isAclOrLock,
+  isBucketSetting,
+  maySetExtended,
+  narrowed,
+  withPermittedAttributes,
+} from './authorize-attributes.ts';
 import { authorizeAttach, authorizeCopyNode, authorizeUndo } from './authorize-history.ts';
 import { denied, type PermissionChecker, treeLocationOf } from './permission-checker.ts';
-import { s3Attributes } from '../../../../model/s3.ts';
 
 type OperationOf<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
 
@@ -275,89 +272,6 @@ function authorizePublish(
       ? { mode: existing.mode & 0o777, gid: existing.gid }
       : {};
   return withPermittedAttributes(permissions, { ...operation, attributes: { ...inherited, ...attributes } }, existing);
-}
-
-/** Drops the changes that would expose the file, and with it its older versions, to other users. */
-function narrowed({ uid: _uid, gid: _gid, mode, ...rest }: AttributeChange, file: Inode): AttributeChange {
-  return mode === undefined ? rest : { ...rest, mode: withoutWidening(mode, file.mode) };
-}
-
-/** Drops the owners and modes that this user may not set. `existing` is the node that currently has the name. */
-function withPermittedAttributes(
-  { actor }: PermissionChecker,
-  operation: OperationOf<'publish'>,
-  existing: Inode | undefined,
-): OperationOf<'publish'> {
-  if (actor.uid === 0) return operation;
-  if (operation.extended?.some(({ name }) => isPrivilegedAttribute(name)) === true) throw denied(operation.path);
-  const old = existing !== undefined && !isTakenOver(actor, existing) ? existing : undefined;
-  const isOwner = old === undefined || owns(actor, old);
-  const { uid: _uid, gid: requestedGid, mode: requestedMode, ...rest } = operation.attributes;
-  const gid = isOwner && requestedGid !== undefined && actor.groups.includes(requestedGid) ? requestedGid : undefined;
-  const mode =
-    isOwner && requestedMode !== undefined
-      ? permittedMode(actor, requestedMode, gid ?? old?.gid ?? actor.gid)
-      : old && withoutSetIds(old.mode);
-  return {
-    ...operation,
-    attributes: { ...rest, ...(gid === undefined ? {} : { gid }), ...(mode === undefined ? {} : { mode }) },
-  };
-}
-
-function authorizeAttributes(
-  { enteredMs, level }: Context,
-  permissions: PermissionChecker,
-  operation: OperationOf<'set-attributes'>,
-): OperationOf<'set-attributes'> {
-  const { actor } = permissions;
-  const found = permissions.resolve(operation.path, operation.follow);
-  const { ino } = treeLocationOf(found);
-  const node = ino === undefined ? undefined : permissions.inode(ino);
-  if (node === undefined) return operation;
-  const change = actor.uid === 0 ? operation.change : withoutCopiedOwner(permissions, operation.change);
-  if (!permissions.grants(treeLocationOf(found), 'write') || !mayChange(actor, node, change, enteredMs))
-    throw denied(operation.path);
-  if (level >= 5 && !permissions.canExpose(treeLocationOf(found), node) && widensAccess(node, { ...node, ...change }))
-    throw refusal('permission-denied', {
-      path: operation.path,
-      hint: 'Giving other users access to a file or directory requires a key with read and list rights.',
-    });
-  const { gid = node.gid } = change;
-  // chown(2) clears the set-id bits of a file, even for root, and even if the owner is unchanged.
-  const isChown = node.kind === 'file' && (change.uid ?? change.gid) !== undefined;
-  const mode =
-    change.mode ?? (isChown && node.mode !== withoutSetIds(node.mode) ? withoutSetIds(node.mode) : undefined);
-  return { ...operation, change: mode === undefined ? change : { ...change, mode: permittedMode(actor, mode, gid) } };
-}
-
-/**
- * A change that also sets the mode or time is copying all attributes of another node, as `cp -p` does. Owners that the
- * user may not set are then ignored.
- */
-function withoutCopiedOwner({ actor }: PermissionChecker, change: AttributeChange): AttributeChange {
-  if (change.mode === undefined && change.mtimeMs === undefined) return change;
-  const { uid: _uid, gid, ...rest } = change;
-  return gid !== undefined && actor.groups.includes(gid) ? { ...rest, gid } : rest;
-}
-
-/** A policy lets others act as the bucket's owner, and lifecycle rules remove files. */
-function isBucketSetting(node: Inode, name: string): boolean {
-  return node.kind === 'directory' && (name === s3Attributes.bucket || name === s3Attributes.lock);
-}
-
-/** An object's record holds its ACL, which can make it public, and a lock can keep it forever. */
-function isAclOrLock({ name }: { readonly name: string }): boolean {
-  return name === s3Attributes.object || name === s3Attributes.lock;
-}
-
-function isPrivilegedAttribute(name: string): boolean {
-  return name.startsWith('trusted.') || name.startsWith('security.');
-}
-
-/** A mount stores high-resolution times in a system attribute, which the owner may set regardless of the mode. */
-function maySetExtended(permissions: PermissionChecker, node: Inode, name: string): boolean {
-  if (isPrivilegedAttribute(name)) return permissions.actor.uid === 0;
-  return permissions.has(node, 'w') || (name.startsWith('offshore.') && owns(permissions.actor, node));
 }
 
 /** Only root may shorten history, so that a stolen key cannot destroy it. */

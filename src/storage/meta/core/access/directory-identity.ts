@@ -22,7 +22,7 @@ export function identityOf(rows: Rows, directory: Ino): Ino {
 }
 
 /**
- * The names of a node or, for the top of a removed tree, its last name. Empty for the root, and for a tree that is
+ * The names of a node or, for the root of a removed tree, its last name. Empty for the root, and for a tree that is
  * still being built.
  */
 export function lastNamesOf(rows: Rows, ino: Ino): readonly DirentName[] {

@@ -10,7 +10,7 @@ import type { Admission, ChangeOf } from './change.ts';
 import { leaderTimeOf, mustAccessFact } from './fact.ts';
 import { type InvitationRow, type InvitationsFact, invitationsFact, userTable } from './records.ts';
 
-/** A new invitation replaces an earlier one for the same guest. */
+/** A new invitation replaces an earlier one for the same invitee. */
 export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by: Requester | undefined): void {
   const { role, name } = invitation;
   if (role === 'user' && context.draft.get(userTable, name) === undefined)

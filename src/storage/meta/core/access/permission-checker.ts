@@ -1,4 +1,4 @@
-// Permission checks for a place in the tree, based on the node's mode, its ancestor directories and the key's scopes.
+// Permission checks for a location in the tree, based on the node's mode, its ancestor directories and the key's scopes.
 // Changes (`authorize.ts`) and reads (`../../access/`) use the same functions. It never writes rows.
 
 import type { Ino } from '../../../../base/ids.ts';
@@ -57,8 +57,8 @@ export class PermissionChecker {
   }
 
   /**
-   * Like `resolve`, but throws `permission-denied` at the first directory that the user may not search. Reveals nothing
-   * about paths outside the key's scopes.
+   * Resolves a path, and throws `permission-denied` at the first directory that the user may not search. Reveals
+   * nothing about paths outside the key's scopes.
    */
   resolve(path: string, follow: Follow): Found {
     const passesScopes = this.#scopeCheck();
@@ -77,7 +77,7 @@ export class PermissionChecker {
     return found;
   }
 
-  /** Whether the place is inside the scopes, or is an ancestor directory of one. */
+  /** Whether the location is inside the scopes, or is an ancestor directory of one. */
   canSee(location: TreeLocation): boolean {
     const { scopes, link } = this.actor;
     return this.#overlaps(scopes, location) && (link === undefined || this.#overlaps([link], location));
@@ -93,8 +93,8 @@ export class PermissionChecker {
   }
 
   /**
-   * Whether the scopes grant the right at this place. A scope covers its own directory only if `location` includes that
-   * directory's inode.
+   * Whether the scopes grant the right at this location. A scope covers its own directory only if `location` includes
+   * that directory's inode.
    */
   scopesGrant(location: TreeLocation, right: Right): boolean {
     const { scopes, link } = this.actor;
@@ -164,7 +164,7 @@ export class PermissionChecker {
     return lastNamesOf(this.#rows, ino);
   }
 
-  /** Whether the key may read everything at the place. A key that may not must not expose the place to other users. */
+  /** Whether the key may read everything at the location. Only such a key may expose it to other users. */
   canExpose(location: TreeLocation, { kind }: Pick<OwnedNode, 'kind'>): boolean {
     return this.grants(location, 'read') && (kind !== 'directory' || this.grants(location, 'list'));
   }

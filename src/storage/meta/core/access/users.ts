@@ -233,5 +233,5 @@ function freeId({ groups, freeFrom = firstUid }: AccountsFact): number {
 }
 
 function accountsOf({ draft }: Context): AccountsFact {
-  return mustExist(draft.get(accountsFact, 'only'), 'the first secret made root');
+  return mustExist(draft.get(accountsFact, 'only'), 'the accounts row is created with the first secret');
 }

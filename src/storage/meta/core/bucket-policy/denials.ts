@@ -1,5 +1,5 @@
 // Enforces the Deny statements of a bucket policy for interfaces other than S3 (docs/s3.md, "Bucket policies").
-// Trackers authorize an operation on a tree at its top, so a directory is denied if a Deny could match anything below
+// Trackers authorize an operation on a tree at its root, so a directory is denied if a Deny could match anything below
 // it.
 
 import type { Ino } from '../../../../base/ids.ts';
@@ -49,14 +49,14 @@ export function isDeniedByPolicy(rows: Rows, authorizer: Authorizer, target: Pol
   const isDeniedBelow = (action: Action): boolean =>
     denials.some((each) => applies(each, { action, key: prefix, isPrefix: true, context }));
   const kind = ino === undefined ? undefined : rows.get(inodeTable, ino)?.kind;
-  // A symbolic link is not an object. Its target is authorized at the target's own place.
+  // A symbolic link is not an object. Its target is authorized at the target's own location.
   if (right === 'read' && kind === 'symlink' && target.ino !== undefined) return false;
   const isDirectory = kind === 'directory';
   const hasEntries = isDirectory && ino !== undefined && (rows.get(standingTable, ino)?.tally?.children ?? 0) > 0;
   const own = isDirectory ? prefix : key;
   if (right === 'list') return isDeniedAt(isNoncurrent ? 'ListBucketVersions' : 'ListBucket', '');
   // A lease requires `read` on its directory, and its holder must not acknowledge changes that the trackers then
-  // reject. A place without a node is the target of a rename, so check whether a file with that name could be read.
+  // reject. A name without a node is the target of a rename, so check whether a file with that name could be read.
   if (right === 'read')
     return isDirectory && target.ino !== undefined
       ? dataActions.some(isDeniedBelow)
@@ -85,7 +85,7 @@ function denialsOf(rows: Rows, bucket: WithAttributes | undefined): readonly Sta
   return typeof policy === 'string' ? storedStatements(policy).filter(isDeny) : [];
 }
 
-/** The bucket that contains the place, and the names from the bucket down to it. */
+/** The bucket that contains the target, and the names from the bucket down to it. */
 function locate(
   rows: Rows,
   authorizer: Authorizer,

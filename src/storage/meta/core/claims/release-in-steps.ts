@@ -1,4 +1,5 @@
-// Releases the pages of a large content as a closed upload, which the leader empties in bounded steps (`../uploads.ts`).
+// Releases the pages of a large content as a closed upload, which the leader empties in bounded steps
+// (`../content/uploads.ts`).
 
 import { mustExist } from '../../../../base/assert.ts';
 import type { Context } from '../context.ts';
@@ -14,7 +15,7 @@ export function releaseInSteps(context: Context, holder: number, pages: readonly
   const upload = unusedUploadId(context, holder);
   for (const [i, page] of pages.entries()) draft.put(stagedTable, { upload, page: i }, page);
   draft.put(uploadTable, upload, { state: 'closed', pages: pages.length, renewed: context.age });
-  const counts = mustExist(draft.get(countsFact, 'only'), 'a founded state has counts');
+  const counts = mustExist(draft.get(countsFact, 'only'), 'an initialized state has counts');
   draft.put(countsFact, 'only', { ...counts, uploads: counts.uploads + 1 });
 }
 

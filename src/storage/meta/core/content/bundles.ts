@@ -35,7 +35,7 @@ export function leaveBundle({ draft, age, forGood }: Context, name: ClassPage, {
   const old = mustExist(draft.get(bundleTable, span), 'files of a bundle are counted');
   if (old.files === 1) draft.remove(bundleTable, span);
   else draft.put(bundleTable, span, { files: old.files - 1, bytes: old.bytes - bytes });
-  const { files = 0, gap, ...page } = mustExist(draft.get(pageCountTable, name), 'a held page is counted');
+  const { files = 0, gap, ...page } = mustExist(draft.get(pageCountTable, name), 'a referenced page has a reference count');
   if (files === 1) {
     setGap(draft, name, undefined);
     draft.put(pageCountTable, name, page);
@@ -49,7 +49,7 @@ export function leaveBundle({ draft, age, forGood }: Context, name: ClassPage, {
 
 /** Records that the bundle contains unused bytes. Undefined clears the record. */
 export function setGap(draft: Draft, name: ClassPage, gap: Gap | undefined): void {
-  const { gap: old, ...page } = mustExist(draft.get(pageCountTable, name), 'a held page is counted');
+  const { gap: old, ...page } = mustExist(draft.get(pageCountTable, name), 'a referenced page has a reference count');
   if (old?.since === gap?.since && old?.why === gap?.why) return;
   if (old !== undefined) draft.remove(gapTable, { ...name, ...old });
   if (gap !== undefined) draft.put(gapTable, { ...name, ...gap }, true);

@@ -32,7 +32,7 @@ export function thin(
     const inode = stored === undefined ? undefined : inodeTable.decode(stored);
     if (inode === undefined || !isTransientVersion(draft, { ino, until }, inode, context)) continue;
     const emptied = inodeTable.encode({ ...inode, body: { kind: 'given-up' } });
-    draft.put(historyTable, name, mustExist(emptied, 'what was read has a stored form'));
+    draft.put(historyTable, name, mustExist(emptied, 'a decoded inode can be encoded again'));
     released += 1 + releaseContent(releasing, inode.body);
     accepted += 1;
   }

@@ -42,7 +42,7 @@ interface JournalRecordKey {
   readonly number: number;
 }
 
-/** Keyed by the top of the lease. The row exists from the first append until the lease is removed. */
+/** Keyed by the leased directory. The row exists from the first append until the lease is removed. */
 export const journalTable = table<Ino, Journal>(
   tableNumbers.journal,
   u64,

@@ -1,4 +1,4 @@
-// Finds the leased trees that a read or a change of a path enters. Every path into a tree passes through its top,
+// Finds the leased trees that a read or a change of a path enters. Every path into a tree passes through its root,
 // whatever symbolic links and `..` it contains. The only exception is a node with several hard links. Runs on a draft
 // in apply, and on a pinned state in queries.
 
@@ -125,8 +125,8 @@ export function lookUp(
 }
 
 /**
- * The leased tops at or below the node. Their ancestor chains overlap, so each directory is visited only once, however
- * deep the tops are.
+ * The lease roots at or below the node. Their ancestor chains overlap, so each directory is visited only once, however
+ * deep the roots are.
  */
 export function treesBelow(rows: Rows, ino: Ino, roots: LeaseRoots): readonly Ino[] {
   // Nothing is below a file.

@@ -216,7 +216,7 @@ function hasRecords(draft: Draft, { top }: TreeLease): boolean {
 }
 
 function canReserveInos(draft: Draft): boolean {
-  return mustExist(draft.get(allocatorsFact, 'only'), 'a founded state has allocators').ino <= limits.leasedInoMax;
+  return mustExist(draft.get(allocatorsFact, 'only'), 'an initialized state has allocators').ino <= limits.leasedInoMax;
 }
 
 function reserveInos(draft: Draft): InoRange {

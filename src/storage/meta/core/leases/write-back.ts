@@ -15,13 +15,13 @@ import type { Rows } from '../records/tables.ts';
 import { saveLeases, leasesOf, mustHolder } from './tree-leases.ts';
 import { selfAndAncestors, type PathLookup, lookUp, footprintOf } from './tree-footprint.ts';
 
-/** A holder's leases by their tops, as updated by the group so far. */
+/** A holder's leases by their root directories, as updated by the group so far. */
 export type WriteBackLeases = Map<Ino, TreeLease>;
 
 /** These operations bring in trees from elsewhere or limit them, which affects other clients. */
 const unsupportedKinds: ReadonlySet<GroupedOperation['kind']> = new Set(['take-back', 'attach', 'set-quota']);
 
-/** Operations that change a node itself, which may be the top directory. Other operations change a directory entry. */
+/** Operations that change a node itself, which may be the leased directory. Other operations change a directory entry. */
 const inodeOperationKinds: ReadonlySet<GroupedOperation['kind']> = new Set([
   'set-attributes',
   'set-extended',
@@ -76,7 +76,7 @@ export function checkWriteBackOperation({ given: assignedIno }: Context): void {
 }
 
 export function endWriteBack({ draft }: Context, leases: WriteBackLeases): void {
-  // No two leases have the same top.
+  // No two leases have the same root.
   saveLeases(
     draft,
     leasesOf(draft).map((lease) => leases.get(lease.top) ?? lease),

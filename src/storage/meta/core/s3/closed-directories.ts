@@ -1,5 +1,5 @@
-// Directories that S3 closes to a user regardless of their mode, from format level 5 on. `May` calls this, so it
-// applies to every read and change.
+// Directories that S3 closes to a user regardless of their mode, from format level 5 on. `PermissionChecker` calls
+// this, so it applies to every read and change.
 
 import type { Actor } from '../../../../model/access.ts';
 import { blocksPublic, recordField } from '../../../../model/bucket-settings.ts';
