@@ -89,7 +89,7 @@ export async function move(call: DavCall): Promise<HttpReply> {
       ...(await inheritPermissions(call, transfer)),
       { kind: 'rename', from: from.path, to: to.path, replace },
     ];
-    const outcome = await call.run(operations, recent.operationId('alone', to.path));
+    const outcome = await call.run(operations, recent.operationId('separate', to.path));
     if (mustRetry(outcome, tries)) continue;
     mustSucceed(outcome);
     if (from.node?.kind === 'file') recent.recordRemoval(from.path, from.node);
@@ -105,7 +105,7 @@ export async function copy(call: DavCall): Promise<HttpReply> {
   } = call;
   for (let tries = 1; ; tries += 1) {
     const { from, to, replace, guards, clearSteps } = await planTransfer(call);
-    const operationId = recent.operationId(to.node === undefined ? 'add' : 'alone', to.path);
+    const operationId = recent.operationId(to.node === undefined ? 'add' : 'separate', to.path);
     const list: typeof files.list =
       depthOf(call, from, ['0', 'infinity']) === '0' ? async function* none() {} : (...args) => files.list(...args);
     const deps = {
@@ -141,11 +141,11 @@ async function planTransfer(call: DavCall): Promise<DavTransfer> {
     throw new DavError(412, 'A file or directory with this name already exists');
   const isFileOverFile = from.node.kind === 'file' && to.node?.kind === 'file';
   // A program that saves by MOVE keeps its lock on the name.
-  const clearing: readonly GroupedOperation[] =
+  const clearSteps: readonly GroupedOperation[] =
     to.node === undefined || isFileOverFile
       ? [call.checkLocks(to.path, 'name')]
       : [...(await call.lockReleaseSteps(to.path)), { kind: 'remove', path: to.path, what: 'tree' }];
-  return { from, to, replace: isFileOverFile ? 'allowed' : 'never', guards, clearSteps: clearing };
+  return { from, to, replace: isFileOverFile ? 'allowed' : 'never', guards, clearSteps };
 }
 
 /**

@@ -229,8 +229,8 @@ export function mustRetry(outcome: Outcome, tries: number): boolean {
 }
 
 /**
- * Throws the WebDAV error for a failed outcome: a missing directory is a conflict. `exists`: the status for a name that
- * is taken.
+ * Throws the WebDAV error for a failed outcome: a missing directory is a conflict. `existsStatus` is used if the
+ * name is already taken.
  */
 export function mustSucceed(outcome: Outcome, existsStatus = 412): void {
   if (outcome.ok) return;

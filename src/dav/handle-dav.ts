@@ -52,7 +52,7 @@ export function davOptions({ path }: Pick<HttpRequest, 'path'>): HttpReply {
   };
 }
 
-/** Virtual folders that only contain other trees: `/`, which Windows requests first, and `/past/`. */
+/** Virtual directories that only contain other trees: `/`, which Windows requests first, and `/past/`. */
 export function virtualDirectory({ header, base }: HttpRequest, path: string, names: readonly string[]): HttpReply {
   const href = base + path;
   const hrefs = [href, ...(header('depth') === '0' ? [] : names.map((name) => `${href}${encodeURIComponent(name)}/`))];
@@ -113,7 +113,7 @@ async function runMethod(run: DavMethodHandler, call: DavCall): Promise<HttpRepl
   }
 }
 
-/** For a folder, returns the URLs of its entries, one per line. */
+/** For a directory, returns the URLs of its entries, one per line. */
 async function get(call: DavCall): Promise<HttpReply> {
   const {
     request,

@@ -178,7 +178,7 @@ export async function proppatch(call: DavCall): Promise<HttpReply> {
 
 type Propstats = readonly (readonly [status: string, properties: readonly string[]])[];
 
-/** A request's changes are atomic. `node` is undefined for a folder that the same transaction creates. */
+/** A request's changes are atomic. `node` is undefined for a directory that the same transaction creates. */
 export function planProperties(
   { request }: DavCall,
   update: DavElement,
@@ -304,7 +304,7 @@ export async function* listEntries(
     try {
       if (levels > 0 && (entry.node.children ?? 0) > 0) yield* listEntries(call, path, levels - 1);
     } catch (error) {
-      // A subfolder that the user cannot access, or that was just removed, must not truncate the response.
+      // A subdirectory that the user cannot access, or that was just removed, must not truncate the response.
       ignoreClientError(error);
     }
   }

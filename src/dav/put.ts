@@ -66,7 +66,7 @@ export async function put(call: DavCall): Promise<HttpReply> {
           call.checkLocks(path, node === undefined ? 'name' : 'node'),
           file,
         ],
-        recent.operationId((node?.bytes ?? 0) === 0 ? 'add' : 'alone', path),
+        recent.operationId((node?.bytes ?? 0) === 0 ? 'add' : 'separate', path),
       );
       if (outcome.ok || outcome.code === 'reupload') return outcome;
       // A property change also creates a version, but keeps the entity tag.

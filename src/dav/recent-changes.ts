@@ -1,5 +1,5 @@
 // Tracks each client's latest requests, because WebDAV programs spread one action over several. Consecutive requests
-// that only add, or only remove, are one operation in the log: a folder that Explorer copies in 2,000 requests is one
+// that only add, or only remove, are one operation in the log: a tree that Explorer copies in 2,000 requests is one
 // line and one `undo`. An overwrite is a separate operation, as is a change to Finder's or Explorer's extra files.
 // Word and KeePass save by writing a new file, moving or deleting the old one, and moving the new one to its name.
 // That last step counts as replacing the old file.
@@ -12,7 +12,7 @@ import type { Rng } from '../base/rng.ts';
 import { isOsMetadataFile } from '../model/console.ts';
 import type { OwnedNode } from '../model/permission.ts';
 
-export type RequestGroupKind = 'add' | 'remove' | 'alone';
+export type RequestGroupKind = 'add' | 'remove' | 'separate';
 
 /** The record of one client: a key, or an address in an open cluster. */
 export interface ClientChanges {
@@ -73,7 +73,7 @@ export class RecentChanges {
     if (isOsMetadataFile(baseName(path))) return randomId(rng);
     const { group: last, usedMs: nowMs } = recent;
     const continues =
-      kind !== 'alone' &&
+      kind !== 'separate' &&
       last?.kind === kind &&
       nowMs - last.lastMs < limits.davOperationGapMs &&
       nowMs - last.beganMs < limits.davOperationMsMax;
@@ -97,7 +97,7 @@ export class RecentChanges {
 
 function addEvent(recent: ClientActivity, path: string, removedFile: OwnedNode | undefined): void {
   const others = recent.events.filter((event) => event.path !== path);
-  recent.events = [...others, { path, removedFile: removedFile, atMs: recent.usedMs }].slice(
+  recent.events = [...others, { path, removedFile, atMs: recent.usedMs }].slice(
     -limits.davRecentChangesMax,
   );
 }

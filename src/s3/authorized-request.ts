@@ -184,7 +184,7 @@ interface Authorization {
   readonly scopes: readonly PathScope[];
   readonly isOwner: boolean;
   readonly byPolicy: boolean;
-  /** What the policy says about a listing with the key as its prefix. */
+  /** The policy's effect on a listing with the key as its prefix. */
   readonly listsByPolicy: Effect | undefined;
 }
 
@@ -297,11 +297,11 @@ export class AuthorizedRequest {
    */
   async commit(
     plan: (state: KeyState, random: string) => KeyChange | Promise<KeyChange>,
-  ): Promise<{ readonly commit: KeyChange; readonly outcome: Outcome | undefined }> {
+  ): Promise<{ readonly change: KeyChange; readonly outcome: Outcome | undefined }> {
     const { keyMutexes, clock, rng, signal, id } = this.#call;
     const attempt = async (
       state: KeyState,
-    ): Promise<{ readonly commit: KeyChange; readonly outcome: Outcome | undefined } | undefined> => {
+    ): Promise<{ readonly change: KeyChange; readonly outcome: Outcome | undefined } | undefined> => {
       const change = await plan(state, randomId(rng));
       const { operations } = change;
       const [outcome] =
@@ -309,7 +309,7 @@ export class AuthorizedRequest {
           ? []
           : await this.client.files.run([{ kind: 'together', operations }], { signal, operationId: id });
       if (outcome === undefined || outcome.ok || outcome.code === 'reupload')
-        return change.isPartial ? undefined : { commit: change, outcome };
+        return change.isPartial ? undefined : { change, outcome };
       if (!conflicts.includes(outcome.code)) throw new OffshoreError(outcome.code, outcome.details);
       return undefined;
     };

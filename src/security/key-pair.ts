@@ -1,4 +1,4 @@
-// Keys for people and programs: a 20-character id and a 40-character secret, the sizes that S3 clients expect. The
+// Keys for users and programs: a 20-character id and a 40-character secret, the sizes that S3 clients expect. The
 // state stores the SHA-256 of the secret; 240 random bits do not need a slow hash.
 
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';

@@ -66,7 +66,12 @@ export function parseParams<Schema extends v.GenericSchema>(schema: Schema, valu
   if (parsed.success) return parsed.output;
   const [{ path: steps = [], message }] = parsed.issues;
   const field = steps.map(({ key }) => key).findLast((key) => typeof key === 'string') ?? 'request';
-  throw new OffshoreError('bad-request', {}, { message: `The ${field} ${message}` });
+  throw new OffshoreError('bad-request', {}, { message: invalidFieldText(field, message) });
+}
+
+/** Our own problem texts continue a sentence ("must be …"). Valibot's defaults and decoder errors do not. */
+export function invalidFieldText(field: string, problem: string): string {
+  return /^(?:must|cannot|is|does) /.test(problem) ? `The ${field} ${problem}` : `The ${field} is not valid: ${problem}`;
 }
 
 export const text = v.pipe(
@@ -87,7 +92,7 @@ export const moment = v.optional(text);
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 export const hexId = v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/));
 
-/** Items that fail the test do not count. */
+/** Yields the first `limit` items that satisfy `predicate`. */
 export async function* takeFirst<Item>(
   items: AsyncIterable<Item>,
   limit: number,

@@ -5,7 +5,7 @@ import { KiB, limits } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { type HttpRequest, readWholeBody } from '../../http/request.ts';
-import type { ConsoleCall, ConsoleCallContext, CurrentUser } from './call.ts';
+import { type ConsoleCall, type ConsoleCallContext, type CurrentUser, invalidFieldText } from './call.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import { fileCalls } from './file-calls.ts';
 import { binaryCalls, parseJson, uploadCalls } from './uploads.ts';
@@ -94,6 +94,8 @@ export function problemReply(error: OffshoreError): HttpReply {
 
 function toProblem(error: OffshoreError): ApiProblem {
   const { field, problem } = error.details;
-  const message = typeof problem === 'string' ? `The ${String(field ?? 'request')} ${problem}` : error.message;
+  let { message } = error;
+  if (typeof problem === 'string')
+    message = typeof field === 'string' ? invalidFieldText(field, problem) : `${message}: ${problem}`;
   return { code: error.code, status: error.row.status, message, hint: hintOf(error) };
 }

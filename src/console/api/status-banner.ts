@@ -1,4 +1,4 @@
-// The status sentence at the top of every page: whether the data is safe, and what to do. It is derived from the
+// The status banner at the top of every page: whether the data is safe, and what to do. It is derived from the
 // verdict of `status`, so the two never disagree.
 
 import type { ClusterStatus } from '../../protocol/status-api.ts';

@@ -42,7 +42,10 @@ export const uploadCalls = {
     },
   ),
 
-  /** Begins or resumes an upload: returns the numbers of the stored pieces. Refuses a file that could not be published, before any piece is sent. */
+  /**
+   * Begins or resumes an upload, and returns the numbers of the stored pieces. Rejects a file that could not be
+   * published, before any piece is sent.
+   */
   pieces: unaryCall(
     'user',
     { upload: hexId, path: v.optional(path), bytes: v.optional(count) },

@@ -61,8 +61,8 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
     },
   }), (each) => each.close());
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });
-  const visitors = new UserAuthenticator({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, trackers: guests, clients });
-  const users = new UserRequests(options, { ...deps, authenticator: visitors });
+  const authenticator = new UserAuthenticator({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, trackers: guests, clients });
+  const users = new UserRequests(options, { ...deps, authenticator });
   const services = { links: new LinkService({ ...deps, files, links }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, name: options.id, users }) };
   const first = pipelineListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });
   const tls = options.certificate === undefined ? identity?.serverTls : new CustomCertificate(options.certificate, { ...deps, identity });

@@ -1,4 +1,4 @@
-// Caches the key lookups that a tracker answered from one version of its state (docs/decisions/0298). An entry may be
+// Caches the key lookups that a tracker served from one version of its state (docs/decisions/0298). An entry may be
 // used only after a tracker has confirmed, for the request at hand, that this version is still current.
 
 import { registerReclaimableMemory } from '../../async/reclaimable-memory.ts';

@@ -107,15 +107,15 @@ export function deleteKey(state: KeyState, random: string): KeyChange {
 }
 
 /**
- * When the newest version is deleted, the next one moves to the key's own path, unless it is a delete marker. `lifted`:
+ * When the newest version is deleted, the next one moves to the key's own path, unless it is a delete marker. `bypass`:
  * the version's lock is removed first.
  */
-export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifted' = 'kept'): KeyChange {
+export function deleteVersion(state: KeyState, id: string, lock: 'enforce' | 'bypass' = 'enforce'): KeyChange {
   const { bucket, key, place, current, older } = state;
   const version = findVersion(state, id);
   if (version === undefined) return { operations: [] };
   const removed: readonly GroupedOperation[] =
-    lock === 'kept'
+    lock === 'enforce'
       ? [removal(version)]
       : [
           setExtendedOperation(version.path, { name: s3Attributes.lock }, version.node),
@@ -199,8 +199,8 @@ export function expectUnchanged({ version, ino }: NodeInfo): Expect {
 }
 
 /**
- * Creates the directories of this path that `existing` lacks. An object at one of these names moves into the directory that
- * replaces it.
+ * Creates the directories of this path that `existing` lacks. An object at one of these names moves into the directory
+ * that replaces it.
  */
 export function createDirectories(
   { bucket, place }: { readonly bucket: string; readonly place: Pick<KeyView, 'level'> },

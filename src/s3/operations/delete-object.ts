@@ -106,7 +106,7 @@ async function remove(call: S3Call, deletion: Deletion): Promise<string | undefi
     call.directoryCache.add(call, authorized);
   const bypasses =
     authorized.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
-  const { commit } = await authorized.commit((state, random) => {
+  const { change } = await authorized.commit((state, random) => {
     const version = id === undefined ? (state.current ?? state.older[0]) : findVersion(state, id);
     if (version !== undefined) checkDeleteConditions(deletion, version);
     if (id === undefined) return deleteKey(state, random);
@@ -115,10 +115,10 @@ async function remove(call: S3Call, deletion: Deletion): Promise<string | undefi
     return deleteVersion(
       state,
       id,
-      lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypasses ? 'lifted' : 'kept',
+      lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypasses ? 'bypass' : 'enforce',
     );
   });
-  return authorized.settings.versioning === undefined ? undefined : commit.version;
+  return authorized.settings.versioning === undefined ? undefined : change.version;
 }
 
 /**

@@ -134,10 +134,10 @@ async function changeVersion(
   authorized: AuthorizedRequest,
   plan: (state: KeyState, version: ObjectVersion) => KeyChange,
 ): Promise<HttpReply> {
-  const { commit } = await authorized.commit((state) => plan(state, authorized.mustVersion('w', state)));
+  const { change } = await authorized.commit((state) => plan(state, authorized.mustVersion('w', state)));
   return {
     status: 200,
-    headers: commit.version === undefined ? {} : versionHeader(authorized.state, { name: commit.version }),
+    headers: change.version === undefined ? {} : versionHeader(authorized.state, { name: change.version }),
   };
 }
 

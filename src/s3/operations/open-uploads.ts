@@ -20,8 +20,8 @@ export function initiatorOf({ ticket }: S3Call): string {
 }
 
 /**
- * `uploadsDirectory` is the bucket's uploads directory. A user may open another upload while holding fewer than remain free, so
- * there is always room for the next user.
+ * A user may open another upload only while holding fewer slots than remain free, so that one user cannot use up the
+ * bucket's limit.
  */
 export async function checkUploadShare(
   call: S3Call,

@@ -70,7 +70,7 @@ export async function store(
     // The bucket's settings may have changed while the body was being received.
     if (clock.monotonicMs() - beganMs > limits.s3InfoCacheMs) await authorized.refresh();
     let record = newRecord;
-    const { commit, outcome } = await authorized.commit(async (state, random) => {
+    const { change, outcome } = await authorized.commit(async (state, random) => {
       if (state.current !== undefined && isRetry(state, newRecord.writer)) {
         record = state.current.record;
         return { operations: [], version: record.version };
@@ -85,7 +85,7 @@ export async function store(
       record,
       headers: {
         etag: `"${record.etag}"`,
-        'x-amz-version-id': commit.version && responseVersionId(commit.version),
+        'x-amz-version-id': change.version && responseVersionId(change.version),
         ...expiry,
       },
     };

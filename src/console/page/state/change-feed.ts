@@ -1,4 +1,4 @@
-// Follows `/api/live`: the status sentence, the cluster's state, and changes to the folder on screen. A hidden tab
+// Follows `/api/live`: the status banner, the cluster's state, and changes to the folder on screen. A hidden tab
 // holds no connection.
 
 import { computed, effect, signal } from '@preact/signals';

@@ -129,7 +129,7 @@ function uploadKey({ path, file }: UploadFile): string {
   return `upload ${file.size} ${file.lastModified} ${path}`;
 }
 
-/** Browsers refuse to read a file that has changed since it was chosen. */
+/** Browsers refuse to read a file that has changed since it was selected. */
 function read(blob: Blob): Promise<ArrayBuffer> {
   return blob.arrayBuffer().catch(() => {
     throw new ApiError({

@@ -1,4 +1,4 @@
-// The progress line at the bottom during an upload. It stays while the user navigates.
+// The progress bar at the bottom during an upload. It stays while the user navigates.
 
 import { useEffect } from 'preact/hooks';
 import { countText, durationText, numberText, sizeText } from '../../../base/human-format.ts';
