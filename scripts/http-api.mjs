@@ -13,7 +13,7 @@ const groups = [
 ];
 
 const again = {
-  never: 'no', later: 'on the same node, after a short delay', leader: 'on the leader, whose URL is in `details.leader`', 'other-copy': 'on another seeder that holds the chunk',
+  never: 'no', later: 'on the same node, after a short delay', leader: 'on the leader, whose URL is in `details.leader`', 'other-copy': 'on another seeder',
   'fresh-layout': 'with the current layout',
 };
 
@@ -57,7 +57,8 @@ ${groups.map(({ title, roles }) => `\n## ${title}\n\n${markdownTable(['Request',
 ## Fields
 
 This section lists the fields of each request (JSON body or query parameters) and of its response. \`?\` marks an
-optional field, and a field without a type is a number. The schemas in \`src/protocol/\` give the meaning and limits of
+optional field. Query parameters are text. A JSON field without a type is a number, except for \`value\` and \`error\` in
+\`results\`, which are objects. The schemas in \`src/protocol/\` give the meaning and limits of
 each field. Responses may contain additional fields. \`singleOperation\` is any operation except \`together\`. A seeder's
 response to \`/v1/status\` describes only that seeder, and has different fields.
 

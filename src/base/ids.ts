@@ -16,7 +16,7 @@ export type Incarnation = Brand<string, 'Incarnation'>;
 export type ClusterId = Brand<string, 'ClusterId'>;
 /** SHA-256 of a chunk's bytes, 64 lower-case hex digits. */
 export type ChunkId = Brand<string, 'ChunkId'>;
-/** SHA-256 over what `model/content.ts` describes, 64 lower-case hex digits. */
+/** SHA-256 over what `model/manifest.ts` describes, 64 lower-case hex digits. */
 export type ContentId = Brand<string, 'ContentId'>;
 /** SHA-256 of a manifest page's bytes, 64 lower-case hex digits. */
 export type PageId = Brand<string, 'PageId'>;

@@ -124,8 +124,8 @@ class DiskBlockCache implements BlockCache {
   async #ensureFreeSpace(): Promise<boolean> {
     const { bsize, blocks, bavail } = await fs.statfs(this.#directory);
     // A tracker or seeder on this disk stops accepting writes at half this much free space.
-    const left = 2 * Math.min(limits.diskLowBytes, limits.diskLowShare * blocks * bsize);
-    const shortfallBytes = left - bavail * bsize;
+    const reservedBytes = 2 * Math.min(limits.diskLowBytes, limits.diskLowShare * blocks * bsize);
+    const shortfallBytes = reservedBytes - bavail * bsize;
     const isScanDue = nodeClock.monotonicMs() - this.#scannedMs >= limits.diskCacheLookMs;
     if (this.#newBytes >= limits.diskCacheStepShare * this.#bytesMax || (shortfallBytes > 0 && isScanDue)) {
       await this.#evict(shortfallBytes);
@@ -136,8 +136,8 @@ class DiskBlockCache implements BlockCache {
   }
 
   /**
-   * Evicts the least recently used files, until `shortfallBytes` bytes are freed and two processes can both write for a while
-   * within the limit.
+   * Evicts the least recently used files, until `shortfallBytes` are freed and two processes can both write for a
+   * while within the limit.
    */
   async #evict(shortfallBytes: number): Promise<void> {
     let sum = 0;

@@ -17,7 +17,7 @@ class StreamTicker {
 
   /** Calls the listener on every tick, starting with the next, until the returned function is called. */
   subscribe(listener: () => void): () => void {
-    // The same function may join for several streams.
+    // The same function may subscribe for several streams.
     const wrapper = (): void => listener();
     this.#listeners.add(wrapper);
     if (this.#listeners.size === 1 && this.#sinceMs !== undefined) this.#scheduleNext();

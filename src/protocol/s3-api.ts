@@ -84,7 +84,7 @@ export const s3Place = v.object({
   user: v.exactOptional(user),
   /** The nodes on the path of the key and then `.s3~self`, as far as they exist. */
   way: v.array(nodeInfo),
-  /** The same in the tree of older versions, beginning with its top. */
+  /** The same in the tree of older versions, beginning with its root. */
   olderWay: v.array(nodeInfo),
   /**
    * Newest first: the two newest versions, the requested version and, if versioning is suspended, the version with the
@@ -105,7 +105,7 @@ export const s3PlacesRequest = v.object({
 });
 export type S3PlacesQuery = v.InferOutput<typeof s3PlacesRequest>['places'][number];
 
-/** Fields common to all places are sent once. Buckets and ways are indexes into `nodes`. Absent lists are empty. */
+/** Fields common to all places are sent once. `bucket`, `way` and `olderWay` index `nodes`. Empty lists are omitted. */
 export const s3PlacesAnswer = v.object({
   common: v.pick(s3Place, ['index', 'allOpen', 'level', 'scopes', 'user']),
   /** Like an ETag for the tracker's whole state. */
@@ -237,7 +237,7 @@ const bucketRecord = v.object({
   lock: maybe(xml),
 });
 
-/** Returns only the labels if the file has changed since S3 wrote it. Undefined for a node that S3 never wrote. */
+/** Returns only the headers, tags and ACL if the file has changed since S3 wrote it. Undefined for a node that S3 never wrote. */
 export function objectRecordOf(node: WithAttributes & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
   const value = node.extended?.find(({ name }) => name === s3Attributes.object)?.value;
   if (value === undefined) return undefined;

@@ -215,7 +215,7 @@ export class Interpreter implements InterpreterPort {
   async #execute(command: ShellCommand, run: CommandStreams & Pick<CommandRun, 'name' | 'errors'>): Promise<number> {
     const deadline = new Deadline(command.timeLimit, this.#session, run.signal);
     try {
-      const troubled = { tells: command.saysOfCluster, signal: deadline.signal, warn: (text: string) => command.sayTrouble(text) };
+      const troubled = { reports: command.saysOfCluster, signal: deadline.signal, warn: (text: string) => command.sayTrouble(text) };
       return await this.#session.trouble.monitor(troubled, () => this.#executeWithin(command, run, deadline));
     } finally {
       deadline.cancel();

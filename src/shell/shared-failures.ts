@@ -26,16 +26,16 @@ const namesShown = 3;
 export class SharedFailures {
   #causes = new Map<string, Cause>();
 
-  /** Returns `own` if the cause is specific to this file, which the caller must then report individually. */
-  add(file: FailedFile, error: unknown): 'kept' | 'own' {
-    if (!isSharedFailure(error)) return 'own';
+  /** Returns `individual` if the cause is specific to this file, which the caller must then report itself. */
+  add(file: FailedFile, error: unknown): 'shared' | 'individual' {
+    if (!isSharedFailure(error)) return 'individual';
     const failure = toFailure(error);
     const key = JSON.stringify([file.verb, failure]);
     const cause = this.#causes.get(key) ?? { failure, first: file, names: [], files: 0 };
     cause.files += 1;
     if (cause.names.length < namesShown) cause.names.push(quoteName(file.path));
     this.#causes.set(key, cause);
-    return 'kept';
+    return 'shared';
   }
 
   /** Returns one message per cause, and clears the causes. */

@@ -135,7 +135,8 @@ export const callLimits = {
   /** Index rows that a seeder keeps decoded for page reads, until the index changes. */
   pageRowsMax: 1024,
   /**
-   * Index rows of such shorter chunks that may wait for a seeder's next index batch. This bounds the replay at startup.
+   * Index rows of chunks below `directBytesMin` that may wait for a seeder's next index batch. This bounds the replay at
+   * startup.
    */
   deferredIndexRowsMax: 64,
   /** Long reads that a seeder remembers. A repeated read goes through the page cache, and so stays cached. */

@@ -67,7 +67,7 @@ function parseUrls(text: string): Parsed<readonly string[]> {
   for (const part of text.split(',')) {
     const url = parseBaseUrl(part.trim());
     if (url === undefined) return { ok: false, about: part.trim(), problem: /^http:\/\//i.test(part.trim()) ? 'must be a URL such as http://127.0.0.1:7001' : 'must begin with http://' };
-    if (urls.includes(url)) return { ok: false, problem: `must list ${url} only once` };
+    if (urls.includes(url)) return { ok: false, about: url, problem: 'must be listed only once' };
     urls.push(url);
   }
   return right(urls);
@@ -76,7 +76,7 @@ function parseUrls(text: string): Parsed<readonly string[]> {
 function parseHosts(text: string): Parsed<readonly string[]> {
   const hosts = text.split(',').map((part) => part.trim());
   const wrong = hosts.find((host) => !/^[A-Za-z0-9._-]+$/.test(host));
-  return wrong === undefined ? right(hosts) : { ok: false, problem: `has the invalid entry "${wrong}": expected host names such as files.example.org` };
+  return wrong === undefined ? right(hosts) : { ok: false, about: wrong, problem: 'must be a host name such as files.example.org' };
 }
 
 /** Names are part of the founding map, equal on every tracker: they are given, never guessed from addresses. */
@@ -85,8 +85,8 @@ function parsePeers(text: string): Parsed<readonly Peer[]> {
   for (const part of text.split(',')) {
     const [name = '', address = ''] = part.trim().split('=', 2);
     const url = parseBaseUrl(address);
-    if (!namePattern.test(name) || url === undefined) return { ok: false, problem: `has the invalid entry "${part.trim()}": expected NAME=URL pairs such as tracker-1=http://127.0.0.1:7001` };
-    if (peers.some((peer) => peer.name === name || peer.url === url)) return { ok: false, problem: `must list ${name} and ${url} only once` };
+    if (!namePattern.test(name) || url === undefined) return { ok: false, about: part.trim(), problem: 'must be NAME=URL, such as tracker-1=http://127.0.0.1:7001' };
+    if (peers.some((peer) => peer.name === name || peer.url === url)) return { ok: false, about: part.trim(), problem: 'must not repeat the name or URL of another tracker' };
     peers.push({ name, url });
   }
   return right(peers);
@@ -106,7 +106,7 @@ export const trackerTable = {
   join: { value: '', about: 'if the data directory is empty, wait for "offshore tracker add" or "replace" instead of creating a cluster', parse: parseSwitch, need: withDefault('false') },
   restore: { value: 'FILE', about: 'restore this file from "offshore tracker backup"; all initial trackers need the same file and an empty data directory', parse: parsePath, need: optional },
   keys: { value: 'WHICH', about: 'with --restore: restore all keys in the backup (all), or only root\'s first key (root)', parse: parseKeys, need: withDefault('all') },
-  chunks: { value: 'HOW', about: 'for a new closed cluster: send chunks over TLS (tls), or unencrypted if all nodes are on 127.0.0.1 (local)', parse: parser((text) => (['tls', 'local'] as const).find((each) => each === text), 'must be tls or local'), need: withDefault('tls') },
+  chunks: { value: 'MODE', about: 'for a new closed cluster: send chunks over TLS (tls), or unencrypted if all nodes are on 127.0.0.1 (local)', parse: parser((text) => (['tls', 'local'] as const).find((each) => each === text), 'must be tls or local'), need: withDefault('tls') },
   'require-secret': { value: '', about: 'if the data directory is empty, refuse to start without a secret instead of creating an open cluster', parse: parseSwitch, need: withDefault('false') },
   'marker-file': { value: 'FILE', about: 'file to create on the first start, outside the data disk; while it exists, an empty data directory requires --join', parse: parsePath, need: optional },
   data: { value: 'DIR', about: 'directory for the Raft log and the state; must be empty on the first start', parse: parsePath, need: required },

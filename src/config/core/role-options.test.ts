@@ -36,7 +36,7 @@ test('a tracker that joins asks the others, and need not be listed itself', () =
 test('further host names are a list, of names only', () => {
   const read = readRoleOptions([...trackerFlags, '--allowed-hosts=a.example, b.example'], {});
   assert.equal(read.ok && read.value.allowedHosts, ['a.example', 'b.example']);
-  assert.match(problemsOf([...trackerFlags, '--allowed-hosts=http://a.example']).join(), '--allowed-hosts has the invalid entry "http://a.example": expected host names');
+  assert.match(problemsOf([...trackerFlags, '--allowed-hosts=http://a.example']).join(), '--allowed-hosts: "http://a.example" must be a host name');
 });
 
 test('a seeder has defaults for what is not given', () => {
@@ -134,15 +134,15 @@ test('a disk is asked for by its folder, and "none" asks for none', () => {
 });
 
 test('wrong peers are told once, not as missing trackers too', () => {
-  assert.equal(placesOf(['--role=tracker,seeder', '--peers=10.0.0.1'], machine), ['--peers has the invalid entry "10.0.0.1": expected NAME=URL pairs such as tracker-1=http://127.0.0.1:7001, not "10.0.0.1"']);
+  assert.equal(placesOf(['--role=tracker,seeder', '--peers=10.0.0.1'], machine), ['--peers: "10.0.0.1" must be NAME=URL, such as tracker-1=http://127.0.0.1:7001']);
 });
 
 test('what is wrong is named', () => {
   const cases: readonly [readonly string[], string][] = [
     [trackerFlags.map((flag) => flag.replace('t1=http', 't3=http')), '--peers has no entry for --id t1: it must list all initial trackers, including this one'],
     [[...trackerFlags, '--advertise=http://h:5'], '--advertise is http://h:5, but --peers lists http://h:1 for t1'],
-    [[...trackerFlags, '--peers=http://h:1'], '--peers has the invalid entry "http://h:1": expected NAME=URL pairs such as tracker-1=http://127.0.0.1:7001'],
-    [[...trackerFlags, '--peers=t1=http://h:1,t1=http://h:2'], '--peers must list t1 and http://h:2 only once'],
+    [[...trackerFlags, '--peers=http://h:1'], '--peers: "http://h:1" must be NAME=URL, such as tracker-1=http://127.0.0.1:7001'],
+    [[...trackerFlags, '--peers=t1=http://h:1,t1=http://h:2'], '--peers: "t1=http://h:2" must not repeat the name or URL of another tracker'],
     [[...trackerFlags, '--data'], '--data needs a value: DIR'],
     [[...trackerFlags, 'stray'], 'stray is not expected: options must begin with "--"'],
     [[...trackerFlags, '--log-level=loud'], '--log-level must be one of debug, info, warn, error, silent, not "loud"'],

@@ -29,7 +29,7 @@ export function laneHasher(
   const batches = new LaneBatches(lanes);
 
   async function compute(bytes: Uint8Array, mode: HashMode, midstates?: Uint8Array): Promise<ChunkId> {
-    if (bytes.length < limits.largeHashBytesMin) return mode === 'here' ? batches.name(bytes) : lanes.name(bytes);
+    if (bytes.length < limits.largeHashBytesMin) return mode === 'inline' ? batches.name(bytes) : lanes.name(bytes);
     const chunk = midstates && (await lanes.hashFrom(bytes, midstates));
     const hashed = midstates && chunk ? { chunk, midstates } : await lanes.hash(bytes, mode);
     midstateCache.set(hashed.chunk, hashed.midstates);
@@ -37,7 +37,7 @@ export function laneHasher(
   }
 
   function name(bytes: Uint8Array, midstates?: Uint8Array): Promise<ChunkId> {
-    if (bytes.length <= inlineBytesMax) return compute(bytes, 'here', midstates);
+    if (bytes.length <= inlineBytesMax) return compute(bytes, 'inline', midstates);
     return slots.run(closing.signal, () => compute(bytes, 'thread', midstates));
   }
 

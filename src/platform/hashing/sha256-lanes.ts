@@ -17,7 +17,7 @@ const contextWords = 28;
 type NativeFunction = (...values: readonly unknown[]) => unknown;
 
 /** On the calling thread, or on one of libuv's. */
-export type HashMode = 'here' | 'thread';
+export type HashMode = 'inline' | 'thread';
 
 /** Calls the OpenSSL inside Node.js. The bytes must not change until a call settles. */
 export class Sha256Lanes {
@@ -80,7 +80,7 @@ export class Sha256Lanes {
     const states = new Uint32Array((lanes - 1) * stateWords);
     for (let lane = 0; lane < lanes; lane += 1) {
       if (lane > 0) states.set(context.subarray(0, stateWords), (lane - 1) * stateWords);
-      if (mode === 'here') this.#update(context, bytes.subarray(lane * segment), segment);
+      if (mode === 'inline') this.#update(context, bytes.subarray(lane * segment), segment);
       else await this.#updateInThread(context, bytes.subarray(lane * segment), segment);
     }
     return { chunk: this.#finish(context, bytes), midstates: new Uint8Array(states.buffer) };

@@ -74,7 +74,7 @@ export class BufferPool {
     this.#lent += 1;
     this.#leases.set(borrower, (this.#leases.get(borrower) ?? 0) + 1);
     let bytes = buffer;
-    let state: 'pooled' | 'outside' | 'ended' = 'pooled';
+    let state: 'pooled' | 'moved' | 'released' = 'pooled';
     return {
       get bytes() {
         return bytes;
@@ -83,16 +83,16 @@ export class BufferPool {
         return state === 'pooled';
       },
       moveOut: (filled, length) => {
-        assert(state === 'pooled', 'bytes leave a buffer once');
-        state = 'outside';
+        assert(state === 'pooled', 'only a pooled buffer can be moved out');
+        state = 'moved';
         bytes = new Uint8Array(length);
         bytes.set(buffer.subarray(0, filled));
         this.#reclaim(buffer);
       },
       release: () => {
-        assert(state !== 'ended', 'a lease ends once');
+        assert(state !== 'released', 'a buffer must not be released twice');
         const before = state;
-        state = 'ended';
+        state = 'released';
         const left = (this.#leases.get(borrower) ?? 0) - 1;
         if (left === 0) this.#leases.delete(borrower);
         else this.#leases.set(borrower, left);

@@ -26,7 +26,7 @@ export interface NewNode {
 const defaultPorts: Readonly<Record<NodeRole, number>> = { tracker: 7000, seeder: 7101, gateway: 7200, s3: 7100 };
 const portAttemptsMax = 64;
 
-/** `fromEnvironment`: options of the role, which override the derived ones. Throws `bad-option`. */
+/** `userArguments`: options of the role, which override the derived ones. Throws `bad-option`. */
 export async function planNewNode(userArguments: readonly string[]): Promise<NewNode> {
   if (userArguments.some(containsSecret))
     throw usageError(

@@ -212,7 +212,7 @@ export class LocalCluster {
     const { keys, say } = this.#deps;
     try {
       if (secret === undefined) keys.removeAddresses(trackerUrls);
-      else if (isClosed(nodes)) storeRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'go' : 'stay');
+      else if (isClosed(nodes)) storeRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'replace' : 'keep');
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
       if (secret !== undefined) say(`cannot save root's key (${error.message}); to use it, set OFFSHORE_DISKS=${this.#dir}`);

@@ -78,10 +78,10 @@ export function storeRootKey(
   keys: SavedKeys,
   secret: ClusterSecret,
   trackers: readonly string[],
-  otherKeys: 'stay' | 'go',
+  otherKeys: 'keep' | 'replace',
 ): void {
   const stored = keys.all().find(({ credential }) => credential.authority.key === secret.authority.key)?.credential;
-  keys.save(stored === undefined || otherKeys === 'go' ? firstKeyOf(secret, trackers) : { ...stored, trackers });
+  keys.save(stored === undefined || otherKeys === 'replace' ? firstKeyOf(secret, trackers) : { ...stored, trackers });
 }
 
 /** Undefined if this directory holds a different cluster, or an open one. */

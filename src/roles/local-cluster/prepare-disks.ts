@@ -31,7 +31,7 @@ export function prepareDisks([dir, ...more]: readonly string[]): number {
     userKeyStore(process.env),
     secret,
     peers.value.map(({ url }) => url),
-    'stay',
+    'keep',
   );
   return 0;
 }

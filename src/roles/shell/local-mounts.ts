@@ -19,6 +19,7 @@ import { mountedAt, mountType, unmount } from '../../platform/mount-table.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { tuneCompiler } from '../../platform/tune-compiler.ts';
+import { quoteName } from '../../shell/failure.ts';
 import { startVariables } from '../../shell/options/variable-names.ts';
 import type { LocalMounts, MountWish } from '../../shell/shell-io.ts';
 import { isAlive, logTail, ownProgram, startProcess } from '../local-cluster/node-process.ts';
@@ -104,7 +105,15 @@ async function startServing(words: readonly string[], { directory, log }: { read
     if (isServed(directory)) return { pid: started.pid };
     await sleep(limits.nodePollMs, nodeClock, signal);
   }
-  throw new OffshoreError('local-io', { hint: `See ${log}` }, { message: logTail(log, 2).replace(/^offshore: mount: /, '') });
+  throw startError(log, directory);
+}
+
+/** The last message in the log of a mount that did not start, without the prefix that the caller adds again. An indented line is its hint. */
+function startError(log: string, directory: string): OffshoreError {
+  const [last = '', previous = ''] = logTail(log, 2).split('\n').reverse();
+  const [line, hint] = last.startsWith('  ') ? [previous, `${last.trim()} (log: ${log})`] : [last, `See ${log}`];
+  const message = line.replace(/^offshore: (?:mount: )?/, '').replace(`cannot mount ${quoteName(directory)}: `, '');
+  return new OffshoreError('local-io', { hint }, { message: message === '' ? 'The mount process did not start' : message });
 }
 
 function isServed(directory: string): boolean {

@@ -12,7 +12,7 @@ import { storageShortage } from '../reports/seeder-shortage.ts';
 
 export interface MonitoredCommand {
   /** Commands such as `status` report the cluster's condition themselves. */
-  readonly tells: 'nothing' | 'how the cluster is';
+  readonly reports: 'nothing' | 'cluster-status';
   readonly signal: AbortSignal;
   warn(text: string): Promise<void>;
 }
@@ -38,7 +38,7 @@ export class OutageReporter {
     if (this.#running === 0) this.#isReported = false;
     this.#running += 1;
     const finished = new AbortController();
-    const watching = command.tells === 'nothing' ? this.#watch(command, finished.signal).catch(() => {}) : undefined;
+    const watching = command.reports === 'nothing' ? this.#watch(command, finished.signal).catch(() => {}) : undefined;
     try {
       const status = await call();
       if (status === exitStatus.unavailable && !command.signal.aborted)
@@ -71,7 +71,7 @@ export class OutageReporter {
   async #report(command: MonitoredCommand, signal: AbortSignal, suffix = ''): Promise<void> {
     if (this.#isReported) return;
     const probe = await this.#contact.probe(signal);
-    const text = probe === undefined ? undefined : outageText(probe, command.tells);
+    const text = probe === undefined ? undefined : outageText(probe, command.reports);
     if (text === undefined || this.#isReported) return;
     this.#isReported = true;
     await command.warn(suffix === '' ? text : `${text.replace(/\.$/, '')}. ${suffix}`);
@@ -79,7 +79,7 @@ export class OutageReporter {
 }
 
 /** Returns undefined if the cluster works, or if the command has already reported the problem. */
-export function outageText(probe: ClusterProbe, reported: MonitoredCommand['tells'] = 'nothing'): string | undefined {
+export function outageText(probe: ClusterProbe, reported: MonitoredCommand['reports'] = 'nothing'): string | undefined {
   if (probe.kind === 'silent') return `no tracker is responding. ${unreachableText(probe.trackers)}`;
   if (reported !== 'nothing') return undefined;
   const headline = headlineOf(probe.status);

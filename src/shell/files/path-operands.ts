@@ -28,14 +28,14 @@ export function requiresDirectory(typed: string): boolean {
 export async function checkTrailingSlash(
   files: Pick<RemoteFiles, 'stat'>,
   { typed, path }: PathOperand,
-  options: { readonly follow: 'final-symlink' | 'never'; readonly missing: 'fine' | 'refused' },
+  options: { readonly follow: 'final-symlink' | 'never'; readonly missing: 'allow' | 'reject' },
   signal: AbortSignal,
 ): Promise<void> {
   if (typed === '') throw new OffshoreError('not-found', {});
   // `.` and `../..` are the working directory and its ancestors.
   if (!requiresDirectory(typed) || path === '/' || /^[./]+$/.test(typed)) return;
   const node = await statIfThere(files, path, options.follow, signal);
-  if (node === undefined && options.missing === 'refused') throw new OffshoreError('not-found', { path });
+  if (node === undefined && options.missing === 'reject') throw new OffshoreError('not-found', { path });
   if (node !== undefined && node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
 }
 

@@ -11,7 +11,7 @@ const contentPrefix = /^[0-9a-f]{5,64}$/;
 /** Path that the operand means. Throws `ambiguous` with the candidates when the digits name different contents. */
 export async function findNamed(files: RemoteFiles, given: { readonly typed: string; readonly cwd: string }, signal: AbortSignal): Promise<string> {
   const path = resolveRemote(given.cwd, given.typed);
-  await checkTrailingSlash(files, { typed: given.typed, path }, { follow: 'final-symlink', missing: 'refused' }, signal);
+  await checkTrailingSlash(files, { typed: given.typed, path }, { follow: 'final-symlink', missing: 'reject' }, signal);
   if (!contentPrefix.test(given.typed)) return path;
   try {
     await files.stat(path, 'final-symlink', signal);

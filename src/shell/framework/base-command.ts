@@ -23,7 +23,7 @@ import { localTree, remoteTree } from '../files/trees.ts';
 
 export { Option };
 
-export type Category = 'Session' | 'Look' | 'Change' | 'Transfer' | 'Cluster' | 'Access';
+export type Category = 'Session' | 'Inspect' | 'Change' | 'Transfer' | 'Cluster' | 'Access';
 
 export interface CommandUsage {
   readonly category: Category;
@@ -80,7 +80,7 @@ export abstract class ShellCommand extends Command {
   }
 
   /** Whether the command itself says what is wrong with the cluster. */
-  get saysOfCluster(): MonitoredCommand['tells'] {
+  get saysOfCluster(): MonitoredCommand['reports'] {
     return 'nothing';
   }
 
@@ -265,7 +265,7 @@ export abstract class ShellCommand extends Command {
   /** As failWith, but what stopped many files is told once, by `tellShared`. */
   protected async failOneOfMany(file: FailedFile, error: unknown): Promise<void> {
     if (error instanceof BrokenPipe || this.signal.aborted || isAbort(error)) throw error;
-    if (this.run.errors === 'json' || this.#shared.add(file, error) === 'own') await this.failWith(file.what, file.path, error);
+    if (this.run.errors === 'json' || this.#shared.add(file, error) === 'individual') await this.failWith(file.what, file.path, error);
   }
 
   protected async attemptOneOfMany(file: FailedFile, call: () => Promise<void>): Promise<void> {

@@ -6,5 +6,5 @@ import { shortId } from './node-view.ts';
 
 export function editedText(receipt: Receipt): string {
   const { path, bytes, index } = receipt;
-  return `${path}: now ${formatSize(bytes, 'binary')}${bytes < 1024 ? ' bytes' : ''}, content ${shortId(receipt)}, index ${index}`;
+  return `${path}: now ${formatSize(bytes, 'binary')}${bytes === 1 ? ' byte' : bytes < 1024 ? ' bytes' : ''}, content ${shortId(receipt)}, index ${index}`;
 }

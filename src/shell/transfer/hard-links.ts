@@ -7,7 +7,7 @@ import type { TreeNode } from './tree-side.ts';
 interface FirstLink {
   readonly planned: Planned;
   /** `same`: the target already has the file. */
-  readonly how: 'carried' | 'same';
+  readonly how: 'transferred' | 'same';
   /** The number of names not seen yet. */
   remaining: number;
 }

@@ -232,7 +232,7 @@ export class TreeTransfer {
     } else if (verdict !== 'newer' && (target === undefined || target.kind === 'directory' || await report.mayReplace(maker.pathOf(planned.below)))) {
       const isKept = this.#options.existing === 'number' && target !== undefined;
       if (isKept && node.kind === 'symlink') return false;
-      if (first === undefined) this.#hardLinks.recordFirst(planned, 'carried');
+      if (first === undefined) this.#hardLinks.recordFirst(planned, 'transferred');
       if (first === undefined || isKept || this.#options.mode === 'say') return true;
       this.#names.push({ ...planned, twin: first.planned.below });
       return false;

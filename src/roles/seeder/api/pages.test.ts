@@ -21,7 +21,7 @@ test('a connection serves no pages once its ticket has expired', async () => {
     { setTimeout: () => socket },
   );
   let isExpired = false;
-  const identify = () => {
+  const authenticate = () => {
     if (isExpired) throw new OffshoreError('ticket-refused');
     return { parties: ['user'] };
   };
@@ -31,7 +31,7 @@ test('a connection serves no pages once its ticket has expired', async () => {
     store: { readPages: async () => pages },
   };
   const deps = {
-    gate: { isClosed: () => true, identify },
+    gate: { isClosed: () => true, authenticate },
     station: () => station,
     metrics: { count: () => undefined },
   };

@@ -5,8 +5,8 @@ import { invitationString } from '../../../model/access-strings.ts';
 import { toLoginCode } from '../../../model/console.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
+import { Option } from '../../framework/base-command.ts';
 import { AccessCommand } from './access-command.ts';
-import { Option } from 'clipanion';
 
 export class Console extends AccessCommand {
   static override readonly names = ['console'];

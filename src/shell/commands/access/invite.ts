@@ -1,4 +1,4 @@
-// invite and node: manage invitations for machines and people, and list and revoke the keys of nodes.
+// invite and node: manage invitations for nodes and users, and list and revoke the keys of nodes.
 
 import { limits } from '../../../base/limits.ts';
 import { nodeRoles } from '../../../model/access.ts';

@@ -1,12 +1,13 @@
 // key: manages keys for programs and additional machines. The shell generates the secret and prints it once. Trackers
 // receive only its hash, except with --s3, because verifying S3 signatures requires the secret.
 
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Right, rights } from '../../../model/access.ts';
 import { keyIdPattern, keyString } from '../../../model/access-strings.ts';
 import type { KeyInfo } from '../../../protocol/access-api.ts';
 import { Option } from '../../framework/base-command.ts';
-import { UsageProblem } from '../../failure.ts';
+import { quoteName, UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
 import { mustName } from './user.ts';
 
@@ -85,7 +86,9 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
     const { user, authority, trackers, endsMs } = await (await this.access()).addKey(
       { key: { id, hash }, ...owner, name, use, scopes, ...lifetime, ...(this.s3 ? { s3Secret: secret } : {}) },
       this.signal,
-    );
+    ).catch((error: unknown) => {
+      throw withScopePath(error, paths);
+    });
     const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
     if (this.json)
       return this.jsonLine({ type: 'key', id, user, name, key, ...(this.s3 || this.webdav ? { secret } : {}), endsMs });
@@ -113,6 +116,15 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
   get #user(): string | undefined {
     return this.user === undefined ? undefined : mustName(this.user);
   }
+}
+
+/** Names the --path that an error is about. */
+function withScopePath(error: unknown, paths: readonly string[]): unknown {
+  if (!isOffshoreError(error)) return error;
+  const { code, details, message } = error;
+  const path = paths.find((each) => each === details['path']);
+  if (path === undefined) return error;
+  return new OffshoreError(code, details, { cause: error, message: `cannot access ${quoteName(path)}: ${message}` });
 }
 
 function parseRights(text: string): readonly Right[] {

@@ -19,8 +19,8 @@ export class Doctor extends ShellCommand {
 Exit status: 0 if no problems were found, 1 if something needs attention, 5 if the cluster is unreachable or the configuration is invalid.`,
   } as const;
 
-  override get saysOfCluster(): 'how the cluster is' {
-    return 'how the cluster is';
+  override get saysOfCluster(): 'cluster-status' {
+    return 'cluster-status';
   }
 
   async execute(): Promise<number> {

@@ -20,7 +20,7 @@ Exit status: 0 if all copies are present and verified, 1 if some are missing or 
     ],
   } as const;
 
-  operands = Option.Rest({ name: 'path' });
+  operands = Option.Rest({ name: '[PATH]' });
   verify = Option.Boolean('--verify', false, { description: 'Have the seeders read and verify all data' });
   all = Option.Boolean('--all', false, { description: 'List all affected files instead of only the first few' });
 

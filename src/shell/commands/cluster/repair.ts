@@ -25,7 +25,7 @@ Exit status: 0 if no copies are missing or being moved, 1 if some are, 5 if ther
   } as const;
 
   wait = Option.Boolean('-w,--wait', false, { description: 'Wait until every seeder is up and repair and rebalancing have finished' });
-  discardJournals = Option.Boolean('--discard-journals', false, { description: 'Discard the synced changes of failed mounts that cannot be stored' });
+  discardJournals = Option.Boolean('--discard-journals', false, { description: 'Discard all journals of failed mounts that are waiting to be replayed' });
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask before discarding' });
 
   async execute(): Promise<number> {

@@ -15,7 +15,7 @@ export class Scrub extends JobCommand {
   static readonly help = {
     category: 'Cluster',
     description: 'Verify all data on all disks to detect corruption',
-    details: `scrub start        scrub every seeder now, throttled for clients, and wait for the result
+    details: `scrub start        scrub every seeder now, giving clients priority, and wait for the result
 scrub status       show each seeder's progress and the damage found
 scrub pace [DAYS]  show or set how many days one background pass takes
 Seeders discard damaged copies and fetch replacements from other seeders.

@@ -26,8 +26,8 @@ Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer 
 
   watch = Option.Boolean('--watch', false, { description: 'Refresh every two seconds until Ctrl-C' });
 
-  override get saysOfCluster(): 'how the cluster is' {
-    return 'how the cluster is';
+  override get saysOfCluster(): 'cluster-status' {
+    return 'cluster-status';
   }
 
   async execute(): Promise<number> {

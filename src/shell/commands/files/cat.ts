@@ -8,7 +8,7 @@ import { openNamed } from '../../files/remote-open.ts';
 export class Cat extends LookCommand {
   static override readonly names = ['cat'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Concatenate files to standard output',
     details: `With no PATH, or when PATH is \`-\`, reads standard input: \`cat < notes.txt\`, \`cat /a | cat - /b\`.`,
     examples: [

@@ -21,7 +21,7 @@ export class Checksum extends LookCommand {
   static override readonly names = ['checksum', 'sha256sum'];
   static override readonly shorts = 'a';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Print or check SHA-256, MD5, CRC-32C or content ids of files',
     examples: [
       ['print the SHA-256, like sha256sum', 'checksum /a'],

@@ -29,7 +29,7 @@ abstract class AttributeCommand extends ShellCommand {
   protected async apply(operands: readonly Operand[], what: string): Promise<void> {
     const remote = await this.remote();
     await this.each(operands, what, async (operand) => {
-      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'reject' }, this.signal);
       if (!this.recursive) return this.#run(remote, [{ shown: operand.path, operation: await this.#operation(remote, operand.path) }]);
       const top = await this.#realTop(remote, operand.path);
       let batch: Planned[] = [];

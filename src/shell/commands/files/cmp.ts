@@ -9,7 +9,7 @@ import { ComparingCommand } from './comparing-command.ts';
 export class Cmp extends ComparingCommand {
   static override readonly names = ['cmp'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Compare two files byte by byte',
     details: `Files with the same content id are identical and are not read. Use local:PATH for a local file.
 The exit status is 0 if the files are identical and 1 if they differ.`,

@@ -32,7 +32,7 @@ export abstract class ComparingCommand extends ShellCommand {
     const { side, typed } = splitSide(this.literal(given));
     if (side === 'local') return { side, typed: this.literal(given), path: this.localPath(typed) };
     const path = side === 'remote' ? this.remotePath(typed) : (await this.oneRemote(given)).path;
-    await checkTrailingSlash(await this.remote(), { typed, path }, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+    await checkTrailingSlash(await this.remote(), { typed, path }, { follow: 'final-symlink', missing: 'reject' }, this.signal);
     return { side: 'remote', typed, path };
   }
 }

@@ -57,7 +57,7 @@ Use local:PATH or file:///PATH for a local path. cp then uploads like put, or do
   }
 
   async #copy(remote: RemoteFiles, source: Operand, place: RemoteTarget): Promise<void> {
-    await checkTrailingSlash(remote, source, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+    await checkTrailingSlash(remote, source, { follow: 'final-symlink', missing: 'reject' }, this.signal);
     const to = placeOf(place, source);
     // Without -r a link stands for what it leads to, with -r for itself, unless a directory was said (GNU).
     const node = await remote.stat(source.path, this.recursive && !requiresDirectory(source.typed) ? 'never' : 'final-symlink', this.signal);

@@ -13,7 +13,7 @@ export class Df extends ShellCommand {
   static override readonly humanShort = true;
   static override readonly side = 'none';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Show free and used space in the cluster',
     details: `Sizes are usable space: raw disk space divided by the redundancy factor of the root directory's storage class. A mount reports the same figures.
 Removed files and older versions count as used. The cluster deletes them when new files need the space.

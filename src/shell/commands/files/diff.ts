@@ -23,7 +23,7 @@ import { ComparingCommand, type NamedPath } from './comparing-command.ts';
 export class Diff extends ComparingCommand {
   static override readonly names = ['diff'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Compare two files or directory trees',
     details: `Text files are compared line by line, as with diff -u. For binary files and directories, only the names of files that differ are printed. Use local:PATH for a local path.
 When /, /s3 or a bucket is compared with its local copy, S3 metadata is compared too.

@@ -15,7 +15,7 @@ export class Du extends LookCommand {
   static override readonly humanShort = true;
   static override readonly shorts = 'd';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Show the space used by files and directories',
     details: `Adds up file sizes. With --physical, reports the disk space used by all copies or shards, ignoring deduplication.`,
     examples: [
@@ -42,7 +42,7 @@ export class Du extends LookCommand {
     let sum = 0;
     const remote = await this.remote();
     await this.each(await this.remoteOperands(given), 'cannot access', async (operand) => {
-      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'reject' }, this.signal);
       const usage = { ...await remote.usage(operand.path, this.signal) };
       const hasDetails = !this.summarise && this.depth !== '0';
       // Trackers count what readers see.

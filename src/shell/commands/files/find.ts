@@ -26,7 +26,7 @@ interface Found {
 export class Find extends LookCommand {
   static override readonly names = ['find'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Find files by name, type, size or age',
     details: `Tests: -name, -iname, -path or -ipath PATTERN, -type f|d|l, -size [+-]N[ckMGT], -mtime [+-]DAYS, -mmin [+-]MINUTES, -links [+-]N, -newer PATH, -empty.
 Operators: -a (and, implied between tests), -o (or), ! (not), and ( ) for grouping.
@@ -58,7 +58,7 @@ Actions: -print (default), -print0, -delete and -exec. -exec COMMAND {} \\; runs
     const remote = await this.remote();
     const { test, minDepth, maxDepth } = plan;
     await this.each(await this.remoteOperands(starts), 'cannot access', async (operand) => {
-      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'reject' }, this.signal);
       const doomed: Found[] = [];
       const chosen: string[] = [];
       const question = { test, shownAs: operand.typed, minDepth, ...(maxDepth === Infinity ? {} : { maxDepth }) };

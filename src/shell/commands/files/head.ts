@@ -12,7 +12,7 @@ export class Head extends LookCommand {
   static override readonly shorts = 'nc';
   static override readonly digits = '--lines';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Print the beginning of files',
     examples: [
       ['print the first five lines', 'head -5 /log'],

@@ -16,7 +16,8 @@ export class Ln extends ShellCommand {
     category: 'Change',
     description: 'Create hard or symbolic links',
     details: `Creates a hard link by default. Both names then refer to the same file, which exists until its last name is removed. Each name counts towards directory totals and quotas.
-With -sf, an existing symbolic link to a directory is replaced rather than followed, as with GNU ln -sfn.`,
+With -sf, an existing symbolic link to a directory is replaced rather than followed.
+Unlike in GNU ln, -n means --dry-run, so ln -sfn changes nothing: use ln -sf instead.`,
     examples: [
       ['create a hard link', 'ln /data/big /mine/big'],
       ['create a symbolic link', 'ln -s /releases/7 /current'],
@@ -51,7 +52,7 @@ With -sf, an existing symbolic link to a directory is replaced rather than follo
   async #link(remote: RemoteFiles, { target, path, place }: { readonly target: Operand; readonly path: string; readonly place: RemoteTarget }): Promise<void> {
     if (target.typed === '') throw new UsageProblem('the link target must not be empty');
     mustTake(place, 'file');
-    if (!this.symbolic) await checkTrailingSlash(remote, target, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+    if (!this.symbolic) await checkTrailingSlash(remote, target, { follow: 'final-symlink', missing: 'reject' }, this.signal);
     if (place.kind === 'into') this.#fresh.add(path, target.typed);
     // -f would remove the file first, and leave a link to itself.
     if (this.symbolic && this.force && this.remotePath(target.typed) === path && await statIfThere(remote, path, 'never', this.signal) !== undefined) throw sameFile(target.typed, path);

@@ -25,7 +25,7 @@ export class Ls extends LookCommand {
   static override readonly names = ['ls', 'list', 'dir'];
   static override readonly humanShort = true;
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'List directory contents',
     details: `With -l, the columns are mode, link count, owner, group, size, modification time, abbreviated content id and name. Owners and groups are shown by their names in the cluster or on this machine.
 An abbreviated content id can be used in place of a path: \`get 3fa9c\`, \`preview 3fa9c\`.`,
@@ -71,7 +71,7 @@ An abbreviated content id can be used in place of a path: \`get 3fa9c\`, \`previ
     const directories: Operand[] = [];
     const files: Shown[] = [];
     await this.each(operands, 'cannot access', async (operand) => {
-      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'reject' }, this.signal);
       const itself = operand.node ?? await remote.stat(operand.path, 'never', this.signal);
       // A link on the command line is followed to a directory unless -l or -d asks about the link (POSIX).
       const isLinkToDirectory = itself.kind === 'symlink' && !this.long && !this.directory && await this.#leadsToDirectory(operand.path);

@@ -48,7 +48,7 @@ export class Mv extends PlacingCommand {
       // -n replaces nothing, whatever it is.
       if (this.noClobber && (endsInDots(typed) || path === to) && await this.#exists(to)) return;
       if (endsInDots(typed)) throw new OffshoreError('busy', {}, { message: "The path must not end in '.' or '..'" });
-      await checkTrailingSlash(remote, { path, typed }, { follow: 'never', missing: 'fine' }, this.signal);
+      await checkTrailingSlash(remote, { path, typed }, { follow: 'never', missing: 'allow' }, this.signal);
       // The root is refused whatever the target is.
       if (place.kind === 'at' && path !== '/') await this.#mustFit(remote, { path, typed }, place);
       if (path === to) throw new UsageProblem(`${quoteName(typed)} and ${quoteName(target.typed)} are the same file`);

@@ -14,7 +14,7 @@ export class Preview extends LookCommand {
   static override readonly names = ['preview', 'pv', 'xxd', 'hexdump'];
   static override readonly shorts = 'n';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Show the first 256 bytes of a file',
     details: `PATH can also be the first five or more digits of a content id. Binary data is shown as a hex dump.`,
     examples: [

@@ -16,12 +16,12 @@ export class Quota extends ShellCommand {
   static override readonly names = ['quota'];
   static override readonly humanShort = true;
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Show or set directory quotas',
-    details: `quota  lists all quotas
-quota PATH  lists the quotas that apply to PATH, nearest first
-quota set PATH --space SIZE --inodes N  sets either limit, or both
-quota rm PATH  removes the quota
+    details: `quota  list all quotas
+quota PATH  list the quotas that apply to PATH, nearest first
+quota set PATH --space SIZE --inodes N  set either limit, or both
+quota rm PATH  remove the quota
 A quota limits the total size or number of files in a directory tree; redundant copies do not count. A write that would exceed it fails with exit status 8. Existing files are never removed.
 In a closed cluster, only root can set or remove a quota.`,
     examples: [

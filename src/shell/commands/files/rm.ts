@@ -49,7 +49,7 @@ export class Rm extends ShellCommand {
       return false;
     }
     try {
-      await checkTrailingSlash(await this.remote(), operand, { follow: 'never', missing: 'fine' }, this.signal);
+      await checkTrailingSlash(await this.remote(), operand, { follow: 'never', missing: 'allow' }, this.signal);
     } catch (error) {
       if (!this.#isAbsent(error)) await this.failWith(`cannot remove ${quoteName(operand.typed)}`, operand.path, error);
       return false;

@@ -21,7 +21,7 @@ export class Rmdir extends ShellCommand {
     const remote = await this.remote();
     await this.each(await this.remoteOperands(this.operands), 'failed to remove', async (operand) => {
       if (endsInDots(operand.typed)) throw new OffshoreError('bad-request', {}, { message: "The path must not end in '.' or '..'" });
-      await checkTrailingSlash(remote, operand, { follow: 'never', missing: 'fine' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'never', missing: 'allow' }, this.signal);
       const top = operand.typed.startsWith('/') ? '/' : this.session.cwd;
       for (let path = operand.path; ; path = parentOf(path)) {
         if (!this.dryRun) mustOk((await remote.run([{ kind: 'remove', path, what: 'empty-directory' }], { signal: this.signal, operationId: this.run.operationId }))[0]);

@@ -15,7 +15,7 @@ export class Stat extends LookCommand {
   static override readonly names = ['stat'];
   static override readonly shorts = 'c';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Show size, times, mode, storage class and content id of a path',
     details: `--format accepts these sequences:
 %n  file name
@@ -47,7 +47,7 @@ export class Stat extends LookCommand {
     const remote = await this.remote();
     this.#accounts = await this.session.accounts(this.signal);
     const status = await this.each(await this.remoteOperands(this.operands), 'cannot stat', async (operand) => {
-      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'reject' }, this.signal);
       const node = await remote.stat(operand.path, this.dereference ? 'final-symlink' : 'never', this.signal);
       if (this.json) await this.jsonLine(nodeJson(operand.path, node));
       else if (this.format !== undefined) await this.line(this.#formatted(this.format, operand.typed, node));

@@ -25,7 +25,7 @@ export class Tail extends LookCommand {
   static override readonly shorts = 'nc';
   static override readonly digits = '--lines';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Print the end of files',
     details: `With -f, prints data as it is appended, until interrupted with Ctrl-C. A file that is truncated is printed again from the beginning.`,
     examples: [

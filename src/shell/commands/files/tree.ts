@@ -18,7 +18,7 @@ export class Tree extends LookCommand {
   static override readonly names = ['tree'];
   static override readonly shorts = 'L';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'List directory contents as a tree',
     examples: [
       ['show two levels', 'tree -L 2 /'],
@@ -36,7 +36,7 @@ export class Tree extends LookCommand {
     if (this.level !== undefined && !/^[1-9]\d{0,5}$/.test(this.level)) throw new UsageProblem('-L must be a positive integer');
     const given = this.operands.length === 0 ? ['.'] : this.operands;
     const status = await this.each(await this.remoteOperands(given), 'cannot access', async (operand) => {
-      await checkTrailingSlash(await this.remote(), operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
+      await checkTrailingSlash(await this.remote(), operand, { follow: 'final-symlink', missing: 'reject' }, this.signal);
       const node = await (await this.remote()).stat(operand.path, 'final-symlink', this.signal);
       if (this.json) await this.jsonLine(nodeJson(operand.path, node));
       else await this.line(this.safe(operand.typed));

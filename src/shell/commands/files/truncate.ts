@@ -31,7 +31,7 @@ export class Truncate extends ShellCommand {
     const edit = this.#edit();
     const remote = await this.remote();
     return this.each(await this.remoteOperands(this.operands), 'cannot truncate', async ({ path, typed }) => {
-      await checkTrailingSlash(remote, { path, typed }, { follow: 'final-symlink', missing: this.noCreate ? 'fine' : 'refused' }, this.signal);
+      await checkTrailingSlash(remote, { path, typed }, { follow: 'final-symlink', missing: this.noCreate ? 'allow' : 'reject' }, this.signal);
       if (this.noCreate && !await remote.stat(path, 'final-symlink', this.signal).then(() => true, isElsewhere)) return;
       if (this.dryRun) {
         if (this.json) await this.jsonLine({ type: 'truncate', path, size: this.size, dryRun: true });

@@ -8,7 +8,7 @@ import { UsageProblem } from '../../failure.ts';
 export class Watch extends ShellCommand {
   static override readonly names = ['watch'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Print changes to a path as they happen',
     details: `Runs until interrupted with Ctrl-C. Each line shows the time, log index, operation and path. For a directory, changes to its entries are shown; -R includes subdirectories.
 To resume after an interruption, pass the last printed index to --after. Past changes are available for as long as history is retained.`,

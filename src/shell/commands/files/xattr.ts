@@ -1,5 +1,6 @@
 // xattr: extended attributes of files and directories, which cp keeps and every version has its own of.
 
+import { unreachable } from '../../../base/assert.ts';
 import { fromBase64, toBase64 } from '../../../base/base64.ts';
 import { concatBytes } from '../../../base/bytes.ts';
 import { OffshoreError } from '../../../base/errors.ts';
@@ -15,10 +16,10 @@ export class Xattr extends ShellCommand {
   static readonly help = {
     category: 'Change',
     description: 'List, read, set and remove extended attributes',
-    details: `xattr ls PATH…  lists attribute names
-xattr get PATH NAME  prints the value of an attribute
-xattr set PATH NAME VALUE  sets an attribute; if VALUE is \`-\`, reads standard input
-xattr rm PATH NAME…  removes attributes
+    details: `xattr ls PATH…  list attribute names
+xattr get PATH NAME  print the value of an attribute
+xattr set PATH NAME VALUE  set an attribute; if VALUE is \`-\`, read standard input
+xattr rm PATH NAME…  remove attributes
 Names and values are limited to a total of 16 KiB per file (4 KiB before format level 2). Attributes are preserved when the file is copied or modified.`,
     examples: [
       ['set an attribute', 'xattr set /report user.author Ann'],
@@ -36,9 +37,10 @@ Names and values are limited to a total of 16 KiB per file (4 KiB before format 
     const [verb, path = '', ...rest] = this.words;
     if (verb === 'ls') return this.each(await this.remoteOperands([path, ...rest]), 'cannot list attributes of', async (operand) => this.#list(operand, rest.length > 0));
     const operand = await this.oneRemote(path);
+    if (verb !== 'get' && verb !== 'set' && verb !== 'rm') throw new UsageProblem('the subcommand must be ls, get, set or rm');
     const names = rest.map((word) => this.literal(word));
     const [name, value] = names;
-    if (name === undefined) throw new UsageProblem(`xattr ${verb ?? ''} requires an attribute name`);
+    if (name === undefined) throw new UsageProblem(`xattr ${verb} requires an attribute name`);
     switch (verb) {
       case 'get':
         if (names.length > 1) throw new UsageProblem('xattr get requires exactly one attribute name');
@@ -49,7 +51,7 @@ Names and values are limited to a total of 16 KiB per file (4 KiB before format 
         return this.each([operand], `cannot set attribute ${quoteName(name)} of`, async ({ path: at }) => this.#set(at, name, toBase64(bytes)));
       }
       case 'rm': return this.each([operand], 'cannot remove attribute of', async ({ path: at }) => { for (const each of names) await this.#set(at, each, undefined); });
-      default: throw new UsageProblem('xattr requires a subcommand: ls, get, set or rm');
+      default: return unreachable(verb);
     }
   }
 

@@ -9,7 +9,7 @@ export class Cut extends FilterCommand {
   static override readonly names = ['cut'];
   static override readonly shorts = 'dfc';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Print selected fields or characters of each line',
     examples: [
       ['print the first and third fields', 'cut -d : -f 1,3 /etc/passwd'],

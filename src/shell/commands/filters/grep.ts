@@ -12,7 +12,7 @@ export class Grep extends FilterCommand {
   static override readonly names = ['grep'];
   static override readonly shorts = 'm';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Print lines that match a pattern',
     details: `The pattern is an extended regular expression: . [a-z] [^x] * + ? {2,5} | ( ) ^ $ and \\w \\d \\s \\b. With -F it is a fixed string.
 The exit status is 0 if a line matches and 1 if none does.`,

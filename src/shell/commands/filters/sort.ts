@@ -12,7 +12,7 @@ export class Sort extends FilterCommand {
   static override readonly shorts = 'kt';
   static override readonly humanShort = true;
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Sort lines of text',
     examples: [
       ['sort directories by size', 'du -h -d 1 / | sort -h'],

@@ -8,7 +8,7 @@ export class Tee extends ShellCommand {
   static override readonly names = ['tee'];
   static override readonly side = 'local';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Copy standard input to files and to standard output',
     details: `Each FILE is local by default. Use offshore:/path for a file in the cluster, which becomes visible at the end of the input.`,
     examples: [

@@ -7,7 +7,7 @@ import { FilterCommand } from './filter-command.ts';
 export class Uniq extends FilterCommand {
   static override readonly names = ['uniq'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Omit adjacent duplicate lines',
     examples: [
       ['count the occurrences of each value', 'cut -d : -f 1 /log | sort | uniq -c'],

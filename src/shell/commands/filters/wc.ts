@@ -16,7 +16,7 @@ const newline = 10;
 export class Wc extends FilterCommand {
   static override readonly names = ['wc'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Count lines, words and bytes',
     examples: [
       ['count the entries of a directory', 'ls | wc -l'],

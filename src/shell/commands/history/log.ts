@@ -8,7 +8,7 @@ export class Log extends ShellCommand {
   static override readonly names = ['log'];
   static override readonly shorts = 'n';
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Show who changed what, newest first',
     details: `Each line begins with a log index. \`ls --at INDEX\` shows the tree immediately after that command, and \`undo INDEX\` reverts the command.
 With PATH, shows only changes to that path, its contents and its parent directories. With -v, also shows the key that was used.`,

@@ -9,8 +9,27 @@ import { differenceLine } from '../../reports/difference-text.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 
+interface RestoreRequest {
+  readonly path: string;
+  readonly when: When;
+  /** `when` as the user typed it. */
+  readonly whenText: string;
+  readonly target: string;
+  readonly mode: 'run' | 'plan';
+}
+
 export abstract class RestoreCommand extends ShellCommand {
-  protected async restore(what: { readonly path: string; readonly when: When; readonly target: string; readonly mode: 'run' | 'plan' }): Promise<number> {
+  protected async restore(what: RestoreRequest): Promise<number> {
+    try {
+      return await this.#restore(what);
+    } catch (error) {
+      if (!isOffshoreError(error, 'not-found') || error.details['path'] === undefined) throw error;
+      await this.failWith(`cannot restore ${quoteName(what.path)} as of ${quoteName(what.whenText)}`, what.path, error);
+      return exitStatus.notFound;
+    }
+  }
+
+  async #restore(what: RestoreRequest): Promise<number> {
     const { path, when, target, mode } = what;
     const remote = await this.remote();
     if (mode === 'plan') return target === path ? this.differences(path, { before: { kind: 'now' }, after: when }) : this.#planBeside(what);

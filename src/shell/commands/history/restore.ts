@@ -28,6 +28,6 @@ Use \`undo\` to revert a restore.`,
     if (this.at === undefined) throw new UsageProblem('restore requires --at TIME. `versions PATH` lists the versions');
     const path = this.remotePath(this.literal(this.pathOperand));
     const target = this.targetOperand === undefined ? path : this.remotePath(this.literal(this.targetOperand));
-    return this.restore({ path, target, when: await resolveWhen(this.at, this.session, this.signal), mode: this.dryRun ? 'plan' : 'run' });
+    return this.restore({ path, target, when: await resolveWhen(this.at, this.session, this.signal), whenText: this.literal(this.at), mode: this.dryRun ? 'plan' : 'run' });
   }
 }

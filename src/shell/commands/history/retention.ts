@@ -14,12 +14,12 @@ type Wish = { readonly [Part in keyof Kept]?: number | 'none' };
 export class Retention extends ShellCommand {
   static override readonly names = ['retention'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'Show or set how long removed and replaced files are kept',
-    details: `retention  lists all directories with their own retention
-retention PATH  shows the retention of PATH and where it is set
-retention set PATH --age TIME --versions N  sets either limit, or both
-retention rm PATH  removes the setting
+    details: `retention  list all directories with their own retention
+retention PATH  show the retention of PATH and where it is set
+retention set PATH --age TIME --versions N  set either limit, or both
+retention rm PATH  remove the setting
 Subdirectories inherit a directory's retention unless they override it. The cluster settings history-age and history-versions are the defaults.
 Versions that exceed either limit cannot be restored, and their space is freed after collect-grace. Versions in a snapshot are kept.
 Only root can shorten retention. Doing so prompts for confirmation on a terminal, and prints a warning in a script. Files that are moved to another directory keep the longer retention.`,
@@ -98,8 +98,8 @@ Only root can shorten retention. Doing so prompts for confirmation on a terminal
     const [age, versions] = [rules.find(({ retention }) => retention.ageMs !== undefined), rules.find(({ retention }) => retention.versions !== undefined)];
     const found = { ageMs: age?.retention.ageMs ?? usual.ageMs, versions: versions?.retention.versions ?? usual.versions };
     if (this.json) return this.jsonLine({ type: 'retention', path, ...found, ageFrom: age?.path, versionsFrom: versions?.path });
-    const from = (rule: typeof age): string => (rule === undefined ? 'the cluster' : rule.path === path ? 'itself' : this.safe(rule.path));
-    await this.line(`${this.safe(typed)}: ${exactMillis(found.ageMs)} (from ${from(age)}), ${counted(found.versions, 'version', 'versions')} (from ${from(versions)})`);
+    const from = (rule: typeof age): string => (rule === undefined ? 'cluster default' : rule.path === path ? 'set here' : `from ${this.safe(rule.path)}`);
+    await this.line(`${this.safe(typed)}: ${exactMillis(found.ageMs)} (${from(age)}), ${counted(found.versions, 'version', 'versions')} (${from(versions)})`);
   }
 }
 

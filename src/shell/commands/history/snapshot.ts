@@ -11,11 +11,11 @@ export class Snapshot extends RestoreCommand {
   static readonly help = {
     category: 'Cluster',
     description: 'Manage named snapshots of the whole file system',
-    details: `snapshot create NAME  creates a snapshot
-snapshot ls  lists snapshots
-snapshot rm NAME…  deletes snapshots
-snapshot diff A [B] [PATH]  lists changes from A to B (default: now), marked + (added), - (removed), M (content changed) or a (mode, owner or time changed)
-snapshot restore NAME [PATH]  restores PATH (default: /) from a snapshot
+    details: `snapshot create NAME  create a snapshot
+snapshot ls  list snapshots
+snapshot rm NAME…  delete snapshots
+snapshot diff A [B] [PATH]  list changes from A to B (default: now), marked + (added), - (removed), M (content changed) or a (mode, owner or time changed)
+snapshot restore NAME [PATH]  restore PATH (default: /) from a snapshot
 A new snapshot uses no space. Files that are later removed or replaced use space for as long as a snapshot contains them. Every --at option accepts a snapshot name.
 In a closed cluster, root and operators can create snapshots, and only root can delete them.`,
     examples: [
@@ -42,7 +42,7 @@ In a closed cluster, root and operators can create snapshots, and only root can 
         const [name, given = '/'] = rest;
         if (name === undefined || rest.length > 2) throw new UsageProblem('snapshot restore requires a snapshot name and at most one path');
         const path = this.remotePath(given);
-        return this.restore({ path, target: path, when: { kind: 'snapshot', name }, mode: this.dryRun ? 'plan' : 'run' });
+        return this.restore({ path, target: path, when: { kind: 'snapshot', name }, whenText: name, mode: this.dryRun ? 'plan' : 'run' });
       }
       default: throw new UsageProblem('snapshot requires a subcommand: create, ls, rm, diff or restore');
     }

@@ -7,7 +7,7 @@ import { modeText, nodeJson, shortId } from '../../reports/node-view.ts';
 export class Versions extends ShellCommand {
   static override readonly names = ['versions'];
   static readonly help = {
-    category: 'Look',
+    category: 'Inspect',
     description: 'List the versions of a file, newest first',
     details: `Each line begins with a version number. \`cat --at NUMBER PATH\` prints that version, and \`restore --at NUMBER PATH\` restores it.`,
     examples: [

@@ -8,7 +8,7 @@ import { wrapRows, wrapText } from '../../core/wrap-text.ts';
 import { suggest } from '../../core/suggest.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
 
-const categories: readonly Category[] = ['Look', 'Transfer', 'Change', 'Cluster', 'Access', 'Session'];
+const categories: readonly Category[] = ['Inspect', 'Transfer', 'Change', 'Cluster', 'Access', 'Session'];
 
 const topics: Readonly<Record<string, string>> = {
   'quoting': `Spaces separate words. 'Single quotes' preserve every character literally, and "double quotes" every character except $ and \\. A backslash escapes the next character. # begins a comment.
@@ -18,7 +18,7 @@ const topics: Readonly<Record<string, string>> = {
 > FILE  writes a local file, >> FILE appends to it, < FILE reads it
 > offshore:/path  writes a file in the cluster atomically, if the command succeeds
 $NAME, \${NAME}, \${NAME:-default}, $?  expand variables; NAME=value sets one. Values are never split into words.
-Background jobs (&), command substitution with $(…), if and for are not supported.`,
+Background jobs (&), command substitution with $(…), conditionals (if) and loops (for) are not supported.`,
   'pipes': `ls | grep txt | wc -l
 The built-in filters are grep, wc, sort, uniq, cut, tee, head, tail, cat and checksum.
 With offshore --allow-local-shell, a pipeline can include local programs: cat /log | ! less
@@ -63,7 +63,7 @@ Profiles are stored in $XDG_CONFIG_HOME/offshore/config.json. Manage them with c
 Tracker addresses are taken from the first of these that is set: --tracker URL,URL, OFFSHORE_TRACKER, the profile's tracker option, and cluster.json in OFFSHORE_DISKS (default: .disks). The fallback is http://127.0.0.1:7001, :7002 and :7003.
 OFFSHORE_CWD sets the initial working directory in the cluster.
 Command history is saved in $XDG_STATE_HOME/offshore/history, which only you can read. XDG_STATE_HOME defaults to ~/.local/state.
-NO_COLOR, FORCE_COLOR and --color=auto|always|never control coloured output.`,
+NO_COLOR, FORCE_COLOR and --color=auto|always|never control colored output.`,
 };
 
 export const topicNames = ['exit-codes', 'options', ...Object.keys(topics), 'admin'];

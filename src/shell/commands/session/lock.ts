@@ -17,10 +17,10 @@ export class Lock extends ShellCommand {
   static readonly help = {
     category: 'Session',
     description: 'Run a command while holding a lock',
-    details: `lock PATH -- COMMAND…  runs the command while holding the lock
-lock PATH  holds the lock until standard input is closed
-lock  lists all locks and their holders
-lock --break PATH  releases the WebDAV locks on a file that you own, as after an editor crash
+    details: `lock PATH -- COMMAND…  run the command while holding the lock
+lock PATH  hold the lock until standard input is closed
+lock  list all locks and their holders
+lock --break PATH  release the WebDAV locks on a file that you own, as after an editor crash
 Locks are advisory: they do not block programs that do not request them, and PATH need not exist. Several commands can hold a --shared lock at the same time.
 The lock is released when the command exits. It expires 30 seconds after this process dies or loses its connection to the cluster. A command that loses its lock is stopped.`,
     examples: [

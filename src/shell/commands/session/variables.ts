@@ -15,10 +15,10 @@ export class SetCommand extends ShellCommand {
   static readonly help = {
     category: 'Session',
     description: 'Set shell variables and options',
-    details: `set NAME=VALUE …  sets variables; the word set is optional
-set -e  exits at the first failure
-set -v  prints each line of a script before running it
-set -o failglob  treats a pattern that matches nothing as an error (default)
+    details: `set NAME=VALUE …  set variables; the word set is optional
+set -e  exit at the first failure
+set -v  print each line of a script before running it
+set -o failglob  treat a pattern that matches nothing as an error (default)
 Use + instead of - to turn an option off.`,
   } as const;
 

@@ -32,7 +32,7 @@ export class True extends ShellCommand {
     category: 'Session',
     description: 'Do nothing, successfully',
   } as const;
-  words = Option.Proxy();
+  words = Option.Proxy({ name: '[ARGUMENT]…' });
 
   async execute(): Promise<void> {}
 }
@@ -44,7 +44,7 @@ export class False extends ShellCommand {
     category: 'Session',
     description: 'Do nothing, unsuccessfully',
   } as const;
-  words = Option.Proxy();
+  words = Option.Proxy({ name: '[ARGUMENT]…' });
 
   async execute(): Promise<number> {
     return exitStatus.failed;
