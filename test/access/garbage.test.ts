@@ -180,7 +180,7 @@ const openPages = (credentials: Credentials) =>
 
 /** Sends a page request to seeder-1. Returns the pages, or `closed` if the seeder closes the connection first. */
 async function pagesFor(request: Uint8Array): Promise<string> {
-  const socket = mustExist((await openPages(user('seeder-1'))).socket, 'a user may read pages');
+  const socket = mustExist((await openPages(user('seeder-1'))).socket, 'the upgrade must succeed for a user');
   socket.write(request);
   let received = Buffer.alloc(0);
   for await (const part of socket) {

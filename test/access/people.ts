@@ -51,6 +51,6 @@ export class Person {
 /** Returns root, authenticated with the key that `cluster up` saved for the test process. */
 export function rootOf(cluster: LiveCluster): Person {
   return new Person(cluster, 'root', {
-    XDG_CONFIG_HOME: mustExist(process.env['XDG_CONFIG_HOME'], 'tests have keys apart'),
+    XDG_CONFIG_HOME: mustExist(process.env['XDG_CONFIG_HOME'], 'tests must use a separate key directory'),
   });
 }

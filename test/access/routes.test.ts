@@ -42,10 +42,10 @@ const callers = {
   'a link without a gateway': [],
   'a user': ['user'],
   'another user': ['user'],
-  'root with a key for one folder': ['user'],
+  'root with a scoped key': ['user'],
   'an operator': ['user', 'operator'],
   root: ['user', 'operator', 'root'],
-  'a key for metrics': ['metrics'],
+  'a metrics key': ['metrics'],
   'a link': ['link'],
   'a seeder': ['seeder'],
   "a seeder's key in a forged tracker certificate": ['seeder'],
@@ -145,10 +145,10 @@ test.before(async () => {
     'a link without a gateway': link,
     'a user': await client(alice),
     'another user': await client(bob),
-    'root with a key for one folder': await asClient(always(withKey(scoped))),
+    'root with a scoped key': await asClient(always(withKey(scoped))),
     'an operator': await client(olga),
     root: asRoot,
-    'a key for metrics': always({ headers: { [headerNames.key]: `Bearer ${metrics}` } }),
+    'a metrics key': always({ headers: { [headerNames.key]: `Bearer ${metrics}` } }),
     'a link': await asClient(() => ({ ...link(), certificate: gateway })),
     'a seeder': always({ certificate: seeder }),
     "a seeder's key in a forged tracker certificate": always({
@@ -224,8 +224,8 @@ async function wrongResponses(name: RouteName, route: Route, role: Role): Promis
     const isUpload = name === 'sharedUpload' || name === 'sharedForm';
     const isExpected = isUpload ? response.status >= 400 : !isDenied(name, response) === isAllowed;
     if (isExpected && !response.text.includes('"code":"internal"')) return [];
-    const expected = isAllowed && !isUpload ? 'admitted' : 'refused';
-    return [`${role}: ${caller} must be ${expected}, and got ${response.status} ${response.text}`];
+    const expected = isAllowed && !isUpload ? 'allowed' : 'denied';
+    return [`${role}: ${caller} must be ${expected}, but got ${response.status} ${response.text}`];
   });
 }
 

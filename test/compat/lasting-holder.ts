@@ -50,7 +50,7 @@ export class LastingHolder {
       path,
       top: node.ino,
       granted: mustExist(version, 'a lease has a version'),
-      next: mustExist(ino, 'a lease has numbers'),
+      next: mustExist(ino, 'a lease reserves inode numbers'),
     };
   }
 

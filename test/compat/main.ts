@@ -150,5 +150,5 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   await writeFile(parts.s3, `${JSON.stringify(s3, undefined, 2)}\n`);
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);
   await writeFile(parts.journaled, `${JSON.stringify(journaled, undefined, 2)}\n`);
-  process.stdout.write(`${fixture}: look at printed.txt, then commit it\n`);
+  process.stdout.write(`${fixture}: review printed.txt, then commit the fixture\n`);
 });

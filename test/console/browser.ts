@@ -120,7 +120,7 @@ export class BrowserTab {
     );
     return [
       ...violations.map(({ id, nodes: [first] }) => `${id}: ${first?.html} ${first?.failureSummary}`),
-      ...(isTooWide ? ['the page scrolls sideways'] : []),
+      ...(isTooWide ? ['the page overflows horizontally'] : []),
     ];
   }
 

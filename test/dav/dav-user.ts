@@ -61,7 +61,7 @@ export class DavUser {
   async gets(status: number, ...args: Parameters<DavUser['ask']>): Promise<DavResponse> {
     const answer = await this.ask(...args);
     if (answer.status !== status)
-      throw new Error(`${args[0]} ${args[1]}: ${answer.status} instead of ${status}: ${answer.text.slice(0, 500)}`);
+      throw new Error(`${args[0]} ${args[1]}: expected ${status}, got ${answer.status}: ${answer.text.slice(0, 500)}`);
     return answer;
   }
 

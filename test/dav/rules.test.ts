@@ -104,7 +104,7 @@ test("group members can add to each other's directories, and lock and save each 
   await ben.gets(204, 'PUT', '/dav/team/plans/a.docx', { if: `(${token})` }, 'saved');
   const time = proppatch('<Win32LastModifiedTime xmlns="z">Fri, 15 Jun 2018 08:00:00 GMT</Win32LastModifiedTime>');
   const { text } = await ben.gets(207, 'PROPPATCH', '/dav/team/plans/a.docx', { if: `(${token})` }, time);
-  assert.match(text, '403 Forbidden', 'only the owner sets a time');
+  assert.match(text, '403 Forbidden', 'only the owner can set the modification time');
   await guest.gets(403, 'PUT', '/dav/team/plans/c.docx');
 });
 
@@ -282,7 +282,7 @@ test('the preconditions of MOVE, COPY and DELETE are checked atomically with the
     assert.is((await ann.gets(200, 'GET', destination)).text, 'new');
     await reset();
     const touch = () => change('/race/from', { mode: 0o644 });
-    assert.is(await raced(method, { destination, 'if-match': tag }, touch), 204, `${method} with the same bytes`);
+    assert.is(await raced(method, { destination, 'if-match': tag }, touch), 204, `${method} with unchanged content`);
   }
 });
 

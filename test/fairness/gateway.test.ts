@@ -154,7 +154,7 @@ test('500 slow downloads and 100 slow uploads from one address complete intact, 
   assert.match(
     await sendRequest(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'),
     /^200/,
-    'the same key stores a small object',
+    'the busy key must still be able to store a small object',
   );
   assert.match(await sendRequest(['PUT', `${gateway}/dav/home/bob/film`, bob.basic], film), /^201/);
 
@@ -174,7 +174,7 @@ test('500 slow downloads and 100 slow uploads from one address complete intact, 
     assert.ok((await new DavUser(gateway).gets(200, 'GET', `/dav${path}`, anna.basic)).bytes.equals(content), path);
   }
   const peaks = ['gateway-1', 's3-1'].map((node) => Math.round(peakMemoryMiB(cluster.pid(node) ?? 0)));
-  const figures = `listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`;
+  const figures = `listing latency during 600 slow transfers (ms): ${JSON.stringify(times)}; peak memory of gateway and S3 role (MiB): ${peaks}`;
   console.log(figures);
   // Save the figures, because the test runner shows output only for failed tests.
   await writeFile('.build/fairness.txt', `${figures}\n`);

@@ -79,7 +79,7 @@ function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
   mountWatchApi(app, tracker);
   mountFindApi(app, tracker);
   mountLeaseApi(app, tracker);
-  mountNamespaceApi(app, { ...tracker, bundled: { read: () => Promise.reject(new Error('no test reads a bundle')) } });
+  mountNamespaceApi(app, { ...tracker, bundled: { read: () => Promise.reject(new Error('unexpected bundle read')) } });
   const network = new InProcessNetwork();
   network.connect('http://t1', app);
   return async (client: Client, method: 'GET' | 'POST', path: string): Promise<number> => {
@@ -117,7 +117,7 @@ test('sessions: a key that fills the table does not block other users or keys, a
   assert.equal([await register(reader), await register(bob), await register(ann)], [503, 200, 200]);
   assert.ok(
     first.kind === 'session' && state.machine.rows.get(sessionTable, first.session),
-    'the oldest is not evicted',
+    'the oldest session must not be evicted',
   );
   await world.revoke(reader);
   await expire(world);
@@ -125,18 +125,18 @@ test('sessions: a key that fills the table does not block other users or keys, a
 });
 
 const resources = {
-  locks: { perUser: limits.locksPerUserMax, one: (user: string, at: number) => lock(`/home/${user}/${at}`, 1) },
+  locks: { perUser: limits.locksPerUserMax, acquire: (user: string, at: number) => lock(`/home/${user}/${at}`, 1) },
   'WebDAV locks': {
     perUser: limits.editLockClaimsPerUserMax,
-    one: (user: string, at: number) => davLock(`/home/${user}/${at % 400}`, at, 'shared'),
+    acquire: (user: string, at: number) => davLock(`/home/${user}/${at % 400}`, at, 'shared'),
   },
   'upload sessions': {
     perUser: limits.uploadSessionsMax,
-    one: (_user: string, at: number): Operation => ({ kind: 'open-upload', upload: idOf(at) }),
+    acquire: (_user: string, at: number): Operation => ({ kind: 'open-upload', upload: idOf(at) }),
   },
 };
 
-for (const [name, { perUser, one }] of Object.entries(resources)) {
+for (const [name, { perUser, acquire }] of Object.entries(resources)) {
   test(`${name}: a key is limited to its share, and revoking it frees the share`, async () => {
     const { world, ann, bob } = await KeyedWorld.ready();
     await countAccepted(
@@ -147,12 +147,12 @@ for (const [name, { perUser, one }] of Object.entries(resources)) {
     assert.is(
       await countAccepted(
         bob,
-        range(perUser / 4 + 1).map((at) => one('bob', at)),
+        range(perUser / 4 + 1).map((at) => acquire('bob', at)),
       ),
       perUser / 4,
     );
-    assert.is(await ann.code(one('ann', 400_000)), 'ok');
-    assert.is(await (await world.key('bob')).code(one('bob', 100_000)), 'ok');
+    assert.is(await ann.code(acquire('ann', 400_000)), 'ok');
+    assert.is(await (await world.key('bob')).code(acquire('bob', 100_000)), 'ok');
     await world.revoke(bob);
     await expire(world);
     assert.is(await world.state.machine.queries.pinned((view) => view.count(claimTable, perUser)), 2);
@@ -161,18 +161,18 @@ for (const [name, { perUser, one }] of Object.entries(resources)) {
 
 test("upload sessions: a user's links cannot lock out that user, and a user's keys cannot lock out another user", async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
-  const { one, perUser } = resources['upload sessions'];
+  const { acquire, perUser } = resources['upload sessions'];
   const accepted: number[] = [];
   const links = [await world.uploadLink(ann), await world.uploadLink(ann), await world.uploadLink(ann)];
   for (const [at, client] of [...links, ann, await world.key('ann'), await world.key('ann')].entries())
     accepted.push(
       await countAccepted(
         client,
-        range(at % 3 === 2 ? 1 : perUser / 4, at * 10_000).map((each) => one('ann', each)),
+        range(at % 3 === 2 ? 1 : perUser / 4, at * 10_000).map((each) => acquire('ann', each)),
       ),
     );
   assert.equal(accepted, [perUser / 4, perUser / 4, 0, perUser / 4, perUser / 4, 0]);
-  assert.is(await bob.code(one('bob', 100_000)), 'ok');
+  assert.is(await bob.code(acquire('bob', 100_000)), 'ok');
 });
 
 test('releasing locks and uploads leaves no claims behind, even if they were acquired at format level 4', async () => {
@@ -202,18 +202,18 @@ test('releasing locks and uploads leaves no claims behind, even if they were acq
 test('shared locks: one user cannot take all holder slots', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   await world.root.must(put('/a', ''), put('/b', ''), chmod('/b', 0o666));
-  for (const [path, one] of [
+  for (const [path, acquire] of [
     ['/a', lock],
     ['/b', davLock],
   ] as const) {
     assert.is(
       await countAccepted(
         bob,
-        range(200).map((at) => one(path, at, 'shared')),
+        range(200).map((at) => acquire(path, at, 'shared')),
       ),
       limits.lockHoldersMax,
     );
-    assert.is(await ann.code(one(path, 999, 'shared')), 'ok');
+    assert.is(await ann.code(acquire(path, 999, 'shared')), 'ok');
   }
 });
 

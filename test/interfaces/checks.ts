@@ -116,7 +116,7 @@ export class Checks {
   async #read({ account }: Actor, client: Client, path: string): Promise<void> {
     const { state, stage } = this.#scenario;
     const view = new View(state, account, client.name === 'mount' ? 'kernel' : 'cluster');
-    const what = `${account.label} by ${client.name}`;
+    const what = `${account.label} via ${client.name}`;
     const isListing = this.#leadsToFolder(path);
     if (client.name === 's3' && (!path.startsWith('/s3/') || (!isListing && path.split('/').length < 4))) return;
     if (!isListing) {
@@ -135,11 +135,11 @@ export class Checks {
       return names;
     };
     const expect = (): Expected<readonly string[]> => {
-      const { least, most } = client.name === 's3' ? listObjects(view, path) : namesIn(view.list(path), client);
+      const { required, allowed } = client.name === 's3' ? listObjects(view, path) : namesIn(view.list(path), client);
       return {
-        shown: { least, most },
-        mayRefuse: client.name === 's3' && least.length === 0,
-        accepts: (names) => least.every((name) => names.includes(name)) && names.every((name) => most.includes(name)),
+        shown: { required, allowed },
+        mayRefuse: client.name === 's3' && required.length === 0,
+        accepts: (names) => required.every((name) => names.includes(name)) && names.every((name) => allowed.includes(name)),
       };
     };
     return this.#compare(`${what} lists ${path}`, expect, list);
@@ -157,7 +157,7 @@ export class Checks {
       return { ...equalTo(content), mayRefuse: !isCertain };
     };
     return this.#compare(
-      `${account.label} by ${client.name} reads ${path} as of step ${then.step}`,
+      `${account.label} via ${client.name} reads ${path} as of step ${then.step}`,
       expect,
       async () => (await client.readAt?.(path, index)) ?? '',
     );
@@ -167,7 +167,7 @@ export class Checks {
   #links(near: string): Promise<void>[] {
     const { rng, state, links, names } = this.#scenario;
     return links.flatMap(({ link, guest }) => {
-      const what = `a guest by the ${link.kind} link of ${link.creator.label} to ${link.typedPath}`;
+      const what = `a guest using the ${link.kind} link of ${link.creator.label} to ${link.typedPath}`;
       const read = (below: string): Promise<void> =>
         this.#compare(
           `${what} reads "${below}"`,
@@ -213,14 +213,14 @@ export class Checks {
     const expect = (): Expected<string> => {
       must(
         has(account, node, 'r') && folders.every((folder) => has(account, folder.node, 'x')),
-        'the version or its folder is closed',
+        'no permission on the version or its directory',
       );
-      must(account.rights?.includes('read') ?? true, 'the key may not read');
+      must(account.rights?.includes('read') ?? true, 'the key lacks the read right');
       return { ...equalTo(node.content), mayRefuse: true };
     };
-    const what = `the older version ${node.versionId} of ${bucket}/${key}`;
+    const what = `the noncurrent version ${node.versionId} of ${bucket}/${key}`;
     return clients.map((client) =>
-      this.#compare(`${account.label} by ${client.name} reads ${what}`, expect, () =>
+      this.#compare(`${account.label} via ${client.name} reads ${what}`, expect, () =>
         client === s3
           ? s3.read(`${bucket}/${key}`, node.versionId)
           : client.read(`${bucket}/.s3~versions/${key}/.s3~self/${node.versionId}`),
@@ -271,9 +271,9 @@ function equalTo(content: string): Expected<string> {
 }
 
 /** WebDAV cannot represent symbolic links, so it lists one only if it can resolve the target. */
-function namesIn({ children }: Node, client: Client): Record<'least' | 'most', readonly string[]> {
-  const most = [...children.keys()];
-  return { most, least: most.filter((name) => client.name !== 'dav' || children.get(name)?.kind !== 'symlink') };
+function namesIn({ children }: Node, client: Client): Record<'required' | 'allowed', readonly string[]> {
+  const allowed = [...children.keys()];
+  return { allowed, required: allowed.filter((name) => client.name !== 'dav' || children.get(name)?.kind !== 'symlink') };
 }
 
 function sameNames(names: readonly string[]): Expected<readonly string[]> {

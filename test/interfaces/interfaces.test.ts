@@ -9,14 +9,14 @@ const missing = missingForMount();
 if (missing !== undefined) test('mounts agree with the model', () => skipIf(missing));
 
 test('every interface agrees with the model on read access, and locked versions stay reachable', async () => {
-  const { differences, done, refusedSteps, reads } = await play({
+  const { differences, succeeded, refusedSteps, reads } = await play({
     first: 1,
     seeds: 4,
     steps: 30,
     afterDifference: 'stop',
   });
   assert.is(differences.join('\n'), '');
-  assert.ok(done.size >= 15 && refusedSteps >= 10, `${[...done.keys()]} succeeded, ${refusedSteps} steps were refused`);
+  assert.ok(succeeded.size >= 15 && refusedSteps >= 10, `${[...succeeded.keys()]} succeeded, ${refusedSteps} steps were refused`);
   assert.ok(reads.served > 500 && reads.refused > 500, JSON.stringify(reads));
 });
 

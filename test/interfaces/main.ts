@@ -18,15 +18,15 @@ const options = toldOptions(
 );
 const why = whyNoMount();
 if (why !== undefined) wrongUse(name, why);
-const { seeds, differences, done, refusedSteps, reads } = await play({
+const { seeds, differences, succeeded, refusedSteps, reads } = await play({
   ...options,
   afterDifference: options.stop ? 'stop' : 'continue',
   onStep: options.trace ? (text) => process.stdout.write(`${text}\n`) : undefined,
   onDifference: (report) => process.stdout.write(`${report}\n`),
 });
-const kinds = [...done].sort().map(([kind, count]) => `${kind} ${count}`);
-const doneSteps = [...done.values()].reduce((sum, count) => sum + count, 0);
+const kinds = [...succeeded].sort().map(([kind, count]) => `${kind} ${count}`);
+const succeededSteps = [...succeeded.values()].reduce((sum, count) => sum + count, 0);
 process.stdout.write(`${kinds.join(', ')}
-${seeds} seeds: ${doneSteps} steps done, ${refusedSteps} refused; ${reads.served} reads served, ${reads.refused} refused; ${differences.length} differences
+${seeds} seeds: ${succeededSteps} steps succeeded, ${refusedSteps} refused; ${reads.served} reads served, ${reads.refused} refused; ${differences.length} differences
 ${seeds - differences.length} passed, ${differences.length} failed\n`);
 process.exitCode = differences.length === 0 ? 0 : 1;

@@ -27,7 +27,7 @@ export interface RunSummary {
   /** One report for each seed with a difference. */
   readonly differences: readonly string[];
   /** The number of successful steps, by interface and kind. */
-  readonly done: ReadonlyMap<string, number>;
+  readonly succeeded: ReadonlyMap<string, number>;
   readonly refusedSteps: number;
   readonly reads: Tally;
 }
@@ -50,7 +50,7 @@ async function runSeeds(stage: Stage, options: RunOptions): Promise<RunSummary> 
   const summary = {
     seeds: 0,
     differences: [] as string[],
-    done: new Map<string, number>(),
+    succeeded: new Map<string, number>(),
     refusedSteps: 0,
     reads: { served: 0, refused: 0 },
   };
@@ -71,7 +71,7 @@ async function runSeeds(stage: Stage, options: RunOptions): Promise<RunSummary> 
     (options.afterDifference === 'continue' || summary.differences.length === 0)
   ) {
     const scenario = await createScenario(stage, options.first + summary.seeds);
-    const trace = [...scenario.state.scopes].map(([label, { firstPath }]) => `${label} is limited to ${firstPath}`);
+    const trace = [...scenario.state.scopes].map(([label, { firstPath }]) => `${label} is scoped to ${firstPath}`);
     summary.seeds += 1;
     if (await attempt(scenario, trace, () => runSeed(scenario, options, summary, trace)))
       finished.push({ scenario, trace });
@@ -86,7 +86,7 @@ async function runSeeds(stage: Stage, options: RunOptions): Promise<RunSummary> 
 async function runSeed(
   scenario: Scenario,
   { steps, onStep }: RunOptions,
-  summary: { done: Map<string, number>; refusedSteps: number; reads: Tally },
+  summary: { succeeded: Map<string, number>; refusedSteps: number; reads: Tally },
   trace: string[],
 ): Promise<void> {
   const checks = new Checks(scenario, summary.reads);
@@ -107,7 +107,7 @@ async function runSeed(
         throw new Difference(`${step.text}: the model refuses (${outcome.message}), the cluster allows it`);
       scenario.state = outcome.state;
       scenario.used.push(step.path, step.vacated ?? step.path);
-      summary.done.set(step.kind, (summary.done.get(step.kind) ?? 0) + 1);
+      summary.succeeded.set(step.kind, (summary.succeeded.get(step.kind) ?? 0) + 1);
     } else {
       if (!(outcome instanceof Denied) && !outcome.mayRefuse)
         throw new Difference(`${step.text}: the model allows it, the cluster refuses (${refusal.message})`);
@@ -165,7 +165,7 @@ export function planStep(scenario: Scenario, at: number): Planned {
 async function checkLifecycle(scenario: Scenario, reads: Tally): Promise<void> {
   const path = `${scenario.tops[1]}/${expiredKey}`;
   for (let tries = 0; (await statIfThere(scenario.stage.files, path, 'never', signal)) !== undefined; tries += 1) {
-    if (tries === 600) throw new Difference(`the lifecycle rule does not expire ${path}`);
+    if (tries === 600) throw new Difference(`the lifecycle rule did not expire ${path}`);
     await pause(300);
   }
   await new Checks(scenario, reads).tree();

@@ -99,7 +99,7 @@ export async function createScenario(stage: Stage, seed: number): Promise<Scenar
   for (const [at, user] of (rng() < 0.5 ? [ann, ben] : [ben, ann]).entries()) {
     const path = pick(rng, folders);
     const key = await limitedKey(stage, user, path, rights[at] ?? []);
-    const { id, identity } = mustExist(entryAt(state, path), 'the scene has this folder').node;
+    const { id, identity } = mustExist(entryAt(state, path), 'the scenario must contain this directory').node;
     state.scopes.set(key.account.label, { id, identity, firstPath: path, lastPath: path, isRevoked: false });
     scenario.keys.push(key);
     scenario.used.push(path);
@@ -202,5 +202,5 @@ async function build({ files }: Stage, state: State): Promise<void> {
       ...(quota === undefined ? [] : [{ kind: 'set-quota', path, quota: { bytes: quota } } as const]),
     ]);
   const refused = (await files.run(operations, { signal })).find(({ ok }) => !ok);
-  if (refused !== undefined) throw new Error(`cannot build the first tree: ${JSON.stringify(refused)}`);
+  if (refused !== undefined) throw new Error(`cannot create the initial tree: ${JSON.stringify(refused)}`);
 }

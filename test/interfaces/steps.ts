@@ -77,7 +77,7 @@ export function generateStep(scenario: Scenario): Step {
   // WebDAV presents a symbolic link as its target, so it cannot address a link whose target is unreachable.
   if (client.name === 'dav' && (kind === 'remove' || kind === 'rename'))
     assume([step.path, step.vacated ?? step.path].every((path) => !isUnresolvableLink(view(scenario.state), path)));
-  const who = kind === 'upload' ? 'a guest by a link' : `${actor.account.label} by ${client.name}`;
+  const who = kind === 'upload' ? 'a guest via a link' : `${actor.account.label} via ${client.name}`;
   return {
     ...step,
     kind: `${kind === 'upload' ? 'link' : client.name} ${kind}`,
@@ -176,10 +176,10 @@ function put({ scenario, actor, view }: StepContext): GeneratedStep {
   const object = {
     content: randomContent(scenario),
     isPublic: rng() < 0.3,
-    asksForLock: rng() < (path.startsWith('/s3/locks') ? 0.6 : 0.03),
+    requestsLock: rng() < (path.startsWith('/s3/locks') ? 0.6 : 0.03),
   };
   const until = new Date(Date.now() + 86_400_000).toISOString();
-  const headers = object.asksForLock
+  const headers = object.requestsLock
     ? { 'x-amz-object-lock-mode': 'COMPLIANCE', 'x-amz-object-lock-retain-until-date': until }
     : {};
   let node: Node | undefined;
@@ -240,7 +240,7 @@ function remove({ scenario, client, view }: StepContext): GeneratedStep {
   const predict = (state: State): void =>
     client.name === 's3'
       ? deleteObject(view(state), path)
-      : changes.remove(view(state), path, client.name === 'mount' ? 'one name' : 'tree');
+      : changes.remove(view(state), path, client.name === 'mount' ? 'entry' : 'tree');
   assume(client.name !== 's3' || path.startsWith('/s3/'));
   return { kind: 'remove', words: [path], path, predict, run: () => client.remove(path) };
 }
@@ -253,12 +253,12 @@ function copy({ scenario, actor, client, view }: StepContext): GeneratedStep {
       (from !== to && [from, to].every((path) => path.startsWith('/s3/') && path.split('/').length > 3)),
   );
   const predict = (state: State): void => {
-    if (client.name !== 's3') changes.copy(view(state), from, to, client.name === 'shell' ? 'of the folder' : 'kept');
+    if (client.name !== 's3') changes.copy(view(state), from, to, client.name === 'shell' ? 'inherit' : 'preserve');
     else
       putObject(view(state), to, {
         content: getObject(view(state), from, scenario.stage.users[0].account),
         isPublic: false,
-        asksForLock: false,
+        requestsLock: false,
       });
   };
   return { kind: 'copy', words: [from, to], path: to, predict, run: async () => client.copy?.(from, to) };
@@ -366,10 +366,10 @@ function tamper({ scenario, actor, client }: StepContext): GeneratedStep {
             'rename the bucket': () => client.rename?.(bucket, `${bucket}-moved`),
           }
         : {
-            'rename the older versions': () => client.rename?.(hidden, `${bucket}/older`),
+            'rename the noncurrent versions': () => client.rename?.(hidden, `${bucket}/older`),
             'rename the versions of the key': () =>
               client.rename?.(`${hidden}/${key}`, `${dirname(`${hidden}/${key}`)}/other`),
-            'remove the older versions': () => client.remove(hidden),
+            'remove the noncurrent versions': () => client.remove(hidden),
           };
   const [way, run] = pick(rng, Object.entries(ways));
   assume(run !== undefined);

@@ -25,7 +25,7 @@ export interface ComparisonResult {
 type Actor = Account & { readonly client: ProcessClient };
 
 export function missingForComparison(): Missing | undefined {
-  if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'acting as other users needs root' };
+  if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'acting as other users requires root' };
   return fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8') === '1\n'
     ? undefined
     : { kind: 'kernel feature', reason: 'fs.protected_hardlinks is off' };
@@ -62,9 +62,9 @@ export function comparePermissions(options: {
         if (localResult.startsWith('done')) counts.done += 1;
         if (localResult === 'denied') counts.denied += 1;
         if (isEquivalent(localResult, remoteResult) && after[0] === after[1]) continue;
-        const trees = after[0] === after[1] ? '' : `\non the disk then:\n${after[0]}\nin the cluster:\n${after[1]}`;
+        const trees = after[0] === after[1] ? '' : `\nresulting tree on the disk:\n${after[0]}\nin the cluster:\n${after[1]}`;
         differences.push(
-          `${actor.name} (${actor.groups}): ${step.text}: "${localResult}" on the disk, "${remoteResult}" in the cluster, in\n${before.join('\n')}${trees}`,
+          `${actor.name} (${actor.groups}): ${step.text}: "${localResult}" on the disk, "${remoteResult}" in the cluster; tree before the step:\n${before.join('\n')}${trees}`,
         );
         break;
       }

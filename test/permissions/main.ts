@@ -6,12 +6,12 @@ import { comparePermissions, missingForComparison } from './compare.ts';
 
 const name = 'permissions';
 const options = toldOptions(
-  { name, about: 'Compares who may do what with a directory of a local disk. Needs root.' },
-  { steps: whole(10_000, 'random steps'), seed: whole(1, 'the seed') },
+  { name, about: 'Compares permission checks in a cluster and on a local file system. Requires root.' },
+  { steps: whole(10_000, 'number of random steps'), seed: whole(1, 'random seed') },
 );
 const missingReason = missingForComparison()?.reason;
 if (missingReason !== undefined) wrongUse(name, missingReason);
 const { done, denied, differences } = await comparePermissions(options);
 for (const difference of differences) process.stdout.write(`${difference}\n\n`);
-process.stdout.write(`${options.steps} steps: ${done} done, ${denied} denied, ${differences.length} differences\n`);
+process.stdout.write(`${options.steps} steps: ${done} succeeded, ${denied} denied, ${differences.length} differences\n`);
 process.exitCode = differences.length === 0 ? 0 : 1;

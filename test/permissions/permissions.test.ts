@@ -8,7 +8,7 @@ test('the trackers allow and deny the same operations as a local disk', async ()
   skipIf(missingForComparison());
   const { done, denied, differences } = await comparePermissions({ steps: 1000, seed: 1 });
   assert.is(differences.join('\n\n'), '');
-  assert.ok(done > 200 && denied > 100, `${done} done, ${denied} denied`);
+  assert.ok(done > 200 && denied > 100, `${done} succeeded, ${denied} denied`);
 });
 
 test('a user with write permission can clear the set-id bits of a file, but not of a directory', () => {

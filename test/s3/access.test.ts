@@ -262,7 +262,7 @@ test('the leader deletes objects that have expired under a lifecycle rule', asyn
   await until(
     'the objects expire',
     120,
-    async () => (await ann.list('aging', { delimiter: '/' })).join() === 'stays' || 'they are there',
+    async () => (await ann.list('aging', { delimiter: '/' })).join() === 'stays' || 'the objects still exist',
   );
 });
 

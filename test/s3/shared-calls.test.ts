@@ -66,7 +66,7 @@ test('concurrent PUTs share bundles, but never between users', async () => {
     await times(48, (at) => chunkOf(`/s3/of-ann/${at}`)),
     await times(48, (at) => chunkOf(`/s3/of-bob/${at}`)),
   ];
-  assert.ok(new Set(hers).size < hers.length, 'some share a bundle');
+  assert.ok(new Set(hers).size < hers.length, 'some objects must share a bundle');
   assert.not.ok(hers.some((chunk) => his.includes(chunk)));
   await restartS3();
   await times(48, async (at) => assert.ok((await ann.must('GET', `/of-ann/${at}`)).bytes.equals(nth(bodies, at))));
@@ -105,8 +105,8 @@ test('each request in a batch gets its own result', async () => {
     [() => ann.ask('DELETE', '/mixed/none'), '204'],
   ];
   await times(70, async (at) => {
-    const [ask, told] = nth(kinds, at % kinds.length);
-    assert.is((await ask(at)).told, told);
+    const [ask, expected] = nth(kinds, at % kinds.length);
+    assert.is((await ask(at)).told, expected);
   });
 });
 
@@ -117,16 +117,16 @@ test('a request that skips the lookup respects a preceding policy change, chmod 
     closed: () => shell.must(['chmod', '500', '/s3/closed']),
     renamed: () => shell.must(['mv', '/s3/renamed', '/s3/elsewhere']),
   };
-  const told = [];
+  const statuses = [];
   for (const [bucket, change] of Object.entries(changes)) {
     for (const method of ['PUT', 'DELETE']) {
       await createCachedBucket(bucket);
       await change();
-      told.push((await ann.ask(method, `/${bucket}/first`)).status);
+      statuses.push((await ann.ask(method, `/${bucket}/first`)).status);
       await cluster.must(['rm', '-rf', `/s3/${bucket}`, '/s3/elsewhere']);
     }
   }
-  assert.equal(told, [403, 403, 403, 403, 404, 404]);
+  assert.equal(statuses, [403, 403, 403, 403, 404, 404]);
 });
 
 test('a read with a cached lookup sees changes from the shell immediately', async () => {
@@ -224,7 +224,7 @@ test('a request that waits for a lease does not block the rest of its batch', as
   await createCachedBucket('leased');
   await ann.must('PUT', '/leased/held/a', { body: 'a' });
   const holder = processClient(cluster.trackerUrls);
-  const tree = mustExist(await holder.files.trees.take('/s3/leased/held', signal), 'the tree is free');
+  const tree = mustExist(await holder.files.trees.take('/s3/leased/held', signal), 'the lease must be granted');
   let isServed = false;
   const held = ann.must('GET', '/leased/held/a').then(() => (isServed = true));
   await Promise.all([putMany(ann, '/leased', 8), times(8, () => ann.must('GET', '/leased/first'))]);

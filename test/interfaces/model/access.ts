@@ -74,11 +74,11 @@ export class View {
       const parent = ancestors.at(-1) as Node;
       const node = parent.children.get(name);
       const place = { path: `/${[...names, name].join('/')}`, name, ancestors: [...ancestors], parent, node };
-      must(has(this.account, parent, 'x'), `no x on the parent of ${place.path}`);
+      must(has(this.account, parent, 'x'), `no search permission on the parent of ${place.path}`);
       must(
         scope === undefined ||
           (toScope && (isAtOrBelow(place.path, toScope.path) || isAtOrBelow(toScope.path, place.path))),
-        `${place.path} is outside the key's folder`,
+        `${place.path} is outside the key's scope`,
       );
       if (node?.kind === 'symlink' && (left.length > 0 || last === 'follow')) {
         const isProtected = (parent.mode & 0o1002) === 0o1002 && ![this.account.uid, parent.uid].includes(node.uid);
@@ -122,8 +122,8 @@ export class View {
 
   mustRead(entry: Entry): string {
     must(entry.node.kind === 'file', `${entry.path} is not a file`);
-    must(has(this.account, entry.node, 'r'), `no r on ${entry.path}`);
-    must(this.grants(entry.ancestors, 'read'), 'the key may not read there');
+    must(has(this.account, entry.node, 'r'), `no read permission on ${entry.path}`);
+    must(this.grants(entry.ancestors, 'read'), 'the key lacks the read right for this path');
     must(!this.isDeniedByPolicy(entry), 'the bucket policy denies reading');
     return entry.node.content;
   }
@@ -137,8 +137,8 @@ export class View {
   list(path: string): Node {
     const { node, ancestors } = this.entry(path, 'follow');
     assume(node.kind === 'directory');
-    must(has(this.account, node, 'rx'), `no r and x on ${path}`);
-    must(this.grants([...ancestors, node], 'list'), 'the key may not list there');
+    must(has(this.account, node, 'rx'), `no read or search permission on ${path}`);
+    must(this.grants([...ancestors, node], 'list'), 'the key lacks the list right for this path');
     return node;
   }
 }

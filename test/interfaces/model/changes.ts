@@ -34,11 +34,11 @@ export function write(view: View, path: string, { content, mode, mtimeMs, how }:
   const { account } = view;
   const place = view.reach(path, 'follow');
   const old = place.node;
-  must(old?.kind !== 'directory', 'it is a directory');
+  must(old?.kind !== 'directory', 'the path is a directory');
   must(!old?.isLocked, 'the file is locked');
   const isWritable = old !== undefined && has(account, old, 'w') && view.grants(place.ancestors, 'write');
   if (old !== undefined && !isWritable) {
-    must(how === 'put', 'no w on the file');
+    must(how === 'put', 'no write permission on the file');
     mustUnlink(view, { ...place, node: old }, 'write');
   }
   const isInPlace = old !== undefined && (owns(account, old) || has(account, old, 'w'));
@@ -61,7 +61,7 @@ export function write(view: View, path: string, { content, mode, mtimeMs, how }:
 
 export function makeDirectory(view: View, path: string, mode: number | undefined): void {
   const place = view.reach(path, 'keep');
-  must(place.node === undefined, 'the name is taken');
+  must(place.node === undefined, 'the path already exists');
   mustCreate(view, place);
   applyBucketRules(
     place,
@@ -74,17 +74,17 @@ export function makeDirectory(view: View, path: string, mode: number | undefined
 
 export function makeSymlink(view: View, target: string, path: string): void {
   const place = view.reach(path, 'keep');
-  must(place.node === undefined, 'the name is taken');
+  must(place.node === undefined, 'the path already exists');
   mustCreate(view, place);
   create(view, place, { kind: 'symlink', mode: 0o777, content: target });
 }
 
-export function remove(view: View, path: string, what: 'tree' | 'one name'): void {
+export function remove(view: View, path: string, what: 'tree' | 'entry'): void {
   const entry = view.entry(path, 'keep');
   const isTree = entry.node.children.size > 0;
   must(what === 'tree' || !isTree, 'the directory is not empty');
   mustUnlink(view, entry, 'remove');
-  must(!isTree || has(view.account, entry.node, 'w'), 'no w on the directory');
+  must(!isTree || has(view.account, entry.node, 'w'), 'no write permission on the directory');
   mustBeRemovable(view, entry);
   assume(entry.node.bucket === undefined);
   entry.parent.children.delete(entry.name);
@@ -99,11 +99,11 @@ export function rename(view: View, from: string, to: string, over: 'never' | 're
     source.path !== target.path && (target.node === undefined || (target.node.kind === 'file' && node.kind === 'file')),
   );
   must(!isAtOrBelow(target.path, source.path), 'a directory cannot move into itself');
-  must(target.node === undefined || over !== 'never', 'the name is taken');
+  must(target.node === undefined || over !== 'never', 'the path already exists');
   mustUnlink(view, source, 'remove');
   must(
     node.kind !== 'directory' || source.parent === target.parent || has(account, node, 'w'),
-    'no w on the directory',
+    'no write permission on the directory',
   );
   mustBeRemovable(view, source);
   // Not modelled: an empty directory under a denied prefix can be moved only to some destinations.
@@ -135,17 +135,17 @@ export function rename(view: View, from: string, to: string, over: 'never' | 're
 }
 
 /**
- * Copies a file to a new path. `kept` models WebDAV and the console, which preserve the source's group if the user is a
- * member.
+ * Copies a file to a new path. `preserve` models WebDAV and the console, which keep the source's group if the user is
+ * a member.
  */
-export function copy(view: View, from: string, to: string, group: 'of the folder' | 'kept'): void {
+export function copy(view: View, from: string, to: string, group: 'inherit' | 'preserve'): void {
   const { account } = view;
   const [source, target] = [view.entry(from, 'keep'), view.reach(to, 'keep')];
   assume(source.node.kind === 'file' && target.node === undefined);
   const content = view.mustRead(source);
   mustCreate(view, target);
   const node = create(view, target, { kind: 'file', mode: source.node.mode, content });
-  if (group === 'kept') node.gid = account.groups.includes(source.node.gid) ? source.node.gid : account.uid;
+  if (group === 'preserve') node.gid = account.groups.includes(source.node.gid) ? source.node.gid : account.uid;
   applyBucketRules(target, node, { from: 'outside' });
 }
 
@@ -155,12 +155,12 @@ export function chmod(view: View, path: string, mode: number): void {
   const { node, ancestors } = entry;
   const nodes = [...ancestors, node];
   assume(mode !== node.mode);
-  must(owns(account, node) && view.grants(nodes, 'write'), 'only the owner changes a mode');
+  must(owns(account, node) && view.grants(nodes, 'write'), 'only the owner can change the mode');
   const given = account.uid === 0 || account.groups.includes(node.gid) ? mode : mode & ~setGid;
   const widens = (given & ~node.mode & 0o6077) !== 0 || (node.mode & ~given & sticky) !== 0;
   must(
     !widens || (view.grants(nodes, 'read') && (node.kind === 'file' || view.grants(nodes, 'list'))),
-    'a key that cannot read must not open it to others',
+    'a key without the read right cannot widen permissions',
   );
   assume(!widens || !view.isDeniedByPolicy({ ancestors: nodes, path: `${entry.path}/` }));
   const needed = node.isLocked ? 0o400 : holdsLocks(entry) ? 0o500 : 0;
@@ -171,7 +171,7 @@ export function chmod(view: View, path: string, mode: number): void {
 export function touch(view: View, path: string, mtimeMs: number): void {
   const { node, ancestors } = view.entry(path, 'follow');
   assume(node.kind === 'file');
-  must(owns(view.account, node) && view.grants(ancestors, 'write'), 'only the owner sets a time');
+  must(owns(view.account, node) && view.grants(ancestors, 'write'), 'only the owner can set the modification time');
   node.mtimeMs = mtimeMs;
 }
 
@@ -198,7 +198,7 @@ export function restore(view: View, path: string, then: State): boolean {
   mustCreate(view, target);
   if (target.node !== undefined) {
     mustUnlink(view, { ...target, node: target.node }, 'remove');
-    must(target.node.kind !== 'directory' || has(account, target.node, 'w'), 'no w on the directory');
+    must(target.node.kind !== 'directory' || has(account, target.node, 'w'), 'no write permission on the directory');
     assume(target.node.quota === undefined);
     mustBeRemovable(view, { ...target, node: target.node });
   }
@@ -222,15 +222,15 @@ export function mustKeepQuotas(before: State, after: State): void {
   for (const node of nodesIn(after.root)) {
     const old = earlier.find(({ id }) => id === node.id);
     if (node.quota !== undefined && old !== undefined)
-      must(bytesIn(node) <= Math.max(node.quota, bytesIn(old)), 'over the quota');
+      must(bytesIn(node) <= Math.max(node.quota, bytesIn(old)), 'quota exceeded');
   }
 }
 
 export function mustUnlink(view: View, { parent, node, ancestors }: Entry, right: 'remove' | 'write'): void {
   const { account } = view;
-  must(has(account, parent, 'wx'), 'no w on the parent');
+  must(has(account, parent, 'wx'), 'no write permission on the parent');
   must((parent.mode & sticky) === 0 || owns(account, parent) || owns(account, node), 'the parent is sticky');
-  must(view.grants(ancestors, right), `the key may not ${right} there`);
+  must(view.grants(ancestors, right), `the key lacks the ${right} right for this path`);
 }
 
 export function create(
@@ -246,8 +246,8 @@ export function create(
 }
 
 function mustCreate(view: View, place: Place): void {
-  must(has(view.account, place.parent, 'wx'), 'no w on the parent');
-  must(view.grants(place.ancestors, 'write'), 'the key may not write there');
+  must(has(view.account, place.parent, 'wx'), 'no write permission on the parent');
+  must(view.grants(place.ancestors, 'write'), 'the key lacks the write right for this path');
   must(bucketAt(place) === undefined || !place.name.startsWith('.s3~'), 'the name is reserved for S3');
   assume(!place.name.startsWith('.s3~'));
 }
@@ -255,7 +255,7 @@ function mustCreate(view: View, place: Place): void {
 function mustBeRemovable(view: View, entry: Entry): void {
   const { node } = entry;
   must(!node.isLocked && !holdsLocks(entry), 'object lock');
-  must(node.quota === undefined || view.account.uid === 0, 'only root removes or moves a folder with a quota');
+  must(node.quota === undefined || view.account.uid === 0, 'only root can remove or move a directory with a quota');
   const hidesDenied =
     node.children.size > 0 && view.isDeniedByPolicy({ ancestors: [...entry.ancestors, node], path: `${entry.path}/` });
   must(!hidesDenied, 'the bucket policy denies reading below it');
@@ -285,7 +285,7 @@ function applyBucketRules(
   const { top, settings } = bucket;
   must(
     settings.lock !== 'by default' || node.children.size === 0,
-    'a tree cannot enter a bucket with a default retention',
+    'a non-empty directory cannot be added to a bucket with a default retention',
   );
   if (node.kind === 'file' && settings.lock === 'by default' && node.content !== '') node.isLocked = true;
   if (from === 'inside' || (top.mode & 4) !== 0) return;

@@ -19,7 +19,7 @@ import {
 export interface Put {
   readonly content: string;
   readonly isPublic: boolean;
-  readonly asksForLock: boolean;
+  readonly requestsLock: boolean;
 }
 
 /** A request that a policy allows runs with the permissions of the bucket's `owner`. */
@@ -38,34 +38,35 @@ export function getObject(view: View, path: string, owner: Account): string {
 }
 
 /**
- * Returns the names that a listing must contain (`least`) and may contain (`most`). S3 omits some empty directories.
+ * Returns the names that a listing must contain (`required`) and may contain (`allowed`). S3 omits some empty
+ * directories.
  */
 export function listObjects(
   view: View,
   path: string,
-): { readonly least: readonly string[]; readonly most: readonly string[] } {
+): { readonly required: readonly string[]; readonly allowed: readonly string[] } {
   must(view.account.name !== 'nobody', 'the bucket is not public');
   const entry = entryAt(view.state, path);
   must(entry?.node.kind === 'directory', 'there is no such prefix');
   const children = [...view.list(path).children].filter(([, { kind }]) => kind !== 'symlink');
   const isListed = entry.ancestors.slice(2).every((each) => has(view.account, each, 'r'));
   const files = children.filter(([, { kind }]) => kind === 'file' && isListed);
-  return { least: files.map(([name]) => name), most: children.map(([name]) => name) };
+  return { required: files.map(([name]) => name), allowed: children.map(([name]) => name) };
 }
 
 /** Returns the new object. */
-export function putObject(view: View, path: string, { content, isPublic, asksForLock }: Put): Node {
+export function putObject(view: View, path: string, { content, isPublic, requestsLock }: Put): Node {
   const { account } = view;
   const place = placeOfKey(view, path, 'write');
   const { top, settings } = bucketOf(place);
-  assume((!isPublic && !asksForLock) || account.rights === undefined);
-  must(!asksForLock || settings.lock !== 'none', 'the bucket has no object lock');
-  must(!asksForLock || account.uid === 0 || account.groups.includes(top.gid), "only the bucket's members set locks");
+  assume((!isPublic && !requestsLock) || account.rights === undefined);
+  must(!requestsLock || settings.lock !== 'none', 'the bucket has no object lock');
+  must(!requestsLock || account.uid === 0 || account.groups.includes(top.gid), "only the bucket's group can set locks");
   const old = place.node;
   const isInPlace = old?.uid === account.uid && !settings.versions;
   if (old !== undefined && !isInPlace) retire(view, { ...place, node: old });
   const node = isInPlace ? old : create(view, place, { kind: 'file', mode: 0 });
-  const isLocked = asksForLock || settings.lock === 'by default';
+  const isLocked = requestsLock || settings.lock === 'by default';
   return Object.assign(node, { content, mode: isPublic ? 0o664 : 0o660, mtimeMs: undefined, isLocked });
 }
 
@@ -91,11 +92,11 @@ function placeOfKey(view: View, path: string, right: Right): Place {
   const ancestors = [state.root];
   for (const each of names) {
     const parent = ancestors.at(-1) as Node;
-    must(has(account, parent, parent.children.has(each) ? 'x' : 'wx'), 'a folder on the way is closed');
+    must(has(account, parent, parent.children.has(each) ? 'x' : 'wx'), 'no permission on an ancestor directory');
     const node =
       parent.children.get(each) ??
       newNode(state, { kind: 'directory', uid: parent.uid, gid: parent.gid, mode: parent.mode });
-    must(node.kind !== 'symlink', 'a symbolic link is in the way');
+    must(node.kind !== 'symlink', 'the key traverses a symbolic link');
     assume(node.kind === 'directory');
     parent.children.set(each, node);
     ancestors.push(node);
@@ -105,7 +106,7 @@ function placeOfKey(view: View, path: string, right: Right): Place {
   assume(node?.kind !== 'directory');
   must(
     has(account, parent, 'wx') && node?.kind !== 'symlink',
-    'the folder is closed, or a symbolic link is in the way',
+    'no write permission on the parent, or the key is a symbolic link',
   );
   return { path, name, ancestors, parent, node };
 }
@@ -114,7 +115,7 @@ function mustCover(view: View, path: string, right: Right): void {
   must(view.state.scopes.get(view.account.label)?.isRevoked !== true, 'the key was revoked');
   const names = path.split('/').slice(0, -1);
   const ancestors = names.flatMap((_, at) => entryAt(view.state, names.slice(0, at + 1).join('/'))?.node ?? []);
-  must(view.grants(ancestors, right), `the key may not ${right} there`);
+  must(view.grants(ancestors, right), `the key lacks the ${right} right for this path`);
 }
 
 function bucketOf(place: Place): { readonly top: Node; readonly settings: Bucket; readonly key: string } {

@@ -20,7 +20,7 @@ const options = toldOptions(
     names: ['aws', 'rclone', 's3cmd', 'restic', 's3fs', 'boto3', 'javascript', 'opentofu', 'pgbackrest'],
   },
   {
-    python: text('python3', 'a Python with boto3 1.36 or later, which sends checksums by default'),
+    python: text('python3', 'a Python interpreter with boto3 1.36 or later, which sends checksums by default'),
     tofu: text('tofu', 'the name or absolute path of OpenTofu 1.10 or later'),
   },
 );

@@ -1,4 +1,4 @@
-// `npm run prove -- minio-tests --suite FOLDER` runs functional_tests.go from github.com/minio/minio-go against a live
+// `npm run prove -- minio-tests --suite DIR` runs functional_tests.go from github.com/minio/minio-go against a live
 // cluster. It exits with 0 if the suite completes and every failed test is listed, with a reason, in known.txt.
 
 import { execFileSync, spawn } from 'node:child_process';
@@ -84,6 +84,6 @@ for (const test of reasons.keys())
 const unexplained = failed.filter((test) => !reasons.has(test)).length;
 if (exitCode !== 0) print(`The suite stopped early, with exit code ${exitCode}`);
 print(
-  `${problems.size - failed.length} passed, ${failed.length - unexplained} failed for a listed reason, ${unexplained} failed otherwise`,
+  `${problems.size - failed.length} passed, ${failed.length - unexplained} failed for a listed reason, ${unexplained} failed unexpectedly`,
 );
 process.exitCode = exitCode === 0 && unexplained === 0 && problems.size > 0 ? 0 : 1;

@@ -30,7 +30,7 @@ export async function listManyKeys(
   for (let token: string | undefined = ''; token !== undefined; ) {
     const { text, ms } = await page(`continuation-token=${token}`);
     for (const key of textsIn(text, 'Key')) {
-      assert.ok(key > last, `${key} behind ${last}`);
+      assert.ok(key > last, `keys are out of order: ${key} is listed after ${last}`);
       [count, last] = [count + 1, key];
     }
     times.push(ms);
@@ -39,7 +39,7 @@ export async function listManyKeys(
   assert.is(count, (filled.inodes / 1000) * 999);
   const tenth = Math.ceil(times.length / 10);
   print(
-    `${count} keys in ${(times.reduce((sum, ms) => sum + ms) / 1000).toFixed(1)} s; a page of the first tenth takes ${median(times.slice(0, tenth)).toFixed(0)} ms, of the last ${median(times.slice(-tenth)).toFixed(0)} ms`,
+    `${count} keys in ${(times.reduce((sum, ms) => sum + ms) / 1000).toFixed(1)} s; median page latency: ${median(times.slice(0, tenth)).toFixed(0)} ms in the first 10%, ${median(times.slice(-tenth)).toFixed(0)} ms in the last 10%`,
   );
   const end = last.slice(0, 7);
   for (const query of [
@@ -55,7 +55,7 @@ export async function listManyKeys(
       `${decodeURIComponent(query)}: ${textsIn(pages[0]?.text ?? '', 'KeyCount')} entries in ${median(pages.map(({ ms }) => ms)).toFixed(0)} ms`,
     );
   }
-  return `the role's memory was at most ${peakMemoryMiB(cluster.pid('s3-1') ?? 0).toFixed(0)} MiB`;
+  return `peak memory of the S3 role: ${peakMemoryMiB(cluster.pid('s3-1') ?? 0).toFixed(0)} MiB`;
 }
 
 /** Every part is a copy of the same object, so the 80 GB use no additional space. */
@@ -83,5 +83,5 @@ export async function joinManyParts(user: S3User): Promise<string> {
   const seconds = (performance.now() - beganMs) / 1000;
   const { bytes, headers } = await user.must('GET', '/parts/joined?partNumber=10000');
   assert.ok(bytes.equals(part));
-  return `10,000 parts were joined in ${seconds.toFixed(1)} s; the last one is ${headers['content-range']}`;
+  return `completed an upload of 10,000 parts in ${seconds.toFixed(1)} s; the last part is ${headers['content-range']}`;
 }

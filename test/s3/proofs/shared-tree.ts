@@ -61,7 +61,7 @@ export async function shareOneTree(
     assert.equal([...(await reader.list())].sort(byBytes), [...model.keys()].sort(byBytes), about);
   }
   await runConcurrently(Object.values(clients), model, { steps: Math.ceil(steps / 5), pick });
-  return `${steps} steps by ${Object.keys(clients).join(', ')} in turns, then ${Math.ceil(steps / 5)} by each at once: all saw the same`;
+  return `${steps} sequential steps by ${Object.keys(clients).join(', ')}, then ${Math.ceil(steps / 5)} concurrent steps each: all clients match the model`;
 }
 
 /**

@@ -1,4 +1,4 @@
-// `npm run prove -- s3-tests --suite FOLDER` runs test_s3.py from github.com/ceph/s3-tests against a live cluster. It
+// `npm run prove -- s3-tests --suite DIR` runs test_s3.py from github.com/ceph/s3-tests against a live cluster. It
 // exits with 0 if every test in passes.txt passes. later.txt and never.txt list the other tests, grouped by reason.
 
 import { spawn } from 'node:child_process';
