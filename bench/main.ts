@@ -20,7 +20,7 @@ setMaxListeners(0);
 const options = readOptions();
 const stop = new AbortController();
 // Once is enough: a clean-up that is broken off leaves nodes, mounts and gigabytes behind.
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop.abort(new Error('told to stop; cleaning up')));
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop.abort(new Error('interrupted; cleaning up')));
 
 const startMs = performance.now();
 const say = (line: string): void => void process.stderr.write(`${((performance.now() - startMs) / 1000).toFixed(0).padStart(5)} s  ${line}\n`);
@@ -35,7 +35,7 @@ for (const row of options.rows) {
 if (options.record && !stop.signal.aborted) record(reports, process.argv.slice(2));
 const missed = reports.flatMap(({ results }) => results).filter((result) => meetsAim(result) === false);
 const failed = reports.filter(({ problem, results }) => [problem, ...results.map(({ missing }) => missing)].some((each) => each?.kind === 'failed'));
-process.stdout.write(`${reports.length} rows: ${missed.length} aims missed, ${failed.length} rows failed\n`);
+process.stdout.write(`${reports.length} rows: ${missed.length} targets missed, ${failed.length} rows failed\n`);
 process.exitCode = stop.signal.aborted ? 130 : missed.length + failed.length === 0 ? 0 : 1;
 
 /** In a folder of its own, which is gone afterwards whatever happened. */

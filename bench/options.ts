@@ -20,24 +20,24 @@ export interface Options {
 }
 
 const sizes = {
-  rounds: whole(undefined, `how often everything is repeated (${fullSizes.rounds})`), mib: whole(undefined, `size of a large file (${fullSizes.mib})`), files: whole(undefined, `small files of each size (${fullSizes.files})`),
-  operations: whole(undefined, `operations on metadata a round (${fullSizes.operations})`), inodes: whole(undefined, `how many the largest tree has (${fullSizes.inodes})`),
+  rounds: whole(undefined, `number of rounds (${fullSizes.rounds})`), mib: whole(undefined, `size of the large file, in MiB (${fullSizes.mib})`), files: whole(undefined, `number of small files of each size (${fullSizes.files})`),
+  operations: whole(undefined, `metadata operations per round (${fullSizes.operations})`), inodes: whole(undefined, `number of inodes in the largest tree (${fullSizes.inodes})`),
 };
 
 /** Ends the process on wrong use. */
 export function readOptions(): Options {
   const { names, quick, json, profile, earlier, disks, 'base-port': basePort, record, 'no-fill': noFill, ...given } = toldOptions({
     name: 'bench', names: rows.map(({ name }) => name),
-    about: `How fast a real cluster is, beside programs that do a part of its work. Missing ones are installed from Debian's packages (root).\n\n${rows.map(({ name, about }) => `  ${name.padEnd(14)} ${about}`).join('\n')}`,
+    about: `Benchmarks a real cluster against reference systems. Missing Debian packages are installed, which requires root.\n\n${rows.map(({ name, about }) => `  ${name.padEnd(14)} ${about}`).join('\n')}`,
   }, {
-    quick: flag('small sizes and two rounds: whether it works, not how fast it is'), ...sizes,
-    'no-fill': flag('leave free memory as it is before each turn: quicker, and enough for rows that write little'),
-    disks: text(tmpdir(), 'where the data goes, in a fresh folder for each row'), 'base-port': whole(24_000, 'our own nodes listen above it, references above N + 200', 1024, 60_000),
-    json: text(undefined, 'a file for the results as JSON'), record: flag('run the rows that docs/performance.md shows, and rewrite its table'),
-    earlier: text(undefined, 'the program of an earlier release, as one more reference of the rows mount-…'),
-    profile: text(undefined, 'a folder for processor profiles of all that is ours, and where their time went; makes everything slower'),
+    quick: flag('run a smoke test, with small sizes and two rounds'), ...sizes,
+    'no-fill': flag('do not fill free memory before each trial; faster, and sufficient for rows that write little'),
+    disks: text(tmpdir(), 'data directory; each row uses a new subdirectory'), 'base-port': whole(24_000, 'OFFSHORE nodes use ports above N, and reference systems above N + 200', 1024, 60_000),
+    json: text(undefined, 'write the results to this file as JSON'), record: flag('run the rows that docs/performance.md shows, and rewrite its table'),
+    earlier: text(undefined, 'executable of an earlier release, used as an additional reference in the mount-… rows'),
+    profile: text(undefined, 'write CPU profiles of OFFSHORE processes to this directory and summarize them; slows the run'),
   });
-  if (record && (quick || profile !== undefined)) wrongUse('bench', '--record takes neither --quick nor --profile: such figures say nothing');
+  if (record && (quick || profile !== undefined)) wrongUse('bench', '--record cannot be combined with --quick or --profile');
   if (record && names.length < rows.length) wrongUse('bench', '--record cannot be combined with row names: the table comes from one run');
   const selected = record ? headlines.map(({ row }) => row) : names;
   const told = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));

@@ -40,7 +40,7 @@ export function importsOf(text) {
 
 function whyNotFile(path, specifier) {
   const target = normalize(join(dirname(path), specifier));
-  if (!/\.(?:tsx?|wat)$/.test(specifier)) return 'imports name the file, with .ts';
+  if (!/\.(?:tsx?|wat)$/.test(specifier)) return 'an import must include the file extension';
   if (!existsSync(join(root, target))) return 'no such file';
   return whyNot(path, target);
 }
@@ -52,11 +52,11 @@ function whyNotPackage(path, specifier) {
     const allowed = layers[layer]?.node ?? [];
     return allowed === 'all' || allowed.includes(specifier.slice(5)) ? undefined : `${layer} may not import it`;
   }
-  if (builtinModules.includes(specifier)) return 'built-in modules are imported as node:…';
+  if (builtinModules.includes(specifier)) return 'built-in modules must be imported as node:…';
   const name = specifier.split('/').slice(0, specifier.startsWith('@') ? 2 : 1).join('/');
   const homes = packageHomes[name];
-  if (homes === undefined) return 'the package has no home in scripts/layers.mjs';
-  return homes.some((home) => (home.endsWith('/') ? path.startsWith(home) : path === home)) ? undefined : `its home is ${homes.join(', ')}`;
+  if (homes === undefined) return 'the package is not listed in scripts/layers.mjs';
+  return homes.some((home) => (home.endsWith('/') ? path.startsWith(home) : path === home)) ? undefined : `it may only be imported by ${homes.join(', ')}`;
 }
 
 /** esbuild's graph holds value imports only: types are gone. Dynamic imports do not make a cycle at load time. */
@@ -73,7 +73,7 @@ async function findCycles(files) {
   const cycles = [];
   const visit = (path, trail) => {
     const at = trail.indexOf(path);
-    if (at >= 0) cycles.push(`cycle of imports: ${[...trail.slice(at), path].join(' → ')}`);
+    if (at >= 0) cycles.push(`import cycle: ${[...trail.slice(at), path].join(' → ')}`);
     if (at >= 0 || done.has(path)) return;
     for (const target of targets.get(path) ?? []) visit(target, [...trail, path]);
     done.add(path);

@@ -9,7 +9,7 @@ const width = 100;
 
 /** The whole page. */
 export async function commandsPage() {
-  const { allCommands, helpText, topicNames, topicText } = await compiled();
+  const { allCommands, helpText, topicNames, topicText } = await loadHelpModules();
   const { classes } = allCommands();
   const categories = [...new Set(classes.map(({ help }) => help.category))];
   const titleOf = ({ names }) => `\`${names[0]}\``;
@@ -36,7 +36,7 @@ ${categories.map((category) => `## ${category}\n${inCategory(category).map(comma
 }
 
 /** Compiles and loads the TypeScript modules. */
-async function compiled() {
+async function loadHelpModules() {
   const contents = `
     export { allCommands } from './src/shell/all-commands.ts';
     export { helpText } from './src/shell/framework/command-help.ts';

@@ -70,13 +70,13 @@ export function decisions() {
     const [, title = file] = /^# \d{4}(?: ·)? (.+)$/m.exec(read(path)) ?? [];
     return { number: file.slice(0, 4), line: `- [${file.slice(0, 4)}](${file}) ${title}` };
   });
-  const sorted = new Set(Object.values(subjects).flat());
+  const assigned = new Set(Object.values(subjects).flat());
   const groups = [
     ...Object.entries(subjects).map(([subject, numbers]) => ({
       subject,
       has: ({ number }) => numbers.includes(number),
     })),
-    { subject: 'Others', has: ({ number }) => !sorted.has(number) },
+    { subject: 'Others', has: ({ number }) => !assigned.has(number) },
   ];
   const sections = groups
     .map(({ subject, has }) => ({ subject, lines: entries.filter(has).map(({ line }) => line) }))

@@ -79,15 +79,15 @@ export function whyNot(from, to) {
   const source = layerOf(from);
   const target = layerOf(to);
   const row = layers[source.layer];
-  if (row === undefined) return `${from} is in no layer of the table`;
+  if (row === undefined) return `${from} does not belong to any layer`;
   if (row.imports === 'all') return undefined;
-  if (target.layer === 'test') return 'nothing imports tests';
+  if (target.layer === 'test') return 'tests must not be imported';
   if (row.imports.some((each) => each.startsWith('src/') && (each.endsWith('/') ? to.startsWith(each) : to === each))) return undefined;
   if (target.layer === 'core') {
     // The core of an interface builds on the core of the HTTP pipeline, as its edge builds on the pipeline.
     if (target.subsystem === 'http' && layers[source.subsystem]?.imports.includes('http')) return undefined;
     const own = target.subsystem === source.subsystem && row.imports.includes('core');
-    return own || row.imports.includes('any-core') ? undefined : `${source.layer} may import core folders of its own subsystem only`;
+    return own || row.imports.includes('any-core') ? undefined : `${source.layer} may only import the core directories of its own subsystem`;
   }
   if (target.subsystem === source.subsystem && source.layer !== 'core') return undefined;
   return row.imports.includes(target.layer) ? undefined : `${source.layer} may not import ${target.layer}`;

@@ -9,8 +9,8 @@ import { pathToFileURL } from 'node:url';
 import { filesBelow, read, root } from './source-files.mjs';
 
 const exemptList = 'scripts/lint-exempt.txt';
-const folders = ['src', 'test', 'bench', 'scripts', 'packaging'];
-const endings = /\.(?:ts|tsx|mts|cts|js|mjs|cjs|json|css)$/;
+const directories = ['src', 'test', 'bench', 'scripts', 'packaging'];
+const extensions = /\.(?:ts|tsx|mts|cts|js|mjs|cjs|json|css)$/;
 /** Files that npm writes, and test data. */
 const generated = /^package-lock\.json$|\/(?:fixtures|node_modules)\//;
 
@@ -18,8 +18,8 @@ const generated = /^package-lock\.json$|\/(?:fixtures|node_modules)\//;
 export function lint(args = []) {
   const exempt = new Set(read(exemptList).trim().split('\n'));
   const all = new Set(
-    [...readdirSync(root), ...folders.flatMap((folder) => filesBelow(folder))].filter(
-      (path) => endings.test(path) && !generated.test(path),
+    [...readdirSync(root), ...directories.flatMap((directory) => filesBelow(directory))].filter(
+      (path) => extensions.test(path) && !generated.test(path),
     ),
   );
   const stale = [...exempt]

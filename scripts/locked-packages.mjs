@@ -17,7 +17,7 @@ export function installLocked(folder, announcement) {
   // No install scripts: programs and addons come inside the packages. An npm that runs this, and NODE_ENV, may say otherwise of the rest.
   const options = ['--ignore-scripts', '--include=dev', '--no-global', '--location=project', '--no-audit', '--no-fund', '--loglevel=error'];
   const { status, error } = spawnSync('npm', ['ci', ...options], { cwd: folder, stdio: ['ignore', 2, 2] });
-  if (status !== 0) throw new Error(`npm could not install the packages of ${folder}${error === undefined ? '' : ` (${error.message})`}; repeat it when the registry answers`);
+  if (status !== 0) throw new Error(`npm could not install the packages of ${folder}${error === undefined ? '' : ` (${error.message})`}; try again when the registry is reachable`);
   markInstalled(folder);
 }
 

@@ -24,7 +24,7 @@ const proofs = {
   'large-state': { folder: 'large-state', on: 'executable', about: 'replacing a tracker that holds millions of files' },
   soak: { folder: 'soak', on: 'executable', about: 'hours of mixed load and faults' },
   survival: { folder: 'soak', args: ['--survival'], on: 'executable', about: 'no acknowledged write is lost while any node is killed' },
-  collection: { folder: 'collection', on: 'executable', about: 'garbage collection beside uploads of the same contents' },
+  collection: { folder: 'collection', on: 'executable', about: 'garbage collection during uploads of the same contents' },
   'small-commits': { folder: 'small-commits', on: 'executable', about: 'space used by many small SQLite commits' },
   fuzz: { folder: 'fuzz', about: 'malformed command lines and file names' },
   tour: { folder: 'tour', on: 'executable', about: 'the examples in the documentation' },

@@ -12,14 +12,14 @@ const longFiles = ['src/base/limits.ts'];
 /** Pattern over code without comments and strings, and where it applies. */
 const rules = [
   { name: 'no `any`', pattern: /[:<|&(]\s*any\b(?!\s*[(:.?])|\bas any\b|\bany\[\]|=\s*any\s*;/g, where: all },
-  { name: 'no `enum`: states are unions', pattern: /\benum\s+\w+\s*\{/g, where: all },
-  { name: 'no `!` after a value: mustExist says why it is there', pattern: /[\w)\]]!(?=\s*[.,;)\]}[]|\s*$|\s+(?:as|in|of|instanceof)\b)/gm, where: all },
+  { name: 'no `enum`: use a union type', pattern: /\benum\s+\w+\s*\{/g, where: all },
+  { name: 'no `!` after a value: use mustExist', pattern: /[\w)\]]!(?=\s*[.,;)\]}[]|\s*$|\s+(?:as|in|of|instanceof)\b)/gm, where: all },
   { name: 'no default exports', pattern: /\bexport\s+default\b/g, where: all },
-  { name: 'no `export *`: import the file you mean', pattern: /\bexport\s+\*/g, where: all },
+  { name: 'no `export *`: import from the defining file', pattern: /\bexport\s+\*/g, where: all },
   { name: 'no namespace', pattern: /\bnamespace\s+\w+\s*\{/g, where: all },
-  { name: 'no console: logs are events, commands print to their streams', pattern: /\bconsole\s*\./g, where: inProduct },
-  { name: 'time, timers, chance and fetch come by ports', pattern: /\bDate\.now\b|\bMath\.random\b|\bset(?:Timeout|Interval)\s*\(|(?<![.\w#])fetch\s*\(/g, where: (path) => inProduct(path) && !path.startsWith('src/platform/') && layerOf(path).layer !== 'page' },
-  { name: 'pure code has no promise, clock or process', pattern: /\bPromise\b|\basync\b|\bawait\b|\bnew Date\(\)|\bDate\.now\b|\bMath\.random\b|\bprocess\.|\bperformance\b/g, where: isPure },
+  { name: 'no console: use the logger or the output streams of the command', pattern: /\bconsole\s*\./g, where: inProduct },
+  { name: 'time, timers, randomness and fetch must be injected through ports', pattern: /\bDate\.now\b|\bMath\.random\b|\bset(?:Timeout|Interval)\s*\(|(?<![.\w#])fetch\s*\(/g, where: (path) => inProduct(path) && !path.startsWith('src/platform/') && layerOf(path).layer !== 'page' },
+  { name: 'pure code must not use promises, clocks or process', pattern: /\bPromise\b|\basync\b|\bawait\b|\bnew Date\(\)|\bDate\.now\b|\bMath\.random\b|\bprocess\.|\bperformance\b/g, where: isPure },
 ];
 
 function all() {
@@ -54,7 +54,7 @@ function unusedNames(sources) {
     ...[...read(catalogue).matchAll(/^  (offshore_\w+): \{/gm)].map(([, name]) => ({ path: catalogue, name, used: product.includes(`'${name}'`) })),
     ...limitFiles.flatMap((path) => [...read(path).matchAll(/^  (\w+): /gm)].map(([, name]) => ({ path, name, used: product.includes(`limits.${name}`) }))),
   ];
-  return named.filter(({ used }) => !used).map(({ path, name }) => `${path}: ${name} is named and used nowhere`);
+  return named.filter(({ used }) => !used).map(({ path, name }) => `${path}: ${name} is declared but never used`);
 }
 
 function checkSource(path) {
@@ -65,10 +65,10 @@ function checkSource(path) {
     if (!where(path)) continue;
     for (const match of code.matchAll(pattern)) problems.push(`${path}:${lineOf(code, match.index)}: ${name}`);
   }
-  if (path.endsWith('/index.ts')) problems.push(`${path}: no barrels: import the file you mean`);
-  if (!/^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.d)?\.tsx?$/.test(path.split('/').at(-1))) problems.push(`${path}: file names are kebab-case`);
+  if (path.endsWith('/index.ts')) problems.push(`${path}: no barrels: import from the defining file`);
+  if (!/^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.d)?\.tsx?$/.test(path.split('/').at(-1))) problems.push(`${path}: file names must be kebab-case`);
   // Files that run a contract suite end otherwise; scripts/test.mjs refuses any file in which no test ran.
-  if (/from 'uvu'/.test(text) && path.endsWith('.test.ts') && !/^\s*\w+\.run\(\);$/m.test(text)) problems.push(`${path}: a test file calls test.run(); without it nothing runs`);
+  if (/from 'uvu'/.test(text) && path.endsWith('.test.ts') && !/^\s*\w+\.run\(\);$/m.test(text)) problems.push(`${path}: a test file must call test.run(), or its tests do not run`);
   return problems;
 }
 
@@ -76,11 +76,11 @@ function checkText(path, text) {
   const problems = [];
   const lines = text.split('\n');
   // Tests say in their names what they are about.
-  if (!/^(?:#!.*\n)?\/\/ \S/.test(text) && !path.endsWith('.test.ts')) problems.push(`${path}:1: begins with 2 to 5 lines of comment: what the file decides or owns`);
-  if (lines.length - 1 > fileLinesMax && !longFiles.includes(path)) problems.push(`${path}: ${lines.length - 1} lines; more than ${fileLinesMax} is more than one noun`);
+  if (!/^(?:#!.*\n)?\/\/ \S/.test(text) && !path.endsWith('.test.ts')) problems.push(`${path}:1: the file must begin with a comment that describes its purpose`);
+  if (lines.length - 1 > fileLinesMax && !longFiles.includes(path)) problems.push(`${path}: ${lines.length - 1} lines; the limit is ${fileLinesMax}, so split the file`);
   lines.forEach((line, i) => {
     if (bannedWords.test(line) && path !== 'scripts/tidy.mjs') problems.push(`${path}:${i + 1}: unfinished work or a silenced check`);
-    if (/[ \t]$/.test(line) || line.includes('\t')) problems.push(`${path}:${i + 1}: no tabs, no spaces at the end of a line`);
+    if (/[ \t]$/.test(line) || line.includes('\t')) problems.push(`${path}:${i + 1}: tabs and trailing spaces are not allowed`);
   });
   return problems;
 }

@@ -1,5 +1,5 @@
-// Finds what the program does not use: modules that src/main.ts does not lead to, and exported names that nothing mentions.
-// Types count like values. What only tests use belongs to the tests, with the exceptions named here.
+// Finds unused code: modules that are unreachable from src/main.ts, and exports that are never referenced.
+// Types are checked too. Code that only tests use belongs in test/, except for the names listed here.
 
 import { dirname, join, normalize } from 'node:path';
 import { codeOf, filesBelow, read } from './source-files.mjs';
@@ -13,7 +13,7 @@ const namesForTests = [
   'src/raft/core/describe.ts describeReady',
   'src/raft/core/types.ts noLimit',
 ];
-/** The bundler puts the second in place of a package's (scripts/build/level-addon.mjs). Browsers run the third. */
+/** Entry points: the program, a module that scripts/build/level-addon.mjs injects, and the web console. */
 const roots = ['src/main.ts', 'src/platform/bundled-file.ts', 'src/console/page/main.tsx'];
 const rootNames = ['src/platform/bundled-file.ts loadLevelAddon'];
 
@@ -24,12 +24,12 @@ export function checkUnused() {
   );
   return unusedIn(new Map(sources.map((path) => [path, read(path)])), {
     roots,
-    kept: [...namesForTests, ...rootNames],
+    allowlist: [...namesForTests, ...rootNames],
   });
 }
 
-/** `texts`: the program's sources by path. `kept`: paths, and `path name`, that stay though the program does not use them. */
-export function unusedIn(texts, { roots, kept }) {
+/** `texts` holds the sources by path. `allowlist` holds the paths and `path name` pairs that may be unused. */
+export function unusedIn(texts, { roots, allowlist }) {
   const imports = new Map([...texts].map(([path, text]) => [path, importedNames(path, text)]));
   const reached = new Set(roots);
   for (const path of reached) for (const { from } of imports.get(path) ?? []) reached.add(from);
@@ -38,7 +38,7 @@ export function unusedIn(texts, { roots, kept }) {
   );
   const problems = [];
   for (const [path, text] of texts) {
-    if (kept.includes(path)) continue;
+    if (allowlist.includes(path)) continue;
     if (!reached.has(path)) {
       problems.push(`${path}: the program does not use this module; remove it with its tests, or move it to test/`);
       continue;
@@ -46,7 +46,7 @@ export function unusedIn(texts, { roots, kept }) {
     for (const name of exportedNames(text)) {
       const isUsed =
         used.has(`${path} ${name}`) || used.has(`${path} *`) || text.match(new RegExp(`\\b${name}\\b`, 'g')).length > 1;
-      if (!isUsed && !kept.includes(`${path} ${name}`))
+      if (!isUsed && !allowlist.includes(`${path} ${name}`))
         problems.push(`${path}: the program does not use ${name}; remove it with its tests`);
     }
   }
@@ -61,7 +61,7 @@ function exportedNames(text) {
   ].map(([, name]) => name);
 }
 
-/** What a module imports: `{ from: path, names }`; `*` where it takes everything. */
+/** What a module imports: `{ from: path, names }`; `*` stands for all exports. */
 function importedNames(path, text) {
   const code = codeOf(text);
   const found = [];

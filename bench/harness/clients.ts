@@ -46,7 +46,7 @@ export class Clients {
         child.once('close', resolve);
       });
       this.#signal.throwIfAborted();
-      if (code !== 0) throw new Error(`${program} ${args.join(' ')} ended with ${code}:\n${stdout}${stderr}`);
+      if (code !== 0) throw new Error(`${program} ${args.join(' ')} exited with ${code}:\n${stdout}${stderr}`);
       return stdout;
     } finally {
       clearInterval(look);

@@ -5,6 +5,6 @@ import { hashFile } from '../../test/cluster/live-cluster.ts';
 
 /** Throws when it is not what went up. */
 export async function checkFetched(path: string, hash: string | undefined): Promise<void> {
-  if (await hashFile(path) !== hash) throw new Error('what came down is not what went up');
+  if (await hashFile(path) !== hash) throw new Error('the downloaded file does not match the upload');
   await rm(path);
 }

@@ -29,6 +29,6 @@ export async function fillFreeMemory(path: string, signal: AbortSignal): Promise
 
 async function freeBytes(): Promise<number> {
   const kib = /^MemFree: +(\d+) kB$/m.exec(await readFile('/proc/meminfo', 'utf8'))?.[1];
-  if (kib === undefined) throw new Error('/proc/meminfo names no MemFree');
+  if (kib === undefined) throw new Error('/proc/meminfo has no MemFree line');
   return Number(kib) * 1024;
 }

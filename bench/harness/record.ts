@@ -23,7 +23,7 @@ const marks = {
 
 export function record(reports: readonly Report[], args: readonly string[]): void {
   const table = tableOf(headlines, reports);
-  const { machine, date } = mustExist(reports[0], 'a table has reports');
+  const { machine, date } = mustExist(reports[0], 'the table requires at least one report');
   const facts = [
     `Command: \`npm run bench -- ${args.join(' ')}\``,
     `Program: ${execFileSync('dist/offshore', ['version'], { encoding: 'utf8' }).trim()}`,

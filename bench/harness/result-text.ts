@@ -24,7 +24,7 @@ export function figureText({ figures }: Side): string {
   return figures.length === 1 ? short(summary.median) : summaryText(summary);
 }
 
-export function summaryText({ median, lowest, highest }: Summary): string {
+function summaryText({ median, lowest, highest }: Summary): string {
   return `${short(median)} (${short(lowest)}–${short(highest)})`;
 }
 
@@ -32,14 +32,14 @@ export function ratioText({ ratio }: Result): string {
   return ratio === undefined ? '' : `${short(ratio)} times`;
 }
 
-export function aimText(result: Result): string {
+function aimText(result: Result): string {
   const met = meetsAim(result);
   if (met === undefined) return '';
   const wanted = result.figureAim === undefined ? result.aim : `${result.figureAim} ${result.unit}`;
   return `${result.better === 'more' ? '≥' : '≤'} ${wanted} ${met ? 'met' : 'missed'}`;
 }
 
-export function memoryText({ peakMiB }: Side): string {
+function memoryText({ peakMiB }: Side): string {
   return [...peaksByKind(peakMiB)].map(([kind, mib]) => `${kind} ${mib.toFixed(0)}`).join(', ');
 }
 

@@ -94,7 +94,7 @@ export class S3Load implements Disposable {
     }
     const parts = await this.#request(verb, path);
     if (verb === 'GET' && parts.reduce((sum, part) => crc32(part, sum), 0) !== this.#sums[number])
-      throw new Error(`${path} has wrong bytes`);
+      throw new Error(`${path} does not match its checksum`);
     return parts;
   }
 

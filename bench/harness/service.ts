@@ -55,7 +55,7 @@ export class Service {
   /** Comes back once it has ended by itself. */
   async untilEnded(msMax: number): Promise<void> {
     const how = await Promise.race([this.#ended, wait(msMax, 'late', { ref: false })]);
-    if (how === 'late') throw new Error(`${this.name} still runs after ${msMax / 1000} s`);
+    if (how === 'late') throw new Error(`${this.name} is still running after ${msMax / 1000} s`);
   }
 
   async stop(): Promise<void> {
@@ -68,7 +68,7 @@ export class Service {
   async #untilReady({ name, log, isReady }: ServiceOptions): Promise<void> {
     for (const endMs = performance.now() + readyMsMax; !(await isReady().catch(() => false)); await pause(50)) {
       const ended = this.#child.pid === undefined || this.#child.exitCode !== null || this.#child.signalCode !== null;
-      if (ended || performance.now() > endMs) throw new Error(`${name} ${ended ? 'ended' : `is not ready after ${readyMsMax / 1000} s`}:\n${readFileSync(log, 'utf8').slice(-2000)}`);
+      if (ended || performance.now() > endMs) throw new Error(`${name} ${ended ? 'exited' : `is not ready after ${readyMsMax / 1000} s`}:\n${readFileSync(log, 'utf8').slice(-2000)}`);
     }
   }
 }

@@ -94,7 +94,7 @@ export class Etcd implements AsyncDisposable {
   async call<Answer>(url: string, path: string, body: object, signal = this.#bench.signal): Promise<Answer> {
     const answer = await this.#send({ to: url, method: 'POST', path: `/v3/${path}`, headers: { 'content-type': 'application/json' }, body: [encodeUtf8(JSON.stringify(body))] }, signal);
     const text = Buffer.concat(answer.body).toString();
-    if (answer.status !== 200) throw new OffshoreError('bad-answer', {}, { message: `etcd answers ${answer.status}: ${text}` });
+    if (answer.status !== 200) throw new OffshoreError('bad-answer', {}, { message: `etcd returned ${answer.status}: ${text}` });
     return JSON.parse(text) as Answer;
   }
 

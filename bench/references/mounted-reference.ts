@@ -9,7 +9,7 @@ export interface ReferenceOptions {
   /** Must not exist yet. */
   readonly folder: string;
   /** Whether `close` waits until the data is stored, or leaves it to write-back, which is the systems' default. */
-  readonly closedFiles: 'stored' | 'under way';
+  readonly closedFiles: 'stored' | 'write-back';
 }
 
 export const copies = 3;

@@ -16,7 +16,7 @@ const dead = ['seeder-1', 'seeder-2'] as const;
 
 export const ec: Row = {
   name: 'ec',
-  about: 'a large file as ec=4+2, up, down, and down without two of six seeders; reference: copies=3 in the same cluster',
+  about: 'upload and download of a large ec=4+2 file, and download with two of six seeders down; reference: copies=3 in the same cluster',
   packages: [],
   async run(bench: Bench) {
     const { mib } = bench.sizes;

@@ -58,7 +58,7 @@ async function untilWritten(writes: readonly Write[]): Promise<number> {
   const startMs = performance.now();
   let doneMs: number | undefined;
   while (doneMs === undefined) {
-    if (performance.now() - startMs > patienceMs) throw new Error(`nobody could write for ${patienceMs / 1000} s`);
+    if (performance.now() - startMs > patienceMs) throw new Error(`no write succeeded for ${patienceMs / 1000} s`);
     for (const write of writes) void write(AbortSignal.timeout(writeMs)).then(() => { doneMs ??= performance.now() - startMs; }, () => undefined);
     await pause(askEveryMs);
   }

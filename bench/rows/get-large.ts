@@ -13,7 +13,7 @@ import type { Row } from './row.ts';
 
 export const getLarge: Row = {
   name: 'get-large',
-  about: 'one large file down, verified; reference: nginx with sendfile, and curl',
+  about: 'verified download of one large file; reference: nginx with sendfile, and curl',
   packages: nginxPackages,
   async run(bench: Bench) {
     const { mib } = bench.sizes;

@@ -23,7 +23,7 @@ const restSeconds = 20;
 
 export const idleUsed: Row = {
   name: 'idle-used',
-  about: 'processor time, wake-ups and memory of six idle nodes that were used before, with two mounts; no reference',
+  about: 'CPU time, wake-ups and memory of six nodes that are idle after a workload, with two mounts; no reference',
   packages: [],
   async run(bench: Bench) {
     const figures = { cpu: [] as number[], wakeUps: [] as number[], memory: [] as number[] };
@@ -43,7 +43,7 @@ export const idleUsed: Row = {
         figures.wakeUps.push((wakeUpsOf(nodes) - before.wakeUps) / watchedSeconds / nodes.length);
         figures.memory.push(nodes.reduce((sum, pid) => sum + ownMiB(pid), 0));
         bench.say(
-          `${figures.cpu.at(-1)?.toFixed(1)} % of a core, ${figures.wakeUps.at(-1)?.toFixed(0)} wake-ups/s a node`,
+          `${figures.cpu.at(-1)?.toFixed(1)} % of a core, ${figures.wakeUps.at(-1)?.toFixed(0)} wake-ups/s per node`,
         );
       }
       for (const unmount of served) await unmount();

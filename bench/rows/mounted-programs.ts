@@ -28,7 +28,7 @@ interface Program {
   readonly about: string;
   readonly packages: readonly string[];
   /** How often the program calls fsync. */
-  readonly syncs: 'each step' | 'hardly';
+  readonly syncs: 'each step' | 'rarely';
   readonly task: (sizes: Sizes) => Task;
 }
 
@@ -39,28 +39,28 @@ const programs: readonly Program[] = [
     script: 'git',
     about: 'git clone',
     packages: ['git'],
-    syncs: 'hardly',
+    syncs: 'rarely',
     task: ({ files }) => ({ name: `git clone of ${2 * files} files`, files: 2 * files }),
   },
   {
     script: 'npm',
     about: 'npm ci, offline',
     packages: tried.npm.packages,
-    syncs: 'hardly',
+    syncs: 'rarely',
     task: () => ({ name: 'npm ci of this project, offline' }),
   },
   {
     script: 'tar',
     about: 'tar x of small files',
     packages: ['tar'],
-    syncs: 'hardly',
+    syncs: 'rarely',
     task: ({ files }) => ({ name: `tar x of ${2 * files} files`, files: 2 * files }),
   },
   {
     script: 'make',
-    about: 'make -j4 of a program in C',
+    about: 'make -j4 of a C program',
     packages: tried.make.packages,
-    syncs: 'hardly',
+    syncs: 'rarely',
     task: () => ({ name: 'make -j4 of 200 C files' }),
   },
   {
@@ -72,7 +72,7 @@ const programs: readonly Program[] = [
   },
   {
     script: 'sqlite',
-    about: 'commits of SQLite, one by one',
+    about: 'sequential SQLite commits',
     packages: tried.sqlite.packages,
     syncs: 'each step',
     task: ({ files }) => ({ name: `${tenthOf(files)} commits of SQLite`, count: tenthOf(files) }),
@@ -81,21 +81,21 @@ const programs: readonly Program[] = [
     script: 'ls',
     about: 'ls -l of a large directory, twice',
     packages: [],
-    syncs: 'hardly',
+    syncs: 'rarely',
     task: ({ files }) => ({ name: `ls -l of ${3 * files} files, twice`, count: 3 * files }),
   },
   {
     script: 'rm',
     about: 'rm -rf of small files',
     packages: ['tar'],
-    syncs: 'hardly',
+    syncs: 'rarely',
     task: ({ files }) => ({ name: `rm -rf of ${2 * files} files`, files: 2 * files }),
   },
   {
     script: 'reads',
     about: 'random reads of 4 KiB in a large file',
     packages: ['perl-base'],
-    syncs: 'hardly',
+    syncs: 'rarely',
     task: ({ files, mib }) => ({
       name: `${tenthOf(files)} random reads of 4 KiB in ${mib} MiB`,
       count: tenthOf(files),
@@ -137,7 +137,7 @@ async function raceProgram(bench: Bench, { script, syncs, task }: Program): Prom
     (contender) =>
       host((disk) => contender.take(turnOn(disk, run, bench)));
   // For a fair comparison, every system must store the data that a program syncs.
-  const closedFiles = syncs === 'each step' ? 'stored' : 'under way';
+  const closedFiles = syncs === 'each step' ? 'stored' : 'write-back';
   const tournament = new Tournament(
     { name, unit: 's', better: 'less', amount: 1 },
     {

@@ -50,7 +50,7 @@ interface ReferenceSystem {
 export const moosefs: Row = {
   name: 'moosefs',
   about:
-    'a large file and trees of small ones up and down; reference: cp on a mounted MooseFS 3 with three copies, synced',
+    'upload and download of a large file and of small files; reference: cp on a mounted MooseFS 3 with three copies, synced',
   packages: moosefsPackages,
   run: (bench) =>
     raceSystem(bench, { reference: 'MooseFS, cp', smallestPutAim: 5, start: (...how) => Moosefs.start(...how) }),
@@ -58,7 +58,7 @@ export const moosefs: Row = {
 
 export const glusterfs: Row = {
   name: 'glusterfs',
-  about: 'the same; reference: cp on a mounted GlusterFS 10 with three copies, then sync',
+  about: 'the same workload as moosefs; reference: cp on a mounted GlusterFS 10 with three copies, then sync',
   packages: glusterfsPackages,
   run: (bench) =>
     raceSystem(bench, { reference: 'GlusterFS, cp, sync -f', start: (...how) => Glusterfs.start(...how) }),

@@ -11,13 +11,13 @@ import type { Row } from './row.ts';
 
 export const putLarge: Row = {
   name: 'put-large',
-  about: 'one large file up; reference: PUT to three nginx servers, then sync -f',
+  about: 'upload of one large file; reference: PUT to three nginx servers, then sync -f',
   packages: nginxPackages,
   async run(bench: Bench) {
     const { mib } = bench.sizes;
     const bytes = mib * 1024 * 1024;
     const race = new Race({ name: `put ${mib} MiB`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference: 'nginx DAV × 3, sync -f', aim: 1 }, bench);
-    const again = new Race({ name: `put ${mib} MiB that are there already`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference: 'nginx DAV × 3, sync -f', note: 'dedupe: equal chunks do not travel' }, bench);
+    const again = new Race({ name: `put ${mib} MiB that are there already`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference: 'nginx DAV × 3, sync -f', note: 'deduplication: existing chunks are not uploaded' }, bench);
     await using trio = await NginxTrio.start(bench);
     for (const rounds of bench.stints(3 * mib / 1024)) {
       await withOwnCluster(bench, {}, async (cluster) => {

@@ -10,7 +10,7 @@ import type { Row } from './row.ts';
 
 export const repair: Row = {
   name: 'repair',
-  about: 'the data of one of three seeders made again; reference: cp of the same bytes, then sync -f',
+  about: 'repair after the loss of one of three seeders; reference: cp of the same bytes, then sync -f',
   packages: [],
   async run(bench: Bench) {
     const { rounds } = bench.sizes;
@@ -20,7 +20,7 @@ export const repair: Row = {
     const common = { unit: 'MB/s', amount: bytes / 1e6, bytes, reference: 'cp, sync -f' } as const;
     const paces = [
       { restFactor: 0, race: new Race({ ...common, name: `${mib} MiB of a lost seeder, without rests`, aim: 0.4 }, bench) },
-      { restFactor: 2, race: new Race({ ...common, name: `${mib} MiB of a lost seeder, as usual`, note: 'repair rests so that clients come first' }, bench) },
+      { restFactor: 2, race: new Race({ ...common, name: `${mib} MiB of a lost seeder, as usual`, note: 'repair is throttled to give clients priority' }, bench) },
     ];
     const [source, copy] = [`${bench.folder}/source`, `${bench.folder}/copy`];
     await writeRandomFile(source, bytes);

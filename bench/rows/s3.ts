@@ -18,7 +18,7 @@ const concurrency = 32;
 
 export const s3: Row = {
   name: 's3',
-  about: 'one large object and many small ones, up and down by S3; reference: nginx',
+  about: 'S3 upload and download of one large and many small objects; reference: nginx',
   packages: nginxPackages,
   async run(bench: Bench) {
     const { mib, files, rounds } = bench.sizes;

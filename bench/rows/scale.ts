@@ -17,7 +17,7 @@ const smallestMiB = 16;
 
 export const scale: Row = {
   name: 'scale',
-  about: '1 to 8 seeders, 1 to 8 clients, a thousand to ten million inodes; reference: ourselves with fewer',
+  about: '1 to 8 seeders, 1 to 8 clients, a thousand to ten million inodes; reference: a smaller OFFSHORE cluster',
   packages: [],
   async run(bench: Bench) {
     const results: Result[] = [];

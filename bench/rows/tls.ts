@@ -16,7 +16,7 @@ const smallBytes = 4096;
 
 export const tls: Row = {
   name: 'tls',
-  about: 'large and small files up and down with chunks=tls; reference: a cluster with chunks=local',
+  about: 'upload and download of large and small files with chunks=tls; reference: a cluster with chunks=local',
   packages: [],
   async run(bench: Bench) {
     const { mib, files, rounds } = bench.sizes;

@@ -32,7 +32,7 @@ services:
     environment:
       OFFSHORE_ID: tracker-${MACHINE:?name of this machine}
       OFFSHORE_LISTEN: ${ADDRESS:?address of this machine}:7000
-      OFFSHORE_PEERS: ${PEERS:?all trackers that found the cluster}
+      OFFSHORE_PEERS: ${PEERS:?the initial trackers of the cluster}
       OFFSHORE_INVITE: ${TRACKER_INVITE:-}
     volumes: ["${TRACKER_DISK:-/srv/offshore/tracker}:/disk"]
     healthcheck: { test: ["CMD", "offshore", "health", "--url", "http://${ADDRESS}:7000"], interval: 10s, timeout: 5s, retries: 6, start_period: 60s }

@@ -1,15 +1,15 @@
-// The addon that reads and writes extended attributes of local files. It has a package for each system, of which npm installs the one that fits.
+// The addon that reads and writes extended attributes of local files. npm installs its package for this platform.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../source-files.mjs';
-import { copiedAddon } from './copied-addon.mjs';
+import { copyAddon } from './copied-addon.mjs';
 
 export const attributesPackage = 'node_modules/@napi-rs/xattr';
 
 /**
- * The addon's name in `outDir`, by system as src/platform/bundled-file.ts names the one that it runs on: this one's alone. On others transfers leave
- * attributes out, and say so.
+ * Returns the addon's name in `outDir`, keyed by platform as in src/platform/bundled-file.ts. Only the build platform is
+ * included. On other platforms, transfers skip extended attributes with a warning.
  */
 export function copyAttributesAddon(outDir) {
   const { platform, arch } = process;
@@ -18,6 +18,6 @@ export function copyAttributesAddon(outDir) {
   const system = `${platform}-${arch}${library}`;
   const source = join(root, `${attributesPackage}-${system}/xattr.${system}.node`);
   return existsSync(source)
-    ? { [system.replace('-gnu', '')]: copiedAddon(outDir, { kind: 'attributes', source }) }
+    ? { [system.replace('-gnu', '')]: copyAddon(outDir, { kind: 'attributes', source }) }
     : {};
 }

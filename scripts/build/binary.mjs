@@ -35,7 +35,7 @@ write('config.json', JSON.stringify({
   assets: { bundle, compiled: 'compiled', ...Object.fromEntries(addons.map((addon) => [addon, addon])), 'LICENCES.txt': 'LICENCES.txt' },
 }));
 const { status, stdout, stderr } = spawnSync(node, ['--experimental-sea-config', 'config.json'], { cwd: work, encoding: 'utf8' });
-if (status !== 0) throw new Error(`Node.js could not make the single executable: ${stdout}${stderr}`);
+if (status !== 0) throw new Error(`Node.js could not build the single executable: ${stdout}${stderr}`);
 await putProgramInto(node, readFileSync(join(work, 'program')));
 renameSync(node, join(dist, name));
 const hash = createHash('sha256').update(readFileSync(join(dist, name))).digest('hex');

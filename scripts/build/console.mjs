@@ -1,11 +1,11 @@
-// Builds the page of the console for browsers, and packs each of its files with brotli. The program carries them, and only a gateway reads them.
+// Builds the web console and compresses each file with Brotli. The files are embedded in the program for the gateway.
 
 import { basename } from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
 import * as esbuild from 'esbuild';
 import { root } from '../source-files.mjs';
 
-/** `files`: brotli in base64, by the path of each file's URL. `inputs`: the sources in them. */
+/** Returns `files`, the base64-encoded Brotli data by URL path, and `inputs`, the source files. */
 export async function buildConsole() {
   const { outputFiles, metafile } = await esbuild.build({
     absWorkingDir: root,
@@ -27,17 +27,17 @@ export async function buildConsole() {
     logLevel: 'warning',
   });
   const outputOf = (source) => Object.keys(metafile.outputs).find((path) => basename(path).startsWith(source));
-  const early = metafile.outputs[outputOf('main-')].imports
+  const preloads = metafile.outputs[outputOf('main-')].imports
     .filter(({ kind }) => kind === 'import-statement')
     .map(({ path }) => `<link rel="modulepreload" href="/${path}">`);
   const page = `<!doctype html><html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1"><meta name="color-scheme" content="light dark">
-<title>OFFSHORE</title><link rel="icon" href="/${outputOf('icon-')}"><link rel="stylesheet" href="/${outputOf('style-')}">${early.join('')}<script type="module" src="/${outputOf('main-')}"></script></head>
+<title>OFFSHORE</title><link rel="icon" href="/${outputOf('icon-')}"><link rel="stylesheet" href="/${outputOf('style-')}">${preloads.join('')}<script type="module" src="/${outputOf('main-')}"></script></head>
 <body><noscript>The console requires JavaScript.</noscript></body></html>`;
-  const packed = (bytes) =>
+  const compress = (bytes) =>
     brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }).toString('base64');
   const files = Object.fromEntries([
-    ['/page.html', packed(page)],
-    ...outputFiles.map(({ path, contents }) => [`/assets/${basename(path)}`, packed(contents)]),
+    ['/page.html', compress(page)],
+    ...outputFiles.map(({ path, contents }) => [`/assets/${basename(path)}`, compress(contents)]),
   ]);
   return { files, inputs: Object.keys(metafile.inputs) };
 }

@@ -4,7 +4,7 @@
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { root } from '../source-files.mjs';
-import { copiedAddon } from './copied-addon.mjs';
+import { copyAddon } from './copied-addon.mjs';
 
 const require = createRequire(import.meta.url);
 
@@ -26,7 +26,7 @@ export function copyAddons(outDir) {
   const here = `${process.platform}-${process.arch}`;
   // One that npm compiled, on a system that has none prebuilt.
   if (!(here in prebuilt)) sources.push([here, require('node-gyp-build').resolve(level)]);
-  return Object.fromEntries(sources.map(([system, source]) => [system, copiedAddon(outDir, { kind: 'leveldb', source })]));
+  return Object.fromEntries(sources.map(([system, source]) => [system, copyAddon(outDir, { kind: 'leveldb', source })]));
 }
 
 /** A plugin of esbuild: LevelDB gets the addon that `copyAddons` named for the system it runs on. */

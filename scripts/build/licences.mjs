@@ -30,8 +30,8 @@ function librariesOf(folder) {
 /** What a package's folder says about itself. */
 export function partOf(folder) {
   const { name, version, license: licence, author, homepage } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
-  if (typeof licence !== 'string') throw new Error(`${folder} does not say its licence: it cannot be part of the program`);
+  if (typeof licence !== 'string') throw new Error(`${folder} does not declare a licence, so it cannot be bundled`);
   const file = readdirSync(join(root, folder)).find((each) => /^licen[cs]e(?:\.|$)/i.test(each));
   const whose = [typeof author === 'object' ? author.name : author, homepage].filter((each) => each !== undefined).join(', ');
-  return { name, version, licence, text: file === undefined ? `${licence}${whose === '' ? '' : `, ${whose}`} (the package has no text of its own)` : readFileSync(join(root, folder, file), 'utf8') };
+  return { name, version, licence, text: file === undefined ? `${licence}${whose === '' ? '' : `, ${whose}`} (the package has no licence file)` : readFileSync(join(root, folder, file), 'utf8') };
 }

@@ -28,7 +28,7 @@ export async function putProgramInto(executable, program) {
  * a fifth of the time for putting a program into it.
  */
 export function withoutSymbols(elf) {
-  if (elf.readUInt32BE(0) !== 0x7f454c46 || elf[4] !== 2 || elf[5] !== 1) throw new Error('not a 64-bit executable of Linux');
+  if (elf.readUInt32BE(0) !== 0x7f454c46 || elf[4] !== 2 || elf[5] !== 1) throw new Error('not a 64-bit Linux executable');
   const headersAt = Number(elf.readBigUInt64LE(32));
   const ends = Array.from({ length: elf.readUInt16LE(56) }, (_, i) => headersAt + i * elf.readUInt16LE(54))
     .map((at) => Number(elf.readBigUInt64LE(at + 8) + elf.readBigUInt64LE(at + 32)));

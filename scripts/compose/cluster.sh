@@ -79,7 +79,7 @@ data_is_in_disks() {
     [ -n "$(ls -A "$folder")" ] || { echo "$folder is empty"; bad=1; }
     others=$(find "$folder" ! -user 1000)
     [ -z "$others" ] || { echo "not owned by uid 1000: $others"; bad=1; }
-    [ "$(inspect "$node" '{{.HostConfig.ReadonlyRootfs}}')" = true ] || { echo "$node may write elsewhere"; bad=1; }
+    [ "$(inspect "$node" '{{.HostConfig.ReadonlyRootfs}}')" = true ] || { echo "$node has a writable root file system"; bad=1; }
   done
   return $bad
 }
@@ -106,7 +106,7 @@ find_leader() {
 
 ask_for_leader() {
   local status
-  status=$(offshore status --json) || echo "status ends with $?"
+  status=$(offshore status --json) || echo "status exited with $?"
   leader=$(printf '%s' "$status" | node -e 'console.log(JSON.parse(require("node:fs").readFileSync(0, "utf8")).leader)') || { echo "$status"; return 1; }
   case $leader in tracker-[123]) ;; *) echo "$status"; return 1 ;; esac
 }
@@ -114,9 +114,9 @@ ask_for_leader() {
 # From the machine that runs the containers, as its browser would open it.
 link_opens() {
   local link
-  link=$(offshore share "$1") || { echo "share ends with $?"; return 1; }
+  link=$(offshore share "$1") || { echo "share exited with $?"; return 1; }
   link=${link%$'\r'}
-  on_host curl --silent --show-error --fail "$link" | cmp - "$2" || { echo "$link does not open"; return 1; }
+  on_host curl --silent --show-error --fail "$link" | cmp - "$2" || { echo "cannot download $link"; return 1; }
 }
 
 # An engine of our own has a network of its own.
@@ -167,7 +167,7 @@ stops_cleanly() {
   compose stop
   for node in "${nodes[@]}"; do
     code=$(inspect "$node" '{{.State.ExitCode}}')
-    [ "$code" = 0 ] || { echo "$node ended with $code: $(last_words "$node")"; bad=1; }
+    [ "$code" = 0 ] || { echo "$node exited with $code: $(last_words "$node")"; bad=1; }
   done
   return $bad
 }
@@ -175,8 +175,8 @@ stops_cleanly() {
 goes_down() {
   collect_logs
   compose down
-  [ -z "$("$docker" ps -aq --filter "label=com.docker.compose.project=$COMPOSE_PROJECT_NAME")" ] || { echo 'containers are left'; return 1; }
-  [ -z "$("$docker" network ls -q --filter "label=com.docker.compose.project=$COMPOSE_PROJECT_NAME")" ] || { echo 'the network is left'; return 1; }
+  [ -z "$("$docker" ps -aq --filter "label=com.docker.compose.project=$COMPOSE_PROJECT_NAME")" ] || { echo 'containers were not removed'; return 1; }
+  [ -z "$("$docker" network ls -q --filter "label=com.docker.compose.project=$COMPOSE_PROJECT_NAME")" ] || { echo 'the network was not removed'; return 1; }
 }
 
 # In an engine that is not ours.

@@ -1,4 +1,4 @@
-// Gives dist/ the compiled form for the Node.js that runs this: a build from outside has that of another. Built-in modules only.
+// Adds a code cache for the running Node.js to dist/, which another version may have built. Uses only built-in modules.
 
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

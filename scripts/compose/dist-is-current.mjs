@@ -11,7 +11,7 @@ const dist = join(root, 'dist');
 
 const why = notBuilt() ?? stale() ?? foreign();
 if (why !== undefined) {
-  process.stderr.write(`dist/ is not taken: ${why}\n`);
+  process.stderr.write(`cannot reuse dist/: ${why}\n`);
   process.exitCode = 1;
 }
 

@@ -7,7 +7,7 @@ install_packages() {
   command -v pgrep > /dev/null || missing+=(procps)
   command -v docker-compose > /dev/null || missing+=(docker-compose)
   [ "${#missing[@]}" -gt 0 ] || return 0
-  command -v apt-get > /dev/null || { say "${missing[*]} are needed, and there is no apt-get: install them, or give a running engine by --engine"; return 1; }
+  command -v apt-get > /dev/null || { say "${missing[*]} are needed, and there is no apt-get: install them, or specify a running engine with --engine"; return 1; }
   say "   installing ${missing[*]}"
   without_services apt_install "${missing[@]}"
 }

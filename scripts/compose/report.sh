@@ -47,7 +47,7 @@ holds() {
 }
 
 give_up() {
-  say "   the rest needs this: stopping"
+  say "   stopping: the remaining checks depend on this one"
   exit 1
 }
 

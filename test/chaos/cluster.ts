@@ -116,7 +116,7 @@ export class ChaosCluster implements AsyncDisposable {
   /** Trackers that cannot serve, and why; nobody when every tracker answers and knows a leader. */
   async unready(): Promise<readonly string[]> {
     const answers = await Promise.all(this.trackers.map(async (tracker) => ({ tracker, answer: await this.#ask(tracker, pathTo('readyz')) })));
-    return answers.flatMap(({ tracker, answer }) => (answer?.status === 200 ? [] : [`${tracker.name} ${answer === undefined ? 'does not answer' : JSON.stringify(parseJson(answer))}`]));
+    return answers.flatMap(({ tracker, answer }) => (answer?.status === 200 ? [] : [`${tracker.name} ${answer === undefined ? 'is not responding' : JSON.stringify(parseJson(answer))}`]));
   }
 
   /** Ends every process, whatever state it is in. */

@@ -32,10 +32,10 @@ export class Figures {
     const faults = this.#byKind().map(([kind, { count, cluster, client }]) =>
       `  ${kind.padEnd(nameWidth)}${String(count).padStart(4)}${seconds(cluster.median)}${seconds(cluster.worst)}${seconds(client.median)}${seconds(client.worst)}`);
     return [
-      'operations of clients by how they ended', ...operations,
+      'client operations by outcome', ...operations,
       `${'faults, and seconds without a write'.padEnd(nameWidth + 2)}${'count'.padStart(4)}  median   worst  (of a client:)`, ...faults,
       `histories: ${Object.entries(this.histories).map(([verdict, count]) => `${count} ${verdict}`).join(', ')}`,
-      `ledger: ${this.acknowledged} acknowledged creates looked for on every tracker; states compared at index ${this.comparedAt}`,
+      `ledger: ${this.acknowledged} acknowledged creates checked on every tracker; states compared at index ${this.comparedAt}`,
     ].join('\n');
   }
 

@@ -36,7 +36,7 @@ export async function compareStates(trackers: readonly TrackerProcess[], send: S
     }
     await new Promise((settle) => setTimeout(settle, 100));
   }
-  return { index: 0, problems: [`not all trackers came to index ${end} within ${equalMsMax / 1000} s`] };
+  return { index: 0, problems: [`not all trackers reached index ${end} within ${equalMsMax / 1000} s`] };
 }
 
 async function marksOf(tracker: TrackerProcess, send: Send): Promise<StateHashAnswer['marks']> {

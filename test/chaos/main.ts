@@ -17,7 +17,7 @@ async function main(): Promise<number> {
     problems.push(what);
     say(`WRONG: ${what}`);
   };
-  await runChaos(options, { dir, figures, say, wrong }).catch((error: unknown) => wrong(`the run broke off: ${error instanceof Error ? error.stack : String(error)}`));
+  await runChaos(options, { dir, figures, say, wrong }).catch((error: unknown) => wrong(`the run was aborted: ${error instanceof Error ? error.stack : String(error)}`));
   process.stdout.write(`\n${figures.toText()}\n`);
   if (problems.length > 0) process.stdout.write(`\n${problems.join('\n')}\n`);
   if (problems.length === 0 && !keep) await rm(dir, { recursive: true, force: true });

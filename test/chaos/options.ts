@@ -12,9 +12,9 @@ export interface ChaosOptions {
 }
 
 export function chaosOptions(): ChaosOptions & { readonly keep: boolean } {
-  const { faults: kinds, ...others } = toldOptions({ name: 'chaos', about: 'Kills, stops, partitions and floods trackers while clients write, and judges what they saw.' }, {
-    minutes: amount(5, 'how long'), seed: whole(1, 'the seed'), trackers: whole(3, 'trackers', 3, 5), faults: some(Object.keys(faults) as FaultKind[], 'only these'),
-    open: flag('a cluster without keys'), keep: flag('data and logs stay also when nothing was wrong'),
+  const { faults: kinds, ...others } = toldOptions({ name: 'chaos', about: 'Kills, stops, partitions and floods trackers while clients write, and checks that the histories are linearizable.' }, {
+    minutes: amount(5, 'duration of the run'), seed: whole(1, 'random seed'), trackers: whole(3, 'trackers', 3, 5), faults: some(Object.keys(faults) as FaultKind[], 'inject only these faults'),
+    open: flag('use an open cluster'), keep: flag('keep data and logs even if the run passes'),
   });
   return { ...others, kinds };
 }

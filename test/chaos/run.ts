@@ -36,7 +36,7 @@ export interface ChaosRunDeps {
 
 export async function runChaos(options: ChaosOptions, deps: ChaosRunDeps): Promise<void> {
   const { dir, figures, say, wrong } = deps;
-  const onFailure = (error: Error): void => wrong(`a process of the test failed: ${error.stack ?? error.message}`);
+  const onFailure = (error: Error): void => wrong(`a helper process failed: ${error.stack ?? error.message}`);
   const secret = options.open ? undefined : ClusterSecret.generate(1);
   let sockets = httpSend({}, { clock: nodeClock });
   const send: Send = (message, signal) => sockets(message, signal);
@@ -58,7 +58,7 @@ export async function runChaos(options: ChaosOptions, deps: ChaosRunDeps): Promi
   const stop = new AbortController();
   const watching = [...cluster.urls.map((url) => watch.run(url, stop.signal)), ledger.run(stop.signal)];
   await storm.calm();
-  say(`${options.trackers} trackers run; data and logs are in ${dir}`);
+  say(`${options.trackers} trackers are running; data and logs are in ${dir}`);
 
   const groups = Array.from({ length: groupsAtOnce }, (_, number) => runGroups(number, { ...deps, judge, trackers: cluster.urls, seed: options.seed, signal: stop.signal }));
   const endMs = performance.now() + options.minutes * 60_000;

@@ -32,7 +32,7 @@ export class SeatChanges {
   /** Its disk is gone, and an empty tracker takes its place under the same name. */
   async replace(victim: TrackerProcess): Promise<void> {
     const old = await this.#deps.cluster.idOf(victim);
-    if (old === undefined) return this.#deps.wrong(`${victim.name} does not say who it is`);
+    if (old === undefined) return this.#deps.wrong(`${victim.name} did not report its id`);
     await this.#begin(victim);
     await this.#change({ kind: 'replace', old, name: victim.name as NodeName, url: victim.url });
   }
@@ -44,7 +44,7 @@ export class SeatChanges {
     await this.#begin(joining);
     await this.#change({ kind: 'add', name: joining.name as NodeName, url: joining.url });
     const id = await cluster.idOf(leaving);
-    if (id === undefined) return wrong(`${leaving.name} does not say who it is`);
+    if (id === undefined) return wrong(`${leaving.name} did not report its id`);
     const retired = leaving.retire(retireMsMax);
     await this.#change({ kind: 'remove', id });
     cluster.exchanged(leaving);
@@ -53,7 +53,7 @@ export class SeatChanges {
 
   /** Whoever is behind, or begins, then gets a whole state and not the log. */
   async forgetLogs(): Promise<void> {
-    await this.#try('forgetting the logs', (signal) => this.#deps.admin.compact(signal));
+    await this.#try('log compaction', (signal) => this.#deps.admin.compact(signal));
   }
 
   async transfer(from: TrackerProcess, to: TrackerProcess): Promise<void> {

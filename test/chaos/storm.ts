@@ -59,13 +59,13 @@ export class Storm {
       if (unready.length === 0 && written.cluster.firstAfter(sinceMs) !== undefined && written.client.firstAfter(sinceMs) !== undefined) return;
       await pause(pollMs);
     }
-    wrong(`the cluster did not recover within ${recoveryMsMax / 1000} s: ${unready.length === 0 ? 'it takes no writes' : unready.join(', ')}`);
+    wrong(`the cluster did not recover within ${recoveryMsMax / 1000} s: ${unready.length === 0 ? 'it does not accept writes' : unready.join(', ')}`);
   }
 
   async #strike({ kind, lastsMs, rng }: PlannedFault): Promise<void> {
     const { cluster, seats, written, wrong, struck } = this.#deps;
     const leader = await cluster.leader(recoveryMsMax);
-    if (leader === undefined) return wrong('nobody leads');
+    if (leader === undefined) return wrong('there is no leader');
     const fault: Fault = faults[kind];
     const struckAtMs = performance.now();
     written.cluster.forget(struckAtMs);

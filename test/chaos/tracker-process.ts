@@ -72,7 +72,7 @@ export class TrackerProcess {
     closeSync(log);
     const ended = new Promise<void>((settle) => child.once('exit', (code, signal) => {
       void this.#deps.network.ask({ kind: 'shut', name: this.name });
-      if (this.#state.kind !== 'ending') this.#deps.wrong(`${this.name} ended by itself (${signal ?? code})`);
+      if (this.#state.kind !== 'ending') this.#deps.wrong(`${this.name} exited unexpectedly (${signal ?? code})`);
       this.#state = { kind: 'dead' };
       settle();
     }));
@@ -103,7 +103,7 @@ export class TrackerProcess {
     const { child, ended } = this.#state;
     this.#state = { kind: 'ending', child, ended };
     const tooLate = setTimeout(() => {
-      this.#deps.wrong(`${this.name} was removed and went on`);
+      this.#deps.wrong(`${this.name} kept running after it was removed`);
       child.kill('SIGKILL');
     }, patienceMs);
     await ended;

@@ -40,10 +40,10 @@ test('a broken reference in a comment is reported with its line number', () => {
   const wrong = {
     '// docs/raft.md': 'src/raft/node.ts:1: cites docs/raft.md, which does not exist',
     '\n/** See docs/ARCHITECTURE.md,\n * "Removal". */':
-      'src/raft/node.ts:2: cites "Removal", which is no heading of docs/ARCHITECTURE.md',
+      'src/raft/node.ts:2: cites "Removal", which is not a heading in docs/ARCHITECTURE.md',
     '// docs/ARCHITECTURE.md 5': 'cites 5 of docs/ARCHITECTURE.md: write the heading',
-    '// src/raft/DESIGN.md, P9': 'cites P9, which is in no table of src/raft/DESIGN.md',
-    '// That is fenced (S5).': 'cites S5, which is in no table of docs/ARCHITECTURE.md',
+    '// src/raft/DESIGN.md, P9': 'cites P9, which is not defined in src/raft/DESIGN.md',
+    '// That is fenced (S5).': 'cites S5, which is not defined in docs/ARCHITECTURE.md',
     '// docs/decisions/0008': 'cites decision 0008, which does not exist',
   };
   for (const [comment, problem] of Object.entries(wrong)) {

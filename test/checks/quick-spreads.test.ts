@@ -24,7 +24,7 @@ for (const [what, code] of [
   ['a destructuring pattern', 'const{...rest}=all;say(rest)'],
 ]) {
   test(`the build fails on ${what} that looks like a spread`, async () => {
-    assert.match(await withQuickSpreads(code).catch((error: Error) => error.message), 'where it is no spread');
+    assert.match(await withQuickSpreads(code).catch((error: Error) => error.message), 'outside an object spread');
   });
 }
 

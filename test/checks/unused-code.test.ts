@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 const { unusedIn } = (await import(resolve('scripts/unused-code.mjs'))) as {
   readonly unusedIn: (
     texts: ReadonlyMap<string, string>,
-    options: { readonly roots: readonly string[]; readonly kept: readonly string[] },
+    options: { readonly roots: readonly string[]; readonly allowlist: readonly string[] },
   ) => string[];
 };
 
@@ -17,8 +17,8 @@ const program = {
   'src/step.ts': "export interface Step {\n  readonly kind: 'one';\n}\n",
 };
 
-const check = (more: Readonly<Record<string, string>>, kept: readonly string[] = []): string[] =>
-  unusedIn(new Map(Object.entries({ ...program, ...more })), { roots: ['src/main.ts'], kept });
+const check = (more: Readonly<Record<string, string>>, allowlist: readonly string[] = []): string[] =>
+  unusedIn(new Map(Object.entries({ ...program, ...more })), { roots: ['src/main.ts'], allowlist });
 
 test('values and types that are reachable from the entry point count as used', () => {
   assert.equal(check({}), []);

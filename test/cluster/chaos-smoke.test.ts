@@ -20,7 +20,7 @@ test('nothing acknowledged is lost and every history is linearizable while leade
   assert.is(code, 0, output);
   assert.match(output, /[1-9]\d* linearizable, 0 not-linearizable, 0 undecided/);
   assert.match(output, /kill-leader: \d+ ms without a write/);
-  assert.match(output, /[1-9]\d* acknowledged creates looked for on every tracker/);
+  assert.match(output, /[1-9]\d* acknowledged creates checked on every tracker/);
 });
 
 test('a word that it does not know ends it with how to use it', async () => {

@@ -91,7 +91,7 @@ test('a holder that is partitioned from the trackers pauses, and loses its lease
       await other.files.run([makeDirectory('/w')], { signal });
       const tree = await partitioned.files.trees.take('/w', signal);
       if (tree === undefined) throw new Error('no lease');
-      await flushDirectory(partitioned.files, tree, '/w/told', []);
+      await flushDirectory(partitioned.files, tree, '/w/flushed', []);
       network.isPartitioned = true;
       const early = tree.tell([makeDirectory('/w/early')], [{ wallMs: Date.now() as WallMillis }], signal);
       while (!tree.isSilent) await rest(100);
@@ -100,16 +100,16 @@ test('a holder that is partitioned from the trackers pauses, and loses its lease
       await tree.heard(signal);
       await early;
       network.isPartitioned = true;
-      const unflushed = tree.tell([makeDirectory('/w/untold')], [{ wallMs: Date.now() as WallMillis }], signal);
+      const unflushed = tree.tell([makeDirectory('/w/unflushed')], [{ wallMs: Date.now() as WallMillis }], signal);
       const late = refused(unflushed, 'lease-lost');
-      const outcomes = await other.files.run([makeDirectory('/w/untold')], { signal });
+      const outcomes = await other.files.run([makeDirectory('/w/unflushed')], { signal });
       assert.equal([outcomes[0]?.ok, tree.isSilent], [true, true]);
       network.isPartitioned = false;
       await late;
       assert.is(tree.lost.aborted, true);
       assert.equal(
         (await all(other.files.list('/w', signal))).map(({ name }) => name),
-        ['early', 'told', 'untold'],
+        ['early', 'flushed', 'unflushed'],
       );
     } finally {
       await Promise.all([partitioned.close(), other.close()]);

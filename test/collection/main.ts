@@ -7,8 +7,8 @@ import { withSmallDisks } from '../cluster/small-disks.ts';
 import { toldOptions, whole } from '../support/told-options.ts';
 import { Turnover, type TurnoverFigures } from './turnover.ts';
 
-const options = toldOptions({ name: 'collection', about: 'Removes many small files while the same contents are uploaded elsewhere, and collects at once.' }, {
-  files: whole(100_000, 'files', 100), mebibytes: whole(1024, 'MiB of each disk', 160),
+const options = toldOptions({ name: 'collection', about: 'Removes many small files while the same contents are uploaded elsewhere, and runs garbage collection concurrently.' }, {
+  files: whole(100_000, 'files', 100), mebibytes: whole(1024, 'size of each disk, in MiB', 160),
 });
 
 async function main(): Promise<number> {
@@ -23,8 +23,8 @@ async function main(): Promise<number> {
         problems.push(what);
       },
     }).run();
-  }).catch((error: unknown) => problems.push(`the run broke off: ${error instanceof Error ? error.stack : String(error)}`));
-  if (figures === undefined) process.stdout.write(`${problems.at(-1) ?? 'nothing was tried'}\n`);
+  }).catch((error: unknown) => problems.push(`the run was aborted: ${error instanceof Error ? error.stack : String(error)}`));
+  if (figures === undefined) process.stdout.write(`${problems.at(-1) ?? 'no test ran'}\n`);
   process.stdout.write(`${JSON.stringify(figures ?? {}, undefined, 2)}\n${figures === undefined ? 0 : 1} passed, ${problems.length} failed\n`);
   return problems.length === 0 && figures !== undefined ? 0 : 1;
 }

@@ -120,7 +120,7 @@ export class Turnover {
         const file = await this.#client.files.open(path, never);
         const parts: Uint8Array[] = [];
         for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal: never })) parts.push(part);
-        if (!equalBytes(concatBytes(parts), bodyOf(i))) this.#deps.wrong(`${path} has other bytes`);
+        if (!equalBytes(concatBytes(parts), bodyOf(i))) this.#deps.wrong(`${path} has the wrong content`);
         read += 1;
       } catch (error) {
         if (!(error instanceof Error && 'code' in error && error.code === 'not-found')) this.#deps.wrong(`${path}: ${String(error)}`);

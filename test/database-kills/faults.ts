@@ -29,14 +29,14 @@ export async function injectFaultsUntil(cluster: LiveCluster, over: AbortSignal)
   };
   const faults = Object.entries<(name: string) => Promise<unknown>>({
     killed: (name) => cluster.cluster('kill', name).then(() => cluster.cluster('start', name)),
-    'cut off': (name) => cutOff([name]),
+    partitioned: (name) => cutOff([name]),
     frozen: async (name) => {
       const pid = cluster.pid(name) as number;
       process.kill(pid, 'SIGSTOP');
       await wait(3000);
       process.kill(pid, 'SIGCONT');
     },
-    'all cut off': async () => {
+    'all partitioned': async () => {
       outageEndMs = Number.POSITIVE_INFINITY;
       await cutOff(trackers);
       outageEndMs = performance.now();

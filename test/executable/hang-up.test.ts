@@ -65,10 +65,10 @@ test('a node in a terminal shuts down cleanly when the terminal closes', async (
 });
 
 test('a shell without a terminal and its child processes survive a SIGHUP to their process group', async () => {
-  const line = "! sh -c 'kill -HUP 0 && echo all go on'";
+  const line = "! sh -c 'kill -HUP 0 && echo still running'";
   const { done } = startOffshore(['shell', '--allow-local-shell', '-c', line], { group: 'own' });
 
-  assert.equal(await done, { code: 0, stdout: 'all go on\n', stderr: '' });
+  assert.equal(await done, { code: 0, stdout: 'still running\n', stderr: '' });
 });
 
 test.run();

@@ -13,9 +13,9 @@ export interface Arguments extends Limits {
 const statesMax = 80_000_000;
 
 export function readArguments(): Arguments {
-  const told = toldOptions({ name: 'explore', about: 'Goes through every history of small clusters, within bounds.', names: configurations.map(({ name }) => name) }, {
-    nodes: whole(undefined, 'nodes, instead of what the configuration says'), terms: whole(undefined, 'the same for terms', 0), entries: whole(undefined, 'for entries', 0), messages: whole(undefined, 'for messages', 0),
-    minutes: amount(undefined, 'processor time for each configuration'), states: whole(statesMax, 'states of each configuration'),
+  const told = toldOptions({ name: 'explore', about: 'Explores every execution of small clusters, within bounds.', names: configurations.map(({ name }) => name) }, {
+    nodes: whole(undefined, 'override the number of nodes'), terms: whole(undefined, 'override the limit on terms', 0), entries: whole(undefined, 'override the limit on entries', 0), messages: whole(undefined, 'override the limit on messages', 0),
+    minutes: amount(undefined, 'CPU time limit per configuration'), states: whole(statesMax, 'state limit per configuration'),
   });
   const bounds: Partial<Bounds & Pick<Configuration, 'nodes'>> = Object.fromEntries((['nodes', 'terms', 'entries', 'messages'] as const).flatMap((name) => (told[name] === undefined ? [] : [[name, told[name]]])));
   return {

@@ -8,7 +8,7 @@ import { fillDirectory, nameOf, watch, type Watched } from './one-directory.ts';
 const headMsMax = 1000;
 const memoryMiBMax = 250;
 
-const { entries } = toldOptions({ name: 'large-directory', about: 'Fills one directory, and shows how soon `ls | head` answers and how much memory a glob takes.' }, {
+const { entries } = toldOptions({ name: 'large-directory', about: 'Fills one directory, and measures the latency of `ls | head` and the memory use of a glob.' }, {
   entries: whole(1_000_000, 'names in the directory', 20_000),
 });
 
@@ -17,7 +17,7 @@ const row = (name: string, { ms, peakMiB }: Pick<Watched, 'ms' | 'peakMiB'>, mor
 await withCluster({ seeders: 0 }, async (cluster) => {
   const startMs = performance.now();
   await fillDirectory(cluster, '/large', entries);
-  row(`${entries} entries made`, { ms: performance.now() - startMs, peakMiB: 0 });
+  row(`${entries} entries created`, { ms: performance.now() - startMs, peakMiB: 0 });
   // What it takes to start the program and to reach the cluster is not what is measured.
   const bare = await watch(cluster, 'ls -d /');
   row('ls -d /', bare);
@@ -29,15 +29,15 @@ await withCluster({ seeders: 0 }, async (cluster) => {
   const pattern = await watch(cluster, 'ls -d /large/n000* /large/n001* | wc -l');
   row('ls -d with 20,000 matches', pattern, pattern.stdout.trim());
   const moved = await watch(cluster, 'mkdir /few; mv /large/n000* /large/n001* /few && ls /few | wc -l');
-  row('mv of as many', moved, moved.stdout.trim());
+  row('mv of 20,000 files', moved, moved.stdout.trim());
 
   const wrong = [
-    ...(first.stdout === [0, 1, 2].map((number) => `${nameOf(number)}\n`).join('') ? [] : ['ls | head printed something else']),
+    ...(first.stdout === [0, 1, 2].map((number) => `${nameOf(number)}\n`).join('') ? [] : ['ls | head printed the wrong names']),
     ...(first.ms < headMsMax ? [] : [`ls | head took ${first.ms.toFixed(0)} ms`]),
-    ...(whole.stdout === `${entries}\n` ? [] : ['not all were listed']),
+    ...(whole.stdout === `${entries}\n` ? [] : ['the listing is incomplete']),
     ...(whole.peakMiB < memoryMiBMax ? [] : [`a listing took ${whole.peakMiB.toFixed(0)} MiB`]),
-    ...(pattern.stdout === '20000\n' && moved.stdout === '20000\n' ? [] : ['a pattern missed some']),
+    ...(pattern.stdout === '20000\n' && moved.stdout === '20000\n' ? [] : ['a glob missed some names']),
   ];
-  process.stdout.write(`${wrong.length === 0 ? 'all of it holds' : wrong.join('; ')}\n`);
+  process.stdout.write(`${wrong.length === 0 ? 'all checks passed' : wrong.join('; ')}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 });

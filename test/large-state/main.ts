@@ -13,8 +13,8 @@ import { replaceOne } from './replacement.ts';
 const memoryMiBMax = 500;
 const quietMs = 15_000;
 
-const { inodes, dir } = toldOptions({ name: 'large-state', about: 'Shows what trackers need for many inodes: memory, time to start, time to send all of it to a new one.' }, {
-  inodes: whole(2_000_000, 'inodes', 1000), dir: text(undefined, 'a folder for the data that is kept, and filled up the next time'),
+const { inodes, dir } = toldOptions({ name: 'large-state', about: 'Measures trackers with many inodes: memory use, start-up time, and snapshot transfer to a new tracker.' }, {
+  inodes: whole(2_000_000, 'inodes', 1000), dir: text(undefined, 'keep the data in this directory, and reuse it in later runs'),
 });
 
 const startMs = performance.now();
@@ -38,7 +38,7 @@ await withCluster({ seeders: 0, access: 'open', ...(dir === undefined ? {} : { f
   row('inodes', `${filled.inodes}, ${filled.written} of them written in ${filled.seconds.toFixed(0)} s`);
   row('state on disk', `${stateMiB} MiB`);
   row('replacement', `${done.name}, id ${done.idBefore} became ${done.idAfter}, in ${done.seconds.toFixed(0)} s`);
-  row('killed, and went on, with', `${done.killedAtRows} and ${done.resumedAtRows} rows`);
+  row('killed and resumed at', `${done.killedAtRows} and ${done.resumedAtRows} rows`);
   row('state compared with the others', done.state);
   row('peak memory of the replacement', `${done.memory.map(asMemory).join('; after it was killed ')}`);
   row('peak memory of the leader', `${asMemory(done.leaderMemory)} (${done.leader})`);
@@ -49,11 +49,11 @@ await withCluster({ seeders: 0, access: 'open', ...(dir === undefined ? {} : { f
 
   const wrong = [
     ...(done.memory.every(({ peakMiB }) => peakMiB < memoryMiBMax) ? [] : [`the replacement took more than ${memoryMiBMax} MiB`]),
-    ...(done.resumedAtRows > 0 ? [] : ['it did not go on where it was']),
-    ...(done.idAfter > done.idBefore ? [] : ['it has no new id']),
+    ...(done.resumedAtRows > 0 ? [] : ['the transfer did not resume']),
+    ...(done.idAfter > done.idBefore ? [] : ['the replacement did not get a new id']),
     ...(done.state === 'equal' ? [] : ['its state differs']),
     ...(load.failures.length === 0 ? [] : ['writes failed']),
   ];
-  row('result', wrong.length === 0 ? 'all of it holds' : wrong.join('; '));
+  row('result', wrong.length === 0 ? 'all checks passed' : wrong.join('; '));
   process.exitCode = wrong.length === 0 ? 0 : 1;
 });

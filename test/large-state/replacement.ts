@@ -71,7 +71,7 @@ async function replace(files: RemoteFiles, { id, name, url }: TrackerStatus, say
       return;
     } catch (error) {
       if (!isOffshoreError(error) || left === 0) throw error;
-      say(`to be repeated: ${error.message}`);
+      say(`retrying: ${error.message}`);
       await pause(500);
     }
   }
@@ -106,7 +106,7 @@ function resumedAt(cluster: LiveCluster, name: string): number {
 
 function pidOf(cluster: LiveCluster, name: string): number {
   const pid = cluster.pid(name);
-  if (pid === undefined) throw new Error(`${name} does not run`);
+  if (pid === undefined) throw new Error(`${name} is not running`);
   return pid;
 }
 

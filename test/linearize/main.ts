@@ -23,7 +23,7 @@ function isJudgedRight({ path, expected, judge }: RecordedHistory): boolean {
     const verdict = judge();
     if (verdict.kind === expected) return true;
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    process.stdout.write(`${path}: ${verdict.kind} after ${seconds} s, but known to be ${expected ?? 'nothing: it has no label'}\n`);
+    process.stdout.write(`${path}: ${verdict.kind} after ${seconds} s, but the expected result is ${expected ?? 'unknown (no label)'}\n`);
     if (verdict.kind === 'not-linearizable') process.stdout.write(`${describeEvidence(verdict.at)}\n`);
   } catch (error) {
     // One broken file does not hide what the others say.

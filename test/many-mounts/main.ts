@@ -45,7 +45,7 @@ interface Worker {
   readonly program: StepProgram;
   readonly trace: string[];
   tree: FileTree;
-  standing: 'right' | 'wrong';
+  standing: 'passing' | 'failed';
 }
 
 async function work(worker: Worker, over: () => boolean): Promise<void> {
@@ -58,7 +58,7 @@ async function work(worker: Worker, over: () => boolean): Promise<void> {
     trace.push(`${formatStep(step)}: ${result}`);
     const isSeen = expected.seen === undefined || seen.equals(expected.seen);
     if (result !== expected.result || !isSeen)
-      return recordFailure(worker, `not ${isSeen ? expected.result : 'what is there'}`);
+      return recordFailure(worker, isSeen ? `expected ${expected.result}` : 'the output does not match the model');
     worker.tree = expected.states.at(-1) ?? worker.tree;
     await wait(options.rest);
   }
@@ -66,7 +66,7 @@ async function work(worker: Worker, over: () => boolean): Promise<void> {
 
 function recordFailure(worker: Worker, what: string): void {
   const { seed, trace } = worker;
-  worker.standing = 'wrong';
+  worker.standing = 'failed';
   const last = trace.slice(-40).map((line) => `  ${line}`);
   failures.push([what, `seed ${seed}, step ${trace.length}:`, ...last].join('\n'));
 }
@@ -74,7 +74,7 @@ function recordFailure(worker: Worker, what: string): void {
 /** Reading the tree recalls the lease, so this waits for the mount to flush its remaining changes. */
 async function compare(worker: Worker, files: RemoteFiles): Promise<void> {
   const lines = differences(await listRemoteTree(files, worker.top), listModelTree(worker.tree));
-  if (lines.length > 0) recordFailure(worker, `for another client ${lines.slice(0, 20).join('\n')}`);
+  if (lines.length > 0) recordFailure(worker, `another client sees a different tree: ${lines.slice(0, 20).join('\n')}`);
 }
 
 async function entriesIn(files: RemoteFiles): Promise<number> {
@@ -98,7 +98,7 @@ async function proof(cluster: LiveCluster, mounts: Mounts, given: AbortSignal): 
         const directory = cluster.path(`mounts/${seed}`);
         const mount = await mounts.start({ trackers: cluster.trackerUrls, directory });
         const program = mounts.program(join(directory, top));
-        workers.push({ seed, top, program, trace: [], tree: emptyTree, standing: 'right' });
+        workers.push({ seed, top, program, trace: [], tree: emptyTree, standing: 'passing' });
         pids.push(mount.pid);
       }
     }),
@@ -119,15 +119,15 @@ async function proof(cluster: LiveCluster, mounts: Mounts, given: AbortSignal): 
   const entries = (await entriesIn(files)) - before;
   const steps = workers.reduce((sum, { trace }) => sum + trace.length, 0);
   const each = pids.reduce((sum, pid) => sum + ownMiB(pid), 0) / Math.max(1, pids.length);
-  print(`${steps} steps in ${seconds.toFixed(0)} s, ${(steps / seconds).toFixed(0)} a second`);
-  print(`entries of the log: ${(entries / seconds).toFixed(1)} a second`);
+  print(`${steps} steps in ${seconds.toFixed(0)} s, ${(steps / seconds).toFixed(0)} per second`);
+  print(`log entries: ${(entries / seconds).toFixed(1)} per second`);
   for (const [i, tracker] of trackers.entries())
-    print(`${tracker}: ${Math.round(atFirst[i] ?? 0)} MiB without mounts, ${Math.round(most[i] ?? 0)} at most`);
-  print(`a mount: ${Math.round(each)} MiB`);
+    print(`${tracker}: ${Math.round(atFirst[i] ?? 0)} MiB without mounts, ${Math.round(most[i] ?? 0)} MiB at peak`);
+  print(`memory per mount: ${Math.round(each)} MiB`);
 
-  for (const worker of workers) if (worker.standing === 'right') await compare(worker, files);
+  for (const worker of workers) if (worker.standing === 'passing') await compare(worker, files);
   await close();
-  return workers.filter(({ standing }) => standing === 'right').length;
+  return workers.filter(({ standing }) => standing === 'passing').length;
 }
 
 const starting = LiveCluster.up({ trackers: trackers.length, seeders: 3 });

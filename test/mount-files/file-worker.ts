@@ -69,11 +69,11 @@ export class FileWorker {
 
   constructor(folder: string) {
     const numbers = systemCalls[process.arch];
-    if (numbers === undefined) throw new Error(`the numbers of system calls on ${process.arch} are not known`);
+    if (numbers === undefined) throw new Error(`unknown system call numbers for ${process.arch}`);
     this.#child = spawn('perl', ['-e', program, ...numbers.map(String)], { cwd: folder });
     this.#child.stdout.on('data', (part: Buffer) => this.#receive(part));
     this.#child.stderr.pipe(process.stderr);
-    this.#child.once('exit', (code) => this.#waiting?.fail(new Error(`a program ended with ${code} in a call`)));
+    this.#child.once('exit', (code) => this.#waiting?.fail(new Error(`the worker exited with ${code} during a call`)));
   }
 
   call(words: readonly (string | number)[], bytes: Uint8Array = new Uint8Array(0)): Promise<CallResult> {

@@ -26,7 +26,7 @@ export async function playSeed(seed: number, steps: number, { mounted, local, re
     const [here, there] = pairs[program] as (typeof pairs)[number];
     const [expected, answer] = [await here.call(call, bytes), await there.call(call, bytes)];
     played.push(`   ${expected.result}`);
-    mustBeEqual(answer, expected, 'the answer');
+    mustBeEqual(answer, expected, 'the result');
   };
   const compare = async (what: string, read: Promise<Buffer>): Promise<void> => {
     mustBeEqual({ result: '', bytes: await read }, { result: '', bytes: await readFile(join(local, fileName)) }, what);
@@ -39,9 +39,9 @@ export async function playSeed(seed: number, steps: number, { mounted, local, re
       if (step % 8 === 0) await compare('the file on the mount', readFile(join(mounted, fileName)));
     }
     for (const step of random.last()) await play(step);
-    await compare('the file on the mount in the end', readFile(join(mounted, fileName)));
+    await compare('the final file on the mount', readFile(join(mounted, fileName)));
     await compare(
-      'the file for another client',
+      'the file read by another client',
       readAll(remote, `/${fileName}`).then((bytes) => Buffer.from(bytes)),
     );
   } catch (error) {
@@ -61,6 +61,6 @@ function mustBeEqual(found: CallResult, expected: CallResult, what: string): voi
   const place = at < 0 ? Math.min(found.bytes.length, expected.bytes.length) : at;
   const lengths = `${found.bytes.length} and ${expected.bytes.length} bytes`;
   throw new Error(
-    `${what} differs from byte ${place} on: ${found.bytes[place]} for ${expected.bytes[place]} (${lengths})`,
+    `${what} differs at byte ${place}: found ${found.bytes[place]}, expected ${expected.bytes[place]} (${lengths})`,
   );
 }

@@ -68,10 +68,10 @@ export async function workAndKill(seed: number, { mounts, trackers, files, folde
     // Record the states before checking the result, because an interrupted step may be partly applied.
     crashStates.take(expected.states);
     if (killed.signal.aborted && goneErrors.test(result)) break;
-    if (result !== expected.result) throw new Error(`not ${expected.result}\n${formatTrace(seed, trace)}`);
+    if (result !== expected.result) throw new Error(`expected ${expected.result}\n${formatTrace(seed, trace)}`);
     if (expected.seen !== undefined && !seen.equals(expected.seen)) {
       throw new Error(
-        `it saw ${seen.subarray(0, 200)}, not ${expected.seen.subarray(0, 200)}\n${formatTrace(seed, trace)}`,
+        `read ${seen.subarray(0, 200)}, expected ${expected.seen.subarray(0, 200)}\n${formatTrace(seed, trace)}`,
       );
     }
     if (isSync(step) && result === 'ok') crashStates.synced();

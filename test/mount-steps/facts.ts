@@ -67,6 +67,6 @@ export function differences(found: TreeListing, expected: TreeListing): readonly
   const paths = [...new Set([...found.keys(), ...expected.keys()])].sort();
   return paths.flatMap((path) => {
     const [there, wanted] = [found.get(path), expected.get(path)];
-    return there === wanted ? [] : [`${path}: ${there ?? 'is missing'}, not ${wanted ?? 'missing'}`];
+    return there === wanted ? [] : [`${path}: ${there ?? 'missing'}, expected ${wanted ?? 'missing'}`];
   });
 }

@@ -25,7 +25,7 @@ test('random steps produce the same errors and the same tree in the model as on 
         assert.is(result, expected.result, formatStep(step));
         if (expected.seen !== undefined) assert.ok(seen.equals(expected.seen), `${formatStep(step)} sees ${seen}`);
         tree = expected.states.at(-1) ?? tree;
-        results.add(`${step.does} ${result}`);
+        results.add(`${step.kind} ${result}`);
         if (number % 100 === 0) assert.equal(differences(await program.tree(), listModelTree(tree)), []);
       }
       assert.ok(results.size > 30, [...results].sort().join(', '));
@@ -40,9 +40,9 @@ test('the model matches a local disk for a file that stays open across steps', a
     const program = new StepProgram(folder);
     try {
       let tree: FileTree = emptyTree;
-      for (const does of ['hold', 'write-on', 'let-go'] as const) {
-        const text = { tag: does === 'hold' ? 'first' : 'second', bytes: 20 };
-        const step = { does, path: 'f', text };
+      for (const kind of ['hold', 'append-held', 'close-held'] as const) {
+        const text = { tag: kind === 'hold' ? 'first' : 'second', bytes: 20 };
+        const step = { kind, path: 'f', text };
         assert.is((await program.run(step)).result, 'ok');
         tree = predict(tree, step).states.at(-1) ?? tree;
       }
@@ -57,7 +57,7 @@ test('the crash states include exactly the trees since the last sync', () => {
   const crashStates = new CrashStates();
   const facts = [listModelTree(crashStates.now)];
   for (const path of ['a', 'b', 'c', 'd']) {
-    crashStates.take(predict(crashStates.now, { does: 'mkdir', path }).states);
+    crashStates.take(predict(crashStates.now, { kind: 'mkdir', path }).states);
     facts.push(listModelTree(crashStates.now));
     if (path === 'b') crashStates.synced();
   }

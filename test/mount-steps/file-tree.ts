@@ -98,7 +98,7 @@ export function bodyAt(tree: FileTree, path: string): Buffer {
 }
 
 function outputOf(tree: FileTree, step: Step): Buffer | undefined {
-  switch (step.does) {
+  switch (step.kind) {
     case 'read':
       return bodyAt(tree, step.path);
     case 'list':
@@ -115,7 +115,7 @@ function outputOf(tree: FileTree, step: Step): Buffer | undefined {
 }
 
 function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
-  switch (step.does) {
+  switch (step.kind) {
     case 'create':
     case 'hold':
       mustBeFree(tree, step.path);
@@ -124,7 +124,7 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
       if (placeAt(tree, step.path) === undefined) return created(tree, step);
       return [withBody(tree, step.path, bytesOf(step.text))];
     case 'append':
-    case 'let-go':
+    case 'close-held':
       return [withBody(tree, step.path, Buffer.concat([bodyAt(tree, step.path), bytesOf(step.text)]))];
     case 'truncate': {
       const body = Buffer.alloc(step.bytes);
@@ -161,7 +161,7 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
     case 'stat':
       mustFind(tree, step.path);
       return [];
-    case 'write-on':
+    case 'append-held':
       return [];
   }
 }

@@ -38,7 +38,7 @@ export class MountProcess {
       });
       void started.done.then(() => settle(false));
     });
-    if (!(await isReady)) throw new Error(`mount ended: ${(await started.done).stderr}`);
+    if (!(await isReady)) throw new Error(`the mount exited during startup: ${(await started.done).stderr}`);
     return new MountProcess(directory, started);
   }
 
@@ -67,7 +67,7 @@ export class MountProcess {
     this.#child.kill('SIGTERM');
     const { code, stderr } = await this.#done;
     await new Promise<void>((settle) => execFile('umount', ['-i', '-l', this.directory], () => settle()));
-    if (code !== 143) throw new Error(`a mount ended with ${code}: ${stderr}`);
+    if (code !== 143) throw new Error(`the mount exited with ${code}: ${stderr}`);
     return stderr;
   }
 }

@@ -7,10 +7,10 @@ export class Mounts {
   readonly #mounts = new Set<MountProcess>();
   readonly #programs = new Set<StepProgram>();
   readonly #starting = new Set<Promise<unknown>>();
-  #state: 'open' | 'ending' = 'open';
+  #state: 'open' | 'closing' = 'open';
 
   async start(options: MountOptions): Promise<MountProcess> {
-    if (this.#state === 'ending') throw new Error('the run is over');
+    if (this.#state === 'closing') throw new Error('cannot start a mount during shutdown');
     const starting = MountProcess.start(options).then((mount) => {
       this.#mounts.add(mount);
       return mount;
@@ -43,7 +43,7 @@ export class Mounts {
 
   /** Kills all mounts and workload processes, even in the middle of a call. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#state = 'ending';
+    this.#state = 'closing';
     await Promise.allSettled(this.#starting);
     // Kill the mounts first, because a process that is blocked on a mount cannot exit until then.
     await Promise.all([...this.#mounts].map((mount) => mount.kill()));

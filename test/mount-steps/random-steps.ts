@@ -37,31 +37,31 @@ export class RandomSteps {
   next(tree: FileTree): Step {
     const { syncsOneOf, readsOneOf } = this.#options;
     const paths = this.#ownPaths(tree);
-    if (this.#int(1, 2 * syncsOneOf) === 1) return { does: 'sync', path: '.' };
-    if (this.#int(1, readsOneOf) === 1) return { does: this.#pick(reading), path: this.#taken(tree, 'any') };
+    if (this.#int(1, 2 * syncsOneOf) === 1) return { kind: 'sync', path: '.' };
+    if (this.#int(1, readsOneOf) === 1) return { kind: this.#pick(reading), path: this.#taken(tree, 'any') };
     const kinds = paths.length > placesMax ? removing : [...creating, ...changing, ...removing];
-    const does = this.#pick(kinds);
-    switch (does) {
+    const kind = this.#pick(kinds);
+    switch (kind) {
       case 'create':
-        return { does, path: this.#free(tree), text: this.text(), ends: this.#ends() };
+        return { kind, path: this.#free(tree), text: this.text(), closeMode: this.#closeMode() };
       case 'write':
       case 'append':
-        return { does, path: this.#taken(tree, 'file'), text: this.text(), ends: this.#ends() };
+        return { kind, path: this.#taken(tree, 'file'), text: this.text(), closeMode: this.#closeMode() };
       case 'truncate':
-        return { does, path: this.#taken(tree, 'file'), bytes: this.#length() };
+        return { kind, path: this.#taken(tree, 'file'), bytes: this.#length() };
       case 'chmod':
-        return { does, path: this.#taken(tree, 'any'), mode: this.#pick([0o755, 0o700, 0o750]) };
+        return { kind, path: this.#taken(tree, 'any'), mode: this.#pick([0o755, 0o700, 0o750]) };
       case 'mkdir':
-        return { does, path: this.#free(tree) };
+        return { kind, path: this.#free(tree) };
       case 'rmdir':
-        return { does, path: this.#taken(tree, 'directory') };
+        return { kind, path: this.#taken(tree, 'directory') };
       case 'remove':
-        return { does, path: this.#taken(tree, 'file') };
+        return { kind, path: this.#taken(tree, 'file') };
       case 'link':
-        return { does, from: this.#taken(tree, 'file'), to: this.#free(tree) };
+        return { kind, from: this.#taken(tree, 'file'), to: this.#free(tree) };
       case 'rename': {
         const to = this.#int(0, 2) === 0 ? this.#taken(tree, 'any') : this.#free(tree);
-        return { does, from: this.#taken(tree, 'any'), to };
+        return { kind, from: this.#taken(tree, 'any'), to };
       }
     }
   }
@@ -98,7 +98,7 @@ export class RandomSteps {
     return { tag: `${this.#options.tag}.${this.#number}`, bytes: this.#length() };
   }
 
-  #ends(): 'closed' | 'synced' {
+  #closeMode(): 'closed' | 'synced' {
     return this.#int(1, this.#options.syncsOneOf) === 1 ? 'synced' : 'closed';
   }
 

@@ -25,7 +25,7 @@ const program = String.raw`
 use strict; no warnings; use Errno; use Fcntl;
 my $fsync = $ARGV[0] + 0;
 binmode STDIN; binmode STDOUT; umask 022;
-my ($longest, $held, $seen);
+my ($longest, $held, $output);
 sub timed(&) { my $since = time; my $done = $_[0]->(); my $took = time - $since; $longest = $took if $took > $longest; $done }
 sub failed { my ($name) = grep { $!{$_} } sort keys %!; ($_[0] // '') . ($name // 'unknown') }
 sub text { my ($tag, $bytes) = @_; substr("$tag\n" x (int($bytes / (1 + length $tag)) + 1), 0, $bytes) }
@@ -37,16 +37,16 @@ sub put {
 sub synced { my ($file) = @_; (timed { syscall($fsync, fileno $file) }) == 0 ? 'ok' : failed('fsync-') }
 sub closed { my ($file) = @_; (timed { close $file }) ? 'ok' : failed('close-') }
 sub written {
-  my ($flags, $path, $tag, $bytes, $ends) = @_;
+  my ($flags, $path, $tag, $bytes, $closeMode) = @_;
   my $file;
   (timed { sysopen($file, $path, O_WRONLY | $flags, 0644) }) or return failed();
-  my $said = put($file, text($tag, $bytes));
-  $said = synced($file) if $said eq 'ok' && $ends ne 'closed';
-  return $said if $said ne 'ok';
-  if ($ends eq 'held') { $held = $file; return 'ok' }
+  my $status = put($file, text($tag, $bytes));
+  $status = synced($file) if $status eq 'ok' && $closeMode ne 'closed';
+  return $status if $status ne 'ok';
+  if ($closeMode eq 'held') { $held = $file; return 'ok' }
   closed($file);
 }
-sub facts { my ($mode, $links, $size) = @_[2, 3, 7]; $mode >> 12 == 4 ? sprintf('directory %o', $mode & 07777) : sprintf('file %o %d %d', $mode & 07777, $links, $size) }
+sub attributes_of { my ($mode, $links, $size) = @_[2, 3, 7]; $mode >> 12 == 4 ? sprintf('directory %o', $mode & 07777) : sprintf('file %o %d %d', $mode & 07777, $links, $size) }
 sub content {
   my ($path) = @_; my ($file, $n); my $bytes = '';
   (timed { sysopen($file, $path, O_RDONLY) }) or return (failed());
@@ -60,19 +60,19 @@ sub names {
   ('ok', sort grep { !/^\.\.?$/ } @names);
 }
 # On an error, the output is replaced by the failed call and its path.
-sub lost { my ($said, $call, $path) = @_; $seen = "$call $path"; $said }
+sub lost { my ($status, $call, $path) = @_; $output = "$call $path"; $status }
 sub tree {
-  my ($above) = @_;
-  my ($said, @names) = names($above eq '' ? '.' : $above);
-  return lost($said, 'list', $above) if $said ne 'ok';
-  for my $path (map { $above eq '' ? $_ : "$above/$_" } @names) {
+  my ($parent) = @_;
+  my ($status, @names) = names($parent eq '' ? '.' : $parent);
+  return lost($status, 'list', $parent) if $status ne 'ok';
+  for my $path (map { $parent eq '' ? $_ : "$parent/$_" } @names) {
     my @stat; timed { @stat = lstat $path }; return lost(failed(), 'stat', $path) if !@stat;
     my $bytes = ''; my $isFile = $stat[2] >> 12 != 4;
-    ($said, $bytes) = content($path) if $isFile;
-    return lost($said, 'read', $path) if $said ne 'ok';
-    $seen .= join("\t", $path, $stat[1], facts(@stat), length $bytes) . "\n$bytes";
-    $said = tree($path) if !$isFile;
-    return $said if $said ne 'ok';
+    ($status, $bytes) = content($path) if $isFile;
+    return lost($status, 'read', $path) if $status ne 'ok';
+    $output .= join("\t", $path, $stat[1], attributes_of(@stat), length $bytes) . "\n$bytes";
+    $status = tree($path) if !$isFile;
+    return $status if $status ne 'ok';
   }
   'ok';
 }
@@ -81,8 +81,8 @@ my %steps = (
   write => sub { written(O_CREAT | O_TRUNC, @_) },
   append => sub { written(O_APPEND, @_) },
   hold => sub { written(O_CREAT | O_EXCL | O_APPEND, @_, 'held') },
-  'write-on' => sub { put($held, text(@_[1, 2])) },
-  'let-go' => sub { my $file = $held; undef $held; closed($file) },
+  'append-held' => sub { put($held, text(@_[1, 2])) },
+  'close-held' => sub { my $file = $held; undef $held; closed($file) },
   truncate => sub { my ($path, $bytes) = @_; (timed { truncate($path, $bytes) }) ? 'ok' : failed() },
   chmod => sub { my ($path, $mode) = @_; (timed { chmod oct $mode, $path }) ? 'ok' : failed() },
   mkdir => sub { my ($path) = @_; (timed { mkdir $path, 0755 }) ? 'ok' : failed() },
@@ -91,17 +91,17 @@ my %steps = (
   rename => sub { my ($from, $to) = @_; (timed { rename $from, $to }) ? 'ok' : failed() },
   link => sub { my ($from, $to) = @_; (timed { link $from, $to }) ? 'ok' : failed() },
   sync => sub { my ($path) = @_; my $file; (timed { sysopen($file, $path, O_RDONLY) }) ? synced($file) : failed() },
-  read => sub { (my $said, $seen) = content(@_); $said },
-  list => sub { my ($said, @names) = names(@_); $seen = join("\n", @names); $said },
-  stat => sub { my ($path) = @_; my @stat; timed { @stat = lstat $path }; return failed() if !@stat; $seen = facts(@stat); 'ok' },
+  read => sub { (my $status, $output) = content(@_); $status },
+  list => sub { my ($status, @names) = names(@_); $output = join("\n", @names); $status },
+  stat => sub { my ($path) = @_; my @stat; timed { @stat = lstat $path }; return failed() if !@stat; $output = attributes_of(@stat); 'ok' },
   tree => sub { tree('') },
 );
 while (defined(my $line = <STDIN>)) {
-  my ($does, @words) = split ' ', $line;
-  ($longest, $seen, $!) = (0, '', 0);
-  my $said = $steps{$does}->(@words); $seen //= '';
-  my $answer = "$said $longest " . length($seen) . "\n$seen";
-  for (my $at = 0; $at < length $answer;) { $at += syswrite(STDOUT, $answer, length($answer) - $at, $at) // exit }
+  my ($kind, @words) = split ' ', $line;
+  ($longest, $output, $!) = (0, '', 0);
+  my $status = $steps{$kind}->(@words); $output //= '';
+  my $response = "$status $longest " . length($output) . "\n$output";
+  for (my $at = 0; $at < length $response;) { $at += syswrite(STDOUT, $response, length($response) - $at, $at) // exit }
 }
 `;
 
@@ -119,7 +119,7 @@ export class StepProgram {
 
   constructor(folder: string) {
     const fsync = syncCalls[process.arch];
-    if (fsync === undefined) throw new Error(`the number of fsync(2) on ${process.arch} is not known`);
+    if (fsync === undefined) throw new Error(`unknown system call number for fsync(2) on ${process.arch}`);
     this.#child = spawn('perl', ['-e', program, String(fsync)], { cwd: folder });
     this.#child.stdout.on('data', (part: Buffer) => this.#receive(part));
     this.#child.stderr.pipe(process.stderr, { end: false });
@@ -130,7 +130,7 @@ export class StepProgram {
         settle();
       };
       this.#child.once('error', end);
-      this.#child.once('exit', (code, signal) => end(new Error(`a program ended by itself (${signal ?? code})`)));
+      this.#child.once('exit', (code, signal) => end(new Error(`the workload process exited unexpectedly (${signal ?? code})`)));
     });
   }
 
@@ -154,7 +154,7 @@ export class StepProgram {
   #request(line: string): Promise<StepResult> {
     return new Promise((settle, fail) => {
       const timer = setTimeout(
-        () => this.#settle(({ fail: giveUp }) => giveUp(new Error(`a program hangs in: ${line}`))),
+        () => this.#settle(({ fail: giveUp }) => giveUp(new Error(`the workload process timed out in: ${line}`))),
         responseMsMax,
       );
       this.#waiting = { settle, fail, timer };

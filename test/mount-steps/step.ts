@@ -16,30 +16,30 @@ export type Step =
    * `create` opens with O_CREAT | O_EXCL, `write` with O_CREAT | O_TRUNC, and `append` with O_APPEND. `synced` calls
    * fsync(2) before closing.
    */
-  | (Written & { readonly does: 'create' | 'write' | 'append'; readonly ends: 'closed' | 'synced' })
-  /** `hold` creates and syncs a file and keeps it open, `write-on` appends to it, and `let-go` closes it. */
-  | (Written & { readonly does: 'hold' | 'write-on' | 'let-go' })
-  | { readonly does: 'truncate'; readonly path: string; readonly bytes: number }
-  | { readonly does: 'chmod'; readonly path: string; readonly mode: number }
-  | { readonly does: 'mkdir' | 'rmdir' | 'remove' | 'sync'; readonly path: string }
-  | { readonly does: 'rename' | 'link'; readonly from: string; readonly to: string }
-  | { readonly does: 'read' | 'list' | 'stat'; readonly path: string };
+  | (Written & { readonly kind: 'create' | 'write' | 'append'; readonly closeMode: 'closed' | 'synced' })
+  /** `hold` creates and syncs a file and keeps it open, `append-held` appends to it, and `close-held` closes it. */
+  | (Written & { readonly kind: 'hold' | 'append-held' | 'close-held' })
+  | { readonly kind: 'truncate'; readonly path: string; readonly bytes: number }
+  | { readonly kind: 'chmod'; readonly path: string; readonly mode: number }
+  | { readonly kind: 'mkdir' | 'rmdir' | 'remove' | 'sync'; readonly path: string }
+  | { readonly kind: 'rename' | 'link'; readonly from: string; readonly to: string }
+  | { readonly kind: 'read' | 'list' | 'stat'; readonly path: string };
 
 /** Whether the step makes all earlier changes durable when it succeeds. */
 export function isSync(step: Step): boolean {
-  return step.does === 'sync' || step.does === 'hold' || ('ends' in step && step.ends === 'synced');
+  return step.kind === 'sync' || step.kind === 'hold' || ('closeMode' in step && step.closeMode === 'synced');
 }
 
-export function isReadOnly({ does }: Step): boolean {
-  return does === 'read' || does === 'list' || does === 'stat';
+export function isReadOnly({ kind }: Step): boolean {
+  return kind === 'read' || kind === 'list' || kind === 'stat';
 }
 
 /** Formats a step, both as a request to the workload process and for traces. */
 export function formatStep(step: Step): string {
-  switch (step.does) {
+  switch (step.kind) {
     case 'rename':
     case 'link':
-      return `${step.does} ${step.from} ${step.to}`;
+      return `${step.kind} ${step.from} ${step.to}`;
     case 'truncate':
       return `truncate ${step.path} ${step.bytes}`;
     case 'chmod':
@@ -47,13 +47,13 @@ export function formatStep(step: Step): string {
     case 'create':
     case 'write':
     case 'append':
-      return `${step.does} ${step.path} ${step.text.tag} ${step.text.bytes} ${step.ends}`;
+      return `${step.kind} ${step.path} ${step.text.tag} ${step.text.bytes} ${step.closeMode}`;
     case 'hold':
-    case 'write-on':
-    case 'let-go':
-      return `${step.does} ${step.path} ${step.text.tag} ${step.text.bytes}`;
+    case 'append-held':
+    case 'close-held':
+      return `${step.kind} ${step.path} ${step.text.tag} ${step.text.bytes}`;
     default:
-      return `${step.does} ${step.path}`;
+      return `${step.kind} ${step.path}`;
   }
 }
 

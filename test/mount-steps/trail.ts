@@ -43,7 +43,7 @@ export class CrashStates {
     const least = Math.min(...all.map(({ length }) => length));
     const at = all.findLastIndex(({ length }) => length === least);
     return [
-      `most like the tree ${all.length - 1 - at} changes before the last one (of ${all.length - 1} since the last sync):`,
+      `the closest state is ${all.length - 1 - at} changes before the last one (of ${all.length - 1} since the last sync):`,
       ...(all[at] ?? []).slice(0, 20).map((line) => `  ${line}`),
     ].join('\n');
   }

@@ -74,7 +74,7 @@ systemd-analyze verify /etc/systemd/system/offshore-seeder-attic.service`);
     `set -e; offshore policy set copies=4 /public; yes ${hidden.large}2 | head -c 9000000 | offshore put - /public/four; offshore repair --wait`,
   );
   await attic.must(`grep -rqF ${hidden.large}2 /var/lib/offshore/attic`);
-  print('a seeder joins with one string, as a service, and gets its copies');
+  print('a seeder joins by invitation, runs as a service, and receives its copies');
 }
 
 async function addUser(owner: Machine, laptop: Machine): Promise<void> {
@@ -85,7 +85,7 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
   await laptop.must(`yes ${hidden.ofAlice} | head -c 5000000 | offshore put - /home/alice/${hidden.nameOfAlice}`);
   for (const words of ['cat /private/plan', 'ls /private', 'rm /public/large', 'mkdir /mine', 'user add eve'])
     await mustRefuse(laptop, `offshore ${words}`);
-  print('shell: the second user sees what the modes allow');
+  print('shell: the second user can access only the files that their modes permit');
 
   await laptop.must('mkdir /cluster; offshore mount --detach /cluster');
   await mustPrint(laptop, `cat /cluster/public/${hidden.name}`, `${hidden.small}\n`);
@@ -102,7 +102,7 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
   ])
     await mustRefuse(laptop, words);
   await laptop.must('offshore umount /cluster');
-  print('mount: the same');
+  print('mount: the same permissions apply');
 
   await mustRefuse(laptop, 'offshore share /private/plan');
   await laptop.must(
@@ -136,13 +136,13 @@ await inOwnNetwork(async (folder) => {
   await new Promise((resolve) => tcpdump.once('close', resolve));
   const bytes = readFileSync(capture);
   assert.ok(bytes.length > 20e6, `the capture has only ${bytes.length} bytes`);
-  assert.ok(bytes.includes(visible), 'the capture lacks the text that a link sent by HTTP');
+  assert.ok(bytes.includes(visible), 'the capture must contain the file that a link served over HTTP');
   assert.equal(
     [...Object.values(hidden), 'OFSK1', 'OFSJ1', 'Bearer'].filter((text) => bytes.includes(text)),
     [],
   );
   print(
-    `${Math.round(bytes.length / 1e6)} MB of traffic hold no name, no byte of a file and no key, but for the file that a link sent by HTTP`,
+    `${Math.round(bytes.length / 1e6)} MB of traffic contain no plaintext names, data or keys, except the file that a link served over HTTP`,
   );
   print('1 passed, 0 failed');
 });

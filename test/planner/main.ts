@@ -11,9 +11,9 @@ const TB = 1e12;
 const unevennessMax = 0.05;
 const movementMax = 1.1;
 
-const { seeders, zones, events, seed, class: storageClass, portion } = toldOptions({ name: 'planner', about: 'Plans layouts for a large cluster while seeders come and go: time, balance and movement.' }, {
-  seeders: whole(1000, 'seeders'), zones: whole(20, 'zones'), events: whole(200, 'seeders that join or are lost'), seed: whole(1, 'the seed'),
-  class: storage('the storage class'), portion: whole(1024, 'places of a partition that one plan fills'),
+const { seeders, zones, events, seed, class: storageClass, portion } = toldOptions({ name: 'planner', about: 'Plans layouts for a large cluster while seeders join and leave, and measures time, balance and data movement.' }, {
+  seeders: whole(1000, 'seeders'), zones: whole(20, 'zones'), events: whole(200, 'number of membership changes'), seed: whole(1, 'random seed'),
+  class: storage('the storage class'), portion: whole(1024, 'partition slots filled per plan'),
 });
 
 const rng = seededRng(seed);
@@ -72,7 +72,7 @@ for (let i = 0; i < events; i += 1) {
 
 const line = (cells: readonly string[]): void => void process.stdout.write(`${cells.map((cell, i) => (i === 0 ? cell.padEnd(14) : cell.padStart(16))).join('')}\n`);
 process.stdout.write(`${formatStorageClass(storageClass)}, ${fleet.members.length} seeders in ${zones} zones, ${fleet.lists.length} partitions of ${widthOf(storageClass)}\n`);
-line(['', 'times', 'slowest plan', 'plans each', 'places moved', 'had to move', 'moved / needed', 'off by at most']);
+line(['', 'times', 'slowest plan', 'plans each', 'slots moved', 'needed', 'moved / needed', 'max deviation']);
 const problems: string[] = [];
 for (const [kind, all] of accounts) {
   const sum = (of: (each: Account) => number): number => all.reduce((total, each) => total + of(each), 0);
@@ -85,8 +85,8 @@ for (const [kind, all] of accounts) {
     ratio === undefined ? '-' : ratio.toFixed(2), `${(100 * unevenness).toFixed(1)} %`,
   ]);
   if (unevenness > unevennessMax) problems.push(`after "${kind}" a seeder was ${(100 * unevenness).toFixed(1)} % off its quota`);
-  if (ratio !== undefined && ratio > movementMax) problems.push(`"${kind}" moved ${ratio.toFixed(2)} times what it had to`);
+  if (ratio !== undefined && ratio > movementMax) problems.push(`"${kind}" moved ${ratio.toFixed(2)} times the minimum`);
 }
 if (zones >= widthOf(storageClass) && fleet.crowded() > 0) problems.push(`${fleet.crowded()} lists have two copies in one zone`);
-process.stdout.write(`${problems.length === 0 ? 'all of it holds' : problems.join('\n')}\n`);
+process.stdout.write(`${problems.length === 0 ? 'all checks passed' : problems.join('\n')}\n`);
 process.exitCode = problems.length === 0 ? 0 : 1;

@@ -29,7 +29,7 @@ function suiteIn(folder: string): Suite {
     const found = readdirSync(join(folder, 'tests'), { withFileTypes: true });
     return { folder, areas: found.flatMap((entry) => (entry.isDirectory() ? [entry.name] : [])).sort() };
   } catch {
-    return wrongUse(name, `${folder} has no built pjdfstest: its README says how to build it`);
+    return wrongUse(name, `${folder} does not contain a pjdfstest executable; see its README for build instructions`);
   }
 }
 
@@ -136,7 +136,7 @@ function report(verdicts: Verdicts, exceptions: ReadonlySet<string>): number {
     for (const check of exceptions) {
       const [of, number] = check.split(':');
       if (of !== file || failed.has(Number(number))) continue;
-      area.failures.push(`${check} passes: take it out of docs/mount.md`);
+      area.failures.push(`${check} passes: remove it from the exceptions in docs/mount.md`);
     }
   }
   const sums = { passed: 0, failed: 0 };

@@ -16,17 +16,17 @@ sub path {
   my $odd = pick(40);
   return $odd == 0 ? "$path/" : $odd == 1 ? "$path/." : $odd == 2 ? "$path/.." : $odd == 3 ? 'x' x 256 : $odd == 4 ? '' : $path;
 }
-sub here { my $buffer = ' ' x 144; $! = 0; syscall(6, my $path = $_[0], $buffer) < 0 ? () : unpack('Q3L4Qq3q6', $buffer) }
-sub moment { $_[0] > time - 86400 ? 'now' : "$_[0].$_[1]" }
-sub seen {
+sub raw_lstat { my $buffer = ' ' x 144; $! = 0; syscall(6, my $path = $_[0], $buffer) < 0 ? () : unpack('Q3L4Qq3q6', $buffer) }
+sub timestamp { $_[0] > time - 86400 ? 'now' : "$_[0].$_[1]" }
+sub describe {
   my ($path) = @_;
-  my (undef, undef, $links, $mode, $uid, $gid, undef, $device, $size, undef, undef, @times) = here($path) or return "$path " . ($! + 0);
+  my (undef, undef, $links, $mode, $uid, $gid, undef, $device, $size, undef, undef, @times) = raw_lstat($path) or return "$path " . ($! + 0);
   my $type = $mode >> 12;
-  return join(' ', $path, sprintf('%o', $mode), $uid, $gid, moment(@times[2, 3]), $type == 4 ? () : ($links, $device, $size), $type == 8 ? moment(@times[0, 1]) : (), $type == 10 ? readlink $path : ());
+  return join(' ', $path, sprintf('%o', $mode), $uid, $gid, timestamp(@times[2, 3]), $type == 4 ? () : ($links, $device, $size), $type == 8 ? timestamp(@times[0, 1]) : (), $type == 10 ? readlink $path : ());
 }
 sub tree {
   my ($path) = @_;
-  print '  ', seen($path), "\n";
+  print '  ', describe($path), "\n";
   return if -l $path or !opendir(my $directory, $path);
   tree("$path/$_") for sort grep { !/^\.\.?$/ } readdir $directory;
 }
@@ -48,19 +48,19 @@ my %steps = (
   setxattr => sub { my ($path, $name, $flags) = (path(), one('user.a', 'user.b', 'offshore.posix'), pick(3)); ("$path $name $flags", sub { syscall(189, $path, $name, my $value = "v$number", length "v$number", $flags) >= 0 }) },
   removexattr => sub { my ($path, $name) = (path(), one('user.a', 'user.b')); ("$path $name", sub { syscall(198, $path, $name) >= 0 }) },
   getxattr => sub { my ($path, $name) = (path(), one('user.a', 'user.b')); ("$path $name", sub { my $value = ' ' x 9; my $got = syscall(192, $path, $name, $value, 9); print "  $got ", substr($value, 0, $got), "\n" if $got >= 0; $got >= 0 }) },
-  stat => sub { my $path = path(); ($path, sub { print '  ', seen($path), "\n"; 1 }) },
+  stat => sub { my $path = path(); ($path, sub { print '  ', describe($path), "\n"; 1 }) },
 );
 umask 022;
 chmod 0777, '.';
 while ($number++ < $steps) {
   my $name = one(qw(create create mkdir mkdir symlink link rename), sort keys %steps);
-  my ($said, $do) = $steps{$name}->();
+  my ($arguments, $do) = $steps{$name}->();
   my ($uid, $groups) = @{one([0, '0 0'], [0, '0 0'], [1000, '1000 2000'], [1000, '1000 1000'])};
   $) = $groups; $> = $uid; $! = 0;
   my $done = $do->();
   my $error = $done ? 0 : $! + 0;
   $> = 0; $) = '0 0';
-  print "$number $uid $name $said: $error\n";
+  print "$number $uid $name $arguments: $error\n";
   tree('.') if $number % 20 == 0;
 }
 `;

@@ -115,12 +115,12 @@ async function testProgram(name: ProgramName, mounted: MountedCluster, over: Abo
     ran.push({ output: output.replaceAll(cwd, 'HERE'), ms });
   }
   const [local, mount] = ran;
-  if (local === undefined || mount === undefined) throw new Error('both ran');
+  if (local === undefined || mount === undefined) throw new Error('expected a local result and a mount result');
   const found =
     difference(local.output, mount.output) ??
     (local.output.endsWith('exit 0\n') ? undefined : `both fail: ${local.output}`);
   const times = `${(local.ms / 1000).toFixed(1)} s on a local disk, ${(mount.ms / 1000).toFixed(1)} s on the mount`;
-  print(found === undefined ? `the same, ${times}` : `DIFFERENT (${times}) from ${found}`);
+  print(found === undefined ? `same output, ${times}` : `DIFFERENT (${times}) from ${found}`);
   return found === undefined ? 'same' : 'different';
 }
 

@@ -17,11 +17,11 @@ const movementMax = 1.1;
 const quietMs = 10_000;
 const fillTriesMax = 20;
 
-const { chunks, bytes, from, to, capacity, minutes } = toldOptions({ name: 'rebalance', about: 'Adds seeders to a cluster under load, and shows that each gets its share and that little more than the least moves.' }, {
-  chunks: whole(20_480, 'chunks to begin with'), bytes: whole(4096, 'bytes of a chunk', 1025), from: whole(3, 'seeders to begin with'), to: whole(6, 'seeders in the end'),
-  capacity: text('600M', 'bytes that a seeder uses at most'), minutes: whole(30, 'patience'),
+const { chunks, bytes, from, to, capacity, minutes } = toldOptions({ name: 'rebalance', about: 'Adds seeders to a cluster under load, and checks that data is rebalanced evenly with near-minimal movement.' }, {
+  chunks: whole(20_480, 'initial number of chunks'), bytes: whole(4096, 'chunk size, in bytes', 1025), from: whole(3, 'initial number of seeders'), to: whole(6, 'final number of seeders'),
+  capacity: text('600M', 'capacity of each seeder'), minutes: whole(30, 'timeout, in minutes'),
 });
-if (to <= from) wrongUse('rebalance', '--to takes more seeders than --from');
+if (to <= from) wrongUse('rebalance', '--to must be greater than --from');
 
 // One signal for everything that is under way.
 setMaxListeners(0);
@@ -68,12 +68,12 @@ async function untilEven(files: RemoteFiles, seeders: number): Promise<readonly 
     // Under load some copies are always on their way.
     const isClean = Math.abs(held - copies * live) <= copies * live * 0.002;
     if (rows.length === seeders && unsettled === 0 && isWhole && isClean && offBy(rows.map((each) => each.partitions)) <= unevennessMax) return rows;
-    const text = `${rows.map((each) => each.partitions).join(' ')} places, ${unsettled} not settled, ${held} chunks held of ${copies * live}`;
+    const text = `${rows.map((each) => each.partitions).join(' ')} partitions, ${unsettled} not settled, ${held} chunks held of ${copies * live}`;
     if (text !== told) say(text);
     told = text;
     await pause(5000);
   }
-  throw new Error(`not even within ${minutes} minutes`);
+  throw new Error(`not balanced within ${minutes} minutes`);
 }
 
 /** Of equal disks: how far the worst is from the mean. */
@@ -120,18 +120,18 @@ await withCluster({ trackers: 1, seeders: from, capacity }, async (cluster) => {
   const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
   const latency = ({ operations, medianMs, p99Ms }: Latency): string => `median ${medianMs.toFixed(0)} ms, p99 ${p99Ms.toFixed(0)} ms, ${operations} times`;
   row(`from ${from} to ${to} seeders`, `${tookSeconds.toFixed(0)} s, ${((moved * bytes) / tookSeconds / 1e6).toFixed(1)} MB/s`);
-  row('copies moved, and had to', `${moved}, ${needed.toFixed(0)}: ${(moved / needed).toFixed(3)} times`);
-  row('places off the mean by at most', percent(places));
-  row('bytes off the mean by at most', percent(held));
+  row('copies moved, minimum needed', `${moved}, ${needed.toFixed(0)}: ${(moved / needed).toFixed(3)} times`);
+  row('maximum deviation in partitions', percent(places));
+  row('maximum deviation in bytes', percent(held));
   row('writes before and during', `${latency(quiet.write)}; ${latency(busy.write)}`);
   row('reads before and during', `${latency(quiet.read)}; ${latency(busy.read)}`);
   const wrong = [
-    ...(places <= unevennessMax ? [] : ['places are uneven']),
+    ...(places <= unevennessMax ? [] : ['partitions are uneven']),
     // Few chunks are uneven by chance alone.
     ...(held <= unevennessMax || chunks < 20_000 ? [] : ['bytes are uneven']),
-    ...(moved <= needed * movementMax ? [] : ['more was moved than had to be']),
+    ...(moved <= needed * movementMax ? [] : ['too much data was moved']),
     ...foreground.failures.slice(0, 5),
   ];
-  row('result', wrong.length === 0 ? 'all of it holds' : wrong.join('; '));
+  row('result', wrong.length === 0 ? 'all checks passed' : wrong.join('; '));
   process.exitCode = wrong.length === 0 ? 0 : 1;
 });

@@ -104,7 +104,7 @@ sha256sum offshore-linux-x64 > SHA256SUMS`,
   async shell(commands: string, on = this.admin): Promise<string> {
     const script = shellWord(`${prelude}\n${commands}`);
     const { code, text } = await on.run(`timeout ${waitMsMax / 1000} bash -c ${script} 2> stderr`);
-    if (code !== 0) throw new Error(`${on.name}: exit ${code} of\n${commands}\n${text}${await on.must('cat stderr')}`);
+    if (code !== 0) throw new Error(`${on.name}: exit code ${code} from\n${commands}\n${text}${await on.must('cat stderr')}`);
     return text.trim();
   }
 

@@ -15,10 +15,10 @@ const quietMs = 20_000;
 const patienceMs = 60 * 60_000;
 const never = new AbortController().signal;
 
-const { mib, seeders, kill, class: storageClass, rest } = toldOptions({ name: 'repair', about: 'Kills seeders for good while clients read and write, and waits until everything has all of its copies again.' }, {
-  mib: whole(1024, 'MiB of data', 64), seeders: whole(6, 'seeders'), kill: whole(1, 'seeders that are lost'), class: storage('the storage class'), rest: text('2', 'the setting rest-factor'),
+const { mib, seeders, kill, class: storageClass, rest } = toldOptions({ name: 'repair', about: 'Permanently kills seeders while clients read and write, and waits until redundancy is restored.' }, {
+  mib: whole(1024, 'MiB of data', 64), seeders: whole(6, 'seeders'), kill: whole(1, 'number of seeders to kill'), class: storage('the storage class'), rest: text('2', 'value of the rest-factor setting'),
 });
-if (seeders <= kill) wrongUse('repair', 'somebody must stay: --kill takes fewer than --seeders');
+if (seeders <= kill) wrongUse('repair', '--kill must be less than --seeders');
 
 const width = widthOf(storageClass);
 /** A list that lost them all may have fewer seeders left than a write must reach; until others are listed it is refused, and loses nothing. */
@@ -42,7 +42,7 @@ async function until(what: string, { files }: ProcessClient, check: (status: Clu
     say(what);
     return status;
   }
-  throw new Error(`not within an hour: ${what}`);
+  throw new Error(`timed out after an hour: ${what}`);
 }
 
 function isWhole({ classes, repair }: ClusterStatus): boolean {
@@ -65,7 +65,7 @@ await withCluster({ seeders }, async (cluster) => {
   const client = processClient(cluster.trackerUrls, { timeoutMs: 120_000 });
   const count = Math.ceil(mib * MiB / fileBytes);
   await fill(client.files, count, formatStorageClass(storageClass));
-  const before = await until(`${count} files, whole`, client, isWhole);
+  const before = await until(`${count} files are fully replicated`, client, isWhole);
   const victims = before.seeders.slice(0, kill).map(({ name }) => String(name));
   const others = before.seeders.map(({ name }) => String(name)).filter((name) => !victims.includes(name));
   const lost = before.seeders.filter(({ name }) => victims.includes(name)).reduce((sum, { chunkBytes }) => sum + (chunkBytes ?? 0), 0);
@@ -77,10 +77,10 @@ await withCluster({ seeders }, async (cluster) => {
   for (const [name, value] of [['down', '15s'], ['rest-factor', rest]] as const) await client.files.settings.change({ name, value, mode: 'run' }, never);
   await cluster.cluster('kill', ...victims);
   say(`killed ${victims.join(', ')}`);
-  await until('they count as down', client, (status) => status.seeders.filter(({ state }) => state === 'down').length === kill);
+  await until('the seeders are marked down', client, (status) => status.seeders.filter(({ state }) => state === 'down').length === kill);
   foreground.take();
   const downMs = performance.now();
-  await until('everything has all of its copies again', client, isWhole);
+  await until('redundancy is restored', client, isWhole);
   const seconds = (performance.now() - downMs) / 1000;
   const busy = foreground.take();
   await foreground.end();
@@ -94,20 +94,20 @@ await withCluster({ seeders }, async (cluster) => {
   row('lost', `${asMiB(lost)} with ${victims.join(', ')}`);
   row('fetched', `${asMiB(fetched)}, ${(100 * fetched / lost).toFixed(1)} % of it`);
   row('from first to last chunk', `${fetching.toFixed(0)} s, ${(fetched / MiB / fetching).toFixed(1)} MiB/s`);
-  row('from down to whole', `${seconds.toFixed(0)} s`);
+  row('from down to repaired', `${seconds.toFixed(0)} s`);
   row('every copy read afterwards', `${job.done} chunks, ${job.failed} damaged`);
   row('reads before', asText(quiet.reads));
   row('reads during the repair', asText(busy.reads));
   row('writes before', asText(quiet.writes));
   row('writes during the repair', asText(busy.writes));
-  row('writes refused as unsafe', `${foreground.refused}${mayRefuse ? ', while too many were away for some lists' : ''}`);
+  row('writes refused as unsafe', `${foreground.refused}${mayRefuse ? ', while some partitions had too few seeders' : ''}`);
   row('operations that failed', [String(foreground.failures.length), ...foreground.failures.slice(0, 5)].join('\n'));
   const wrong = [
-    ...(Math.abs(fetched / lost - 1) <= 0.05 ? [] : ['not as much was fetched as was lost']),
+    ...(Math.abs(fetched / lost - 1) <= 0.05 ? [] : ['the amount fetched does not match the amount lost']),
     ...(job.state === 'done' && job.failed === 0 ? [] : ['a copy is damaged']),
     ...(foreground.failures.length === 0 ? [] : ['clients failed']),
-    ...(foreground.refused === 0 || mayRefuse ? [] : ['writes were refused without need']),
+    ...(foreground.refused === 0 || mayRefuse ? [] : ['writes were refused unnecessarily']),
   ];
-  row('result', wrong.length === 0 ? 'all of it holds' : wrong.join('; '));
+  row('result', wrong.length === 0 ? 'all checks passed' : wrong.join('; '));
   process.exitCode = wrong.length === 0 ? 0 : 1;
 });

@@ -23,8 +23,8 @@ interface Leg {
   readonly share: number;
 }
 
-const { mib, kills, seed } = toldOptions({ name: 'resume', about: 'Kills the client of a large upload and download again and again, and counts what travels for nothing.' }, {
-  mib: whole(256, 'MiB in the tree', 16), kills: whole(5, 'kills in each direction', 0, 1000), seed: whole(1, 'the seed'),
+const { mib, kills, seed } = toldOptions({ name: 'resume', about: 'Repeatedly kills the client during a large upload and download, and measures how much data is sent again.' }, {
+  mib: whole(256, 'MiB in the tree', 16), kills: whole(5, 'kills in each direction', 0, 1000), seed: whole(1, 'random seed'),
 });
 
 const say = (line: string): void => void process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${line}\n`);
@@ -36,7 +36,7 @@ async function main(): Promise<number> {
     say(`WRONG: ${what}`);
   };
   const figures = await withCluster({}, (cluster) => transferBroken(cluster, wrong)).catch((error: unknown) => {
-    wrong(`the run broke off: ${error instanceof Error ? error.stack : String(error)}`);
+    wrong(`the run was aborted: ${error instanceof Error ? error.stack : String(error)}`);
     return undefined;
   });
   process.stdout.write(`${JSON.stringify(figures ?? {}, undefined, 2)}\n`);
@@ -53,7 +53,7 @@ async function transferBroken(cluster: LiveCluster, wrong: (what: string) => voi
     const lengths = await describeTree(source, 'length');
     say(`${lengths.size} files, ${Math.round(bytes / MiB)} MiB`);
     const judge = (seen: ReadonlyMap<string, string>): void => {
-      for (const [path, length] of seen) if (lengths.get(path) !== length) wrong(`${path} is there with ${length} bytes, and has ${lengths.get(path) ?? 'none'}`);
+      for (const [path, length] of seen) if (lengths.get(path) !== length) wrong(`${path} has ${length} bytes, expected ${lengths.get(path) ?? 'none'}`);
     };
     const marks = (): readonly number[] => marksIn(bytes, kills, rng);
 
@@ -61,9 +61,9 @@ async function transferBroken(cluster: LiveCluster, wrong: (what: string) => voi
     const down = await broken(['get', '-rc', '/tree', back], { cluster, which: 'received', marks: marks(), bytes, look: async () => judge(await describeTree(back, 'length').catch(() => new Map<string, string>())) });
 
     const shareMax = 1 + Math.max(wasteShareMax, (kills * wastePerKillMiB) / mib);
-    for (const [name, { share }] of Object.entries({ up, down })) if (share > shareMax) wrong(`${name}: ${share.toFixed(3)} times the tree travelled`);
+    for (const [name, { share }] of Object.entries({ up, down })) if (share > shareMax) wrong(`${name}: transferred ${share.toFixed(3)} times the size of the tree`);
     const [before, after] = [await describeTree(source, 'hash'), await describeTree(back, 'hash')];
-    if (before.size !== after.size) wrong(`${before.size} files and folders went up, ${after.size} came back`);
+    if (before.size !== after.size) wrong(`${before.size} files and directories were uploaded, but ${after.size} were downloaded`);
     for (const [path, what] of before) if (after.get(path) !== what) wrong(`${path} was ${what} and is ${after.get(path) ?? 'gone'}`);
     return { up, down };
   } finally {

@@ -32,7 +32,7 @@ export class GatedCluster implements AsyncDisposable {
 
   static async up({ dir, wrong }: GatedClusterDeps): Promise<GatedCluster> {
     const send = httpSend({}, { clock: nodeClock });
-    const onFailure = (error: Error): void => wrong(`a process of the test failed: ${error.stack ?? error.message}`);
+    const onFailure = (error: Error): void => wrong(`a helper process failed: ${error.stack ?? error.message}`);
     const gated = await ChaosCluster.start({ trackers, dir }, { send, wrong, onFailure });
     const port = await freePorts(seeders.length);
     const ports = new Map(seeders.map((name, i) => [name, port + i] as const));
@@ -71,7 +71,7 @@ export class GatedCluster implements AsyncDisposable {
 
   async leader(): Promise<string> {
     const leader = await this.#trackers.leader(readyMsMax);
-    if (leader === undefined) throw new Error('no tracker leads');
+    if (leader === undefined) throw new Error('there is no leader');
     return leader.name;
   }
 
@@ -116,7 +116,7 @@ export class GatedCluster implements AsyncDisposable {
       if (missing.length === 0) return;
       await pause(100);
     }
-    throw new Error(`the cluster is not whole after ${readyMsMax / 1000} s: ${missing.join(', ')}`);
+    throw new Error(`the cluster is not ready after ${readyMsMax / 1000} s: ${missing.join(', ')}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -154,7 +154,7 @@ export class GatedCluster implements AsyncDisposable {
       }
       return seeders.filter((name) => !up.includes(name));
     } catch {
-      return ['an answer'];
+      return ['no response'];
     }
   }
 }

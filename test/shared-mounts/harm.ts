@@ -12,7 +12,7 @@ import { CrashStates } from '../mount-steps/trail.ts';
 import type { MountWorker } from './player.ts';
 import type { MountSlot, SharedMounts } from './shared-mounts.ts';
 
-export const mountFaults = ['killed', 'cut off', 'cut off and replaced', 'asleep'] as const;
+export const mountFaults = ['killed', 'partitioned', 'partitioned past lease expiry', 'suspended'] as const;
 export type MountFault = (typeof mountFaults)[number];
 
 /** Shorter than the timeout after which system calls fail. */
@@ -29,9 +29,9 @@ interface Work {
   readonly top: string;
   /** Every path that has ever existed. */
   readonly paths: Set<string>;
-  /** Steps may fail only once this is `harmed`. */
-  standing: 'well' | 'harmed';
-  wanted: 'work' | 'rest';
+  /** Steps may fail only once this is `faulted`. */
+  health: 'healthy' | 'faulted';
+  state: 'running' | 'stopping';
   /** The most recent step and its result. It may have been in flight during the fault. */
   last: { readonly step: Step; readonly result: string } | undefined;
 }
@@ -57,20 +57,20 @@ export async function runWithFault(options: FaultOptions): Promise<FileTree> {
     await wait(randomInt(rng, 1, 3000));
     trace.push(`${victim.slot.name} is ${fault}`);
     if (fault === 'killed') return kill(victim, { mounts, working });
-    if (fault === 'cut off') return partitionBriefly(victim, { mounts, ms: randomInt(rng, 500, partitionMsMax) });
+    if (fault === 'partitioned') return partitionBriefly(victim, { mounts, ms: randomInt(rng, 500, partitionMsMax) });
     return replace(victim, { mounts, working, fault, trace });
   };
   // A failure in any workload fails the whole run.
   const [after] = await Promise.all([
     inject().finally(() => {
-      for (const each of works) each.wanted = 'rest';
+      for (const each of works) each.state = 'stopping';
     }),
     ...working.values(),
   ]);
   const trees: FileTree[] = [];
   for (const each of works) {
     const tree = (each === victim ? after : undefined) ?? each.crashStates.now;
-    mustBe(tree, await listRemoteTree(mounts.files, each.top), `${each.slot.name} left another tree`);
+    mustBe(tree, await listRemoteTree(mounts.files, each.top), `${each.slot.name} has an unexpected final tree`);
     trees.push(inDirectory(each.slot.name, tree));
     await mounts.leave(each.worker);
   }
@@ -82,7 +82,7 @@ async function workOf(slot: MountSlot, { mounts, rng, top, tag, trace }: FaultOp
   await mounts.makeDirectory(own);
   const steps = new RandomSteps({ rng: seededRng(randomInt(rng, 0, 2 ** 31)), tag: `${tag}.${slot.name}` });
   const worker = mounts.worker(slot, own, trace);
-  const begin = { paths: new Set<string>(), standing: 'well', wanted: 'work', last: undefined } as const;
+  const begin = { paths: new Set<string>(), health: 'healthy', state: 'running', last: undefined } as const;
   return { slot, worker, steps, crashStates: new CrashStates(), top: own, ...begin };
 }
 
@@ -93,7 +93,7 @@ interface Deps {
 
 async function work(own: Work): Promise<void> {
   const { worker, steps, crashStates } = own;
-  while (own.wanted === 'work') {
+  while (own.state === 'running') {
     const step = steps.next(crashStates.now);
     const expected = predict(crashStates.now, step);
     const { result, seen } = await worker.run(step);
@@ -103,13 +103,13 @@ async function work(own: Work): Promise<void> {
     const isRight = result === expected.result && (expected.seen === undefined || seen.equals(expected.seen));
     if (isRight && isSync(step) && result === 'ok') crashStates.synced();
     if (isRight) continue;
-    if (own.standing === 'well') throw new Error(`${own.slot.name}: the answer is not ${expected.result}`);
+    if (own.health === 'healthy') throw new Error(`${own.slot.name}: the step does not match the model (expected ${expected.result})`);
     return;
   }
 }
 
 async function kill(victim: Work, { mounts, working }: Deps): Promise<FileTree> {
-  victim.standing = 'harmed';
+  victim.health = 'faulted';
   await mounts.kill(victim.slot);
   await working.get(victim);
   const tree = mustFind(victim, await listRemoteTree(mounts.files, victim.top));
@@ -133,16 +133,16 @@ async function replace(
   victim: Work,
   { mounts, working, fault, trace }: Deps & { readonly fault: MountFault; readonly trace: string[] },
 ): Promise<FileTree> {
-  victim.standing = 'harmed';
-  if (fault === 'asleep') victim.slot.process.sleep();
+  victim.health = 'faulted';
+  if (fault === 'suspended') victim.slot.process.sleep();
   else await mounts.cluster.cut(victim.slot.name);
   const found = mustFind(victim, await listRemoteTree(mounts.files, victim.top));
   const other = mounts.slots.find((slot) => slot !== victim.slot) as MountSlot;
   const guest = mounts.worker(other, victim.top, trace);
-  const tree = await guest.must({ does: 'mkdir', path: 'let-in' }, found);
+  const tree = await guest.must({ kind: 'mkdir', path: 'let-in' }, found);
   await mounts.leave(guest);
-  victim.wanted = 'rest';
-  if (fault === 'asleep') victim.slot.process.wake();
+  victim.state = 'stopping';
+  if (fault === 'suspended') victim.slot.process.wake();
   else await mounts.cluster.heal();
   await working.get(victim);
   trace.push(`${victim.slot.name} is back`);
@@ -160,14 +160,14 @@ async function verifyResumed(
   // The in-flight step may fail with any errno, because it applied to a state that was lost.
   let tree = isChange ? afterStep(last, { before, found: await look(), excused: /^\S*E[A-Z]+$/ }) : before;
   await wait(recheckDelayMs);
-  mustBe(tree, await look(), 'something came late');
+  mustBe(tree, await look(), 'a stale change was applied');
   await worker.waitUntilVisible(tree, [...paths, ...tree.places.keys()]);
   await worker.mustSee(tree);
   for (let left = 20; left > 0; left -= 1) {
     const step = steps.next(tree);
     const { result, seen } = await worker.run(step);
     const { seen: expectedOutput = seen } = predict(tree, step);
-    if (result === 'ok' && !seen.equals(expectedOutput)) throw new Error(`after a loss, ${worker.name} sees ${seen}`);
+    if (result === 'ok' && !seen.equals(expectedOutput)) throw new Error(`after the lease was lost, ${worker.name} sees ${seen}`);
     tree = afterStep({ step, result }, { before: tree, found: await look(), excused: lostWriteErrors });
   }
   return tree;
@@ -182,15 +182,15 @@ function afterStep(
   const crashStates = new CrashStates(before);
   crashStates.take(expected.states);
   if (result === expected.result) crashStates.synced();
-  else if (!excused.test(result)) throw new Error(`after a loss, the answer is not ${expected.result}: ${result}`);
+  else if (!excused.test(result)) throw new Error(`after the lease was lost, expected ${expected.result}, got ${result}`);
   const tree = crashStates.find(found);
-  if (tree === undefined) throw new Error(`after a loss, ${crashStates.nearest(found)}`);
+  if (tree === undefined) throw new Error(`after the lease was lost, ${crashStates.nearest(found)}`);
   return tree;
 }
 
 function mustFind({ crashStates, slot }: Work, found: TreeListing): FileTree {
   const tree = crashStates.find(found);
-  if (tree === undefined) throw new Error(`${slot.name} left what was never there: ${crashStates.nearest(found)}`);
+  if (tree === undefined) throw new Error(`${slot.name} left a tree that matches no valid crash state: ${crashStates.nearest(found)}`);
   return tree;
 }
 

@@ -42,7 +42,7 @@ async function playAll(over: AbortSignal): Promise<void> {
       { cluster, mounts, folder },
     );
     const faults = options.faults ? `; ${nodesKilled} nodes killed, mounts ${harmed.join(', ')}` : '';
-    process.stdout.write(`seed ${played}: ${steps} steps, ${files} files in the end${faults}\n`);
+    process.stdout.write(`seed ${played}: ${steps} steps, ${files} files at the end${faults}\n`);
     if (wrong.length === 0) passed += 1;
   }
 }

@@ -42,7 +42,7 @@ export async function playSeed(options: SeedOptions, deps: SeedDeps): Promise<Se
   const { seed, seconds, faults } = options;
   const rng = seededRng(seed);
   const trace: string[] = [];
-  const visibility: Visibility = seed % 2 === 0 ? 'soon' : 'at-once';
+  const visibility: Visibility = seed % 2 === 0 ? 'eventual' : 'immediate';
   const stopFaults = new AbortController();
   try {
     const folder = join(deps.folder, `mounts-${seed}`);
@@ -82,7 +82,7 @@ async function workFor(
   const trees: FileTree[] = [];
   const harmed: string[] = [];
   for (let number = 1; performance.now() < endMs; number += 1) {
-    const name = `scene-${number}`;
+    const name = `round-${number}`;
     const path = `${top}/${name}`;
     const tag = `${top.slice(1)}.${number}`;
     trace.push(`${path}:`);
@@ -124,7 +124,7 @@ async function compareAll(
   const { code, stderr } = await startOffshore(['get', '-r', top, copy], { env }).done;
   if (code !== 0) throw new Error(`the shell cannot fetch ${top}: ${stderr}`);
   const lines = differences(bytesIn(await mounts.factsIn(copy)), bytesIn(listModelTree(tree)));
-  if (lines.length > 0) throw new Error(`the shell has another tree: ${lines.slice(0, 20).join('\n')}`);
+  if (lines.length > 0) throw new Error(`the downloaded tree does not match the model: ${lines.slice(0, 20).join('\n')}`);
 }
 
 /** Keeps only the content hashes, because hard links and modes are not compared for the downloaded copy. */

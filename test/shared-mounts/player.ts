@@ -10,10 +10,10 @@ import { type Step, formatStep } from '../mount-steps/step.ts';
 import type { StepResult, StepProgram } from '../mount-steps/step-program.ts';
 
 /**
- * When changes by other clients become visible. `at-once`: kernel caching is disabled (`-o cache=0`). `soon`: names and
+ * When changes by other clients become visible. `immediate`: kernel caching is disabled (`-o cache=0`). `eventual`: names and
  * attributes are cached until the mount invalidates them.
  */
-export type Visibility = 'at-once' | 'soon';
+export type Visibility = 'immediate' | 'eventual';
 
 /** System calls time out after 30 s. The margin allows for a busy machine. */
 const callSecondsMax = limits.requestTimeoutMs / 1000 + 10;
@@ -52,19 +52,19 @@ export class MountWorker {
   async must(step: Step, tree: FileTree): Promise<FileTree> {
     const expected = predict(tree, step);
     const { result, seen } = await this.run(step);
-    if (result !== expected.result) throw new Error(`the answer is not ${expected.result}`);
+    if (result !== expected.result) throw new Error(`expected ${expected.result}, got ${result}`);
     if (expected.seen !== undefined && !seen.equals(expected.seen)) {
-      throw new Error(`it sees ${seen.subarray(0, 200)}, not ${expected.seen.subarray(0, 200)}`);
+      throw new Error(`read ${seen.subarray(0, 200)}, expected ${expected.seen.subarray(0, 200)}`);
     }
     return expected.states.at(-1) ?? tree;
   }
 
   /** Waits until `stat` agrees with `tree` for all `paths`, which must include removed paths. */
   async waitUntilVisible(tree: FileTree, paths: Iterable<string>): Promise<void> {
-    if (this.#visibility === 'at-once') return;
+    if (this.#visibility === 'immediate') return;
     const endMs = performance.now() + visibleMsMax;
     for (const path of paths) {
-      const look = { does: 'stat', path } as const;
+      const look = { kind: 'stat', path } as const;
       const { result: expected, seen: facts = Buffer.alloc(0) } = predict(tree, look);
       for (;;) {
         const { result, seen } = await this.program.run(look);
@@ -79,8 +79,8 @@ export class MountWorker {
   async read(path: string, bytes: number): Promise<Buffer> {
     const endMs = performance.now() + visibleMsMax;
     for (;;) {
-      const { seen } = await this.run({ does: 'read', path });
-      if (seen.length === bytes || this.#visibility === 'at-once' || performance.now() > endMs) return seen;
+      const { seen } = await this.run({ kind: 'read', path });
+      if (seen.length === bytes || this.#visibility === 'immediate' || performance.now() > endMs) return seen;
       await wait(20);
     }
   }
@@ -94,8 +94,8 @@ export class MountWorker {
       });
       const lines = differences(found, expected);
       if (lines.length === 0) return;
-      if (this.#visibility === 'at-once' || performance.now() > endMs)
-        throw new Error(`${this.name} sees another tree: ${lines.slice(0, 20).join('\n')}`);
+      if (this.#visibility === 'immediate' || performance.now() > endMs)
+        throw new Error(`${this.name} does not match the model: ${lines.slice(0, 20).join('\n')}`);
       await wait(50);
     }
   }

@@ -24,13 +24,13 @@ const takeTurns: Workload = async (shared, number) => {
 async function holdOpen(shared: SharedDirectory, path: string, steps: RandomSteps): Promise<void> {
   const writer = shared.pick(shared.workers);
   const reader = shared.pick(shared.workers.filter((worker) => worker !== writer));
-  await shared.turn(writer, { does: 'hold', path, text: steps.text() });
-  await shared.turn(reader, { does: 'read', path });
+  await shared.turn(writer, { kind: 'hold', path, text: steps.text() });
+  await shared.turn(reader, { kind: 'read', path });
   const text = steps.text();
-  await shared.turn(writer, { does: 'write-on', path, text });
-  await shared.turn(reader, { does: 'read', path });
-  await shared.turn(writer, { does: 'let-go', path, text });
-  await shared.turn(reader, { does: 'read', path });
+  await shared.turn(writer, { kind: 'append-held', path, text });
+  await shared.turn(reader, { kind: 'read', path });
+  await shared.turn(writer, { kind: 'close-held', path, text });
+  await shared.turn(reader, { kind: 'read', path });
 }
 
 const workConcurrently: Workload = async (shared, number) => {
@@ -56,19 +56,19 @@ interface Contest {
 
 /** Initially `NAME` is a file, `NAME-d` is an empty directory, and `NAME-new` does not exist. */
 const contests: readonly Contest[] = [
-  { lost: 'EEXIST', step: (_, name) => ({ does: 'mkdir', path: `${name}-new` }) },
+  { lost: 'EEXIST', step: (_, name) => ({ kind: 'mkdir', path: `${name}-new` }) },
   {
     lost: 'EEXIST',
     step: ({ name: by }, name, tag) => {
       const text = { tag: `${tag}.${by}`, bytes: 100 };
-      return { does: 'create', path: `${name}-new`, text, ends: 'closed' };
+      return { kind: 'create', path: `${name}-new`, text, closeMode: 'closed' };
     },
   },
-  { lost: 'EEXIST', step: (_, name) => ({ does: 'link', from: name, to: `${name}-new` }) },
-  { lost: 'ENOENT', step: (worker, name) => ({ does: 'rename', from: name, to: `${name}-${worker.name}` }) },
-  { lost: 'ENOENT', step: (worker, name) => ({ does: 'rename', from: `${name}-d`, to: `${name}-${worker.name}` }) },
-  { lost: 'ENOENT', step: (_, name) => ({ does: 'remove', path: name }) },
-  { lost: 'ENOENT', step: (_, name) => ({ does: 'rmdir', path: `${name}-d` }) },
+  { lost: 'EEXIST', step: (_, name) => ({ kind: 'link', from: name, to: `${name}-new` }) },
+  { lost: 'ENOENT', step: (worker, name) => ({ kind: 'rename', from: name, to: `${name}-${worker.name}` }) },
+  { lost: 'ENOENT', step: (worker, name) => ({ kind: 'rename', from: `${name}-d`, to: `${name}-${worker.name}` }) },
+  { lost: 'ENOENT', step: (_, name) => ({ kind: 'remove', path: name }) },
+  { lost: 'ENOENT', step: (_, name) => ({ kind: 'rmdir', path: `${name}-d` }) },
 ];
 
 /** All mounts race to make conflicting changes, and exactly one must succeed. */
@@ -77,13 +77,13 @@ const compete: Workload = async (shared, number) => {
     const name = `contest-${number}-${i}`;
     const first = shared.pick(shared.workers);
     const tag = `${shared.tag}.${name}`;
-    await shared.turn(first, { does: 'create', path: name, text: { tag, bytes: 50 }, ends: 'closed' });
-    await shared.turn(first, { does: 'mkdir', path: `${name}-d` });
+    await shared.turn(first, { kind: 'create', path: name, text: { tag, bytes: 50 }, closeMode: 'closed' });
+    await shared.turn(first, { kind: 'mkdir', path: `${name}-d` });
     const results = await shared.together((worker) => step(worker, name, tag));
     const winner = shared.workers[results.indexOf('ok')];
     const others = results.filter((result) => result === lost).length;
     if (winner === undefined || others !== results.length - 1)
-      throw new Error(`not exactly one won ${name}: ${results.join(', ')}`);
+      throw new Error(`expected exactly one winner of ${name}: ${results.join(', ')}`);
     shared.take(step(winner, name, tag));
   }
   await appendConcurrently(shared, `appended-${number}`);
@@ -92,17 +92,17 @@ const compete: Workload = async (shared, number) => {
 /** Each concurrent append must appear exactly once, in any order. */
 async function appendConcurrently(shared: SharedDirectory, path: string): Promise<void> {
   const tag = `${shared.tag}.${path}`;
-  await shared.turn(shared.pick(shared.workers), { does: 'create', path, text: { tag, bytes: 50 }, ends: 'closed' });
+  await shared.turn(shared.pick(shared.workers), { kind: 'create', path, text: { tag, bytes: 50 }, closeMode: 'closed' });
   const textOf = (worker: MountWorker) => ({ tag: `${tag}.${worker.name}`, bytes: 200 });
-  const results = await shared.together((worker) => ({ does: 'append', path, text: textOf(worker), ends: 'closed' }));
-  if (results.some((result) => result !== 'ok')) throw new Error(`not everybody could append: ${results.join(', ')}`);
+  const results = await shared.together((worker) => ({ kind: 'append', path, text: textOf(worker), closeMode: 'closed' }));
+  if (results.some((result) => result !== 'ok')) throw new Error(`a concurrent append failed: ${results.join(', ')}`);
   const texts = new Set(shared.workers.map((worker) => bytesOf(textOf(worker))));
   let body = bodyAt(shared.tree, path);
   const length = [...texts].reduce((sum, text) => sum + text.length, body.length);
   const seen = await shared.pick(shared.workers).read(path, length);
   while (texts.size > 0) {
     const next = [...texts].find((text) => text.equals(seen.subarray(body.length, body.length + text.length)));
-    if (next === undefined) throw new Error(`what was appended at once is not all there: ${seen}`);
+    if (next === undefined) throw new Error(`a concurrent append was lost: ${seen}`);
     texts.delete(next);
     body = Buffer.concat([body, next]);
   }

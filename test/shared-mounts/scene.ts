@@ -43,7 +43,7 @@ export class SharedDirectory {
   /** Runs one step, after the worker's mount has caught up with all earlier steps. */
   async turn(worker: MountWorker, step: Step): Promise<void> {
     // Do not wait for a writer to match the model: its open file has writes that others cannot see yet.
-    const isAhead = step.does === 'write-on' || step.does === 'let-go';
+    const isAhead = step.kind === 'append-held' || step.kind === 'close-held';
     if (worker !== this.#last && !isAhead) await worker.waitUntilVisible(this.#tree, this.#paths);
     this.#last = worker;
     this.tree = await worker.must(step, this.#tree);

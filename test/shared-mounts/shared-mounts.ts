@@ -61,7 +61,7 @@ export class SharedMounts {
     const [outcome] = await this.files.run([{ kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' }], {
       signal,
     });
-    if (outcome?.ok !== true) throw new Error(`${path} cannot be made: ${outcome?.code}`);
+    if (outcome?.ok !== true) throw new Error(`cannot create ${path}: ${outcome?.code}`);
   }
 
   /** Starts a worker in the cluster directory `path` on the given mount. */
@@ -105,7 +105,7 @@ async function startAt(
   visibility: Visibility,
   { cluster, mounts }: { readonly cluster: GatedCluster; readonly mounts: Mounts },
 ): Promise<MountProcess> {
-  const options = visibility === 'at-once' ? ['cache=0'] : [];
+  const options = visibility === 'immediate' ? ['cache=0'] : [];
   const mount = await mounts.start({ trackers: cluster.urls, directory, options });
   await cluster.registerClient(name, mount.pid);
   return mount;

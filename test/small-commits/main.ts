@@ -50,7 +50,7 @@ async function sqlite(database: string, statements: readonly string[]): Promise<
 }
 
 const print = (what: string, bytes: number): void =>
-  void process.stdout.write(`${what}: ${(bytes / 1e6).toFixed(1)} MB of each disk\n`);
+  void process.stdout.write(`${what}: ${(bytes / 1e6).toFixed(1)} MB per disk\n`);
 const failures: string[] = [];
 installPackages(['sqlite3'], (line) => process.stdout.write(`${line}\n`));
 const mounted = await MountedCluster.up({ trackers: 1, seeders: 3, capacity });
@@ -72,7 +72,7 @@ await unlessTold(
       await df();
       const hourBytes = ((after - before) / commits) * 3600;
       print('one commit each second for an hour, before anything is thinned', hourBytes);
-      if (hourBytes >= GiB) failures.push('an hour of commits takes more than 1 GB');
+      if (hourBytes >= GiB) failures.push('an hour of commits uses at least 1 GiB');
 
       // Compress the thinning that normally takes a day into seconds.
       for (const [name, value] of [
@@ -92,9 +92,9 @@ await unlessTold(
       }
       print('after thinning', left);
       await df();
-      if (left > allowed) failures.push('thinning did not give the space back');
+      if (left > allowed) failures.push('thinning did not reclaim the space');
       const found = await sqlite(database, ['pragma integrity_check', 'select count(*) from rows']);
-      if (found !== `ok\n${firstRows + commits}`) failures.push(`SQLite says of the database: ${found}`);
+      if (found !== `ok\n${firstRows + commits}`) failures.push(`the database check failed: ${found}`);
     }),
   () => mounted.down(),
 );

@@ -17,7 +17,7 @@ interface Calm {
 }
 
 export async function calm({ cluster, nodes, workers, diary, wrong }: Calm): Promise<void> {
-  for (const node of nodes) if (!isRunning(cluster.pid(node))) wrong(`${node} ended by itself`);
+  for (const node of nodes) if (!isRunning(cluster.pid(node))) wrong(`${node} exited unexpectedly`);
   const must = async (...words: readonly string[]): Promise<void> => {
     const { code, stdout, stderr } = await cluster.run(words, { timeoutMs: wholeSecondsMax * 1000 });
     if (code !== 0) wrong(`${words.join(' ')} exits ${code}: ${stdout.slice(-2000)}${stderr.slice(-2000)}`);
@@ -29,7 +29,7 @@ export async function calm({ cluster, nodes, workers, diary, wrong }: Calm): Pro
   };
   const startMs = performance.now();
   const started = await cluster.cluster('start', ...nodes);
-  if (started.code !== 0) wrong(`not every node starts: ${started.stderr}`);
+  if (started.code !== 0) wrong(`some nodes failed to start: ${started.stderr}`);
   await until(`round ${diary.rounds}: status is OK`, wholeSecondsMax, async () => {
     const { code, stdout, stderr } = await cluster.run(['status']);
     return code === 0 && stdout.startsWith('OK') ? true : `${stdout}${stderr}`;
@@ -44,5 +44,5 @@ export async function calm({ cluster, nodes, workers, diary, wrong }: Calm): Pro
     await timed('scrub', () => must('scrub', 'start')),
     await timed('collection', () => must('gc', 'run')),
   ];
-  diary.say(`round ${diary.rounds} looked at: ${took.join(', ')}`);
+  diary.say(`round ${diary.rounds} verified: ${took.join(', ')}`);
 }

@@ -31,7 +31,7 @@ export class Diary {
   readonly countFault = (fault: Fault): void => void this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + 1);
 
   measured(node: string, footprint: Footprint): void {
-    this.say(`${node} takes ${Object.entries(footprint).map(([name, value]) => `${name} ${Math.round(value)}`).join(', ')}`);
+    this.say(`${node} uses ${Object.entries(footprint).map(([name, value]) => `${name} ${Math.round(value)}`).join(', ')}`);
     for (const [name, value] of Object.entries(footprint)) {
       const measure = name as Measure;
       const key = `${node}: ${measure}`;
@@ -42,7 +42,7 @@ export class Diary {
 
   /** For the end: what grew all the time. */
   growths(): readonly string[] {
-    return [...this.#footprints].flatMap(([key, { measure, values }]) => (trendOf(values, allowances[measure]).kind === 'growing' ? [`${key} grows without end: ${values.join(' ')}`] : []));
+    return [...this.#footprints].flatMap(([key, { measure, values }]) => (trendOf(values, allowances[measure]).kind === 'growing' ? [`${key} keeps growing: ${values.join(' ')}`] : []));
   }
 
   toText(): string {
@@ -53,7 +53,7 @@ export class Diary {
       return [key, `first ${values[0]}, last ${values.at(-1)}, most ${Math.max(...values)}; ${verdict}`];
     });
     const rows = [
-      ['rounds', String(this.rounds)], ['files compared in calm', String(this.files)], ['whole again after', `${(this.wholeAfterMsMax / 1000).toFixed(1)} s at most`],
+      ['rounds', String(this.rounds)], ['files verified', String(this.files)], ['recovered after', `${(this.wholeAfterMsMax / 1000).toFixed(1)} s at most`],
       ['faults', [...this.#faults].map(([fault, count]) => `${count} ${fault}`).join(', ')], ...counts, ...footprints,
     ];
     return rows.map(([name = '', value]) => `${name.padEnd(28)}${value}\n`).join('');

@@ -43,12 +43,12 @@ export class LinkWorker implements Worker {
 
   async judge(): Promise<number> {
     const { cluster, wrong } = this.#deps;
-    if (await this.#get() !== 206) wrong('a link gives nothing, though all is well');
-    if (await this.#send() !== 201) wrong('a link takes nothing, though all is well');
+    if (await this.#get() !== 206) wrong('a download link failed on a healthy cluster');
+    if (await this.#send() !== 201) wrong('an upload link failed on a healthy cluster');
     const names = [...this.#sent.keys()];
     if (names.length > 0) {
       const { stdout } = await cluster.must(['checksum', ...names.map((name) => `${inbox}/${name}`)]);
-      for (const [name, hash] of this.#sent) if (!stdout.includes(`${hash}  ${inbox}/${name}\n`)) wrong(`${inbox}/${name} was sent by a link and is not what it was`);
+      for (const [name, hash] of this.#sent) if (!stdout.includes(`${hash}  ${inbox}/${name}\n`)) wrong(`${inbox}/${name} does not match the file uploaded through the link`);
     }
     await cluster.must(['rm', '-rf', `${inbox}/*`]);
     this.#sent.clear();
@@ -59,7 +59,7 @@ export class LinkWorker implements Worker {
     const start = randomInt(this.#deps.rng, 0, film.length - 1);
     const end = Math.min(film.length, start + randomInt(this.#deps.rng, 1, 2 * MiB));
     return this.#ask('get by link', this.#links.film, { headers: { range: `bytes=${start}-${end - 1}` } }, (status, body) => {
-      if (status === 206 && !film.subarray(start, end).equals(body)) this.#deps.wrong(`the gateway gave other bytes than those from ${start} to ${end}`);
+      if (status === 206 && !film.subarray(start, end).equals(body)) this.#deps.wrong(`the gateway returned the wrong content for bytes ${start} to ${end}`);
     });
   }
 

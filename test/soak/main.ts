@@ -7,7 +7,7 @@ import { soak } from './soak.ts';
 async function main(): Promise<number> {
   const options = soakOptions();
   const diary = new Diary();
-  await soak(options, diary).catch((error: unknown) => diary.wrong(`the run broke off: ${error instanceof Error ? error.stack : String(error)}`));
+  await soak(options, diary).catch((error: unknown) => diary.wrong(`the run was aborted: ${error instanceof Error ? error.stack : String(error)}`));
   process.stdout.write(`\n${diary.toText()}\n`);
   process.stdout.write(`${diary.files} passed, ${diary.problems.length} failed\n`);
   return diary.problems.length === 0 ? 0 : 1;

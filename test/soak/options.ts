@@ -22,13 +22,13 @@ export interface SoakOptions extends Storms {
 }
 
 export function soakOptions(): SoakOptions {
-  const common = { seed: whole(1, 'the seed'), seeders: whole(4, 'seeders', 3, 5), clients: whole(3, 'clients', 1, 16) };
+  const common = { seed: whole(1, 'random seed'), seeders: whole(4, 'seeders', 3, 5), clients: whole(3, 'clients', 1, 16) };
   const [first, ...rest] = process.argv.slice(2);
   if (first === '--survival') {
-    const { minutes, ...others } = toldOptions({ name: 'survival', about: 'Kills any node at any time while clients work, and then looks whether all is there.' }, { minutes: amount(2, 'how long'), ...common }, rest);
+    const { minutes, ...others } = toldOptions({ name: 'survival', about: 'Kills random nodes under load, then checks that no acknowledged write was lost.' }, { minutes: amount(2, 'duration of the run'), ...common }, rest);
     return { kind: 'survival', minutes, ...others, stormMinutes: minutes, faults: ['kill'], awayMax: 3, veterans: [] };
   }
-  const { hours, ...others } = toldOptions({ name: 'soak', about: 'Mixed load, faults and checks together, in rounds; watches memory and descriptors.' }, { hours: amount(1, 'how long'), ...common });
+  const { hours, ...others } = toldOptions({ name: 'soak', about: 'Runs rounds of mixed load, faults and checks, and monitors memory and file descriptors.' }, { hours: amount(1, 'duration of the run'), ...common });
   return { kind: 'soak', minutes: 60 * hours, ...others, ...inRounds(60 * hours) };
 }
 

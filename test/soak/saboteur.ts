@@ -56,7 +56,7 @@ export class Saboteur {
   async #harm(node: string, fault: Fault, signal: AbortSignal): Promise<void> {
     const { cluster, rng, say, count } = this.#deps;
     const pid = cluster.pid(node);
-    if (pid === undefined || !isRunning(pid)) throw new Error('it had ended by itself');
+    if (pid === undefined || !isRunning(pid)) throw new Error('it had exited unexpectedly');
     const ms = randomInt(rng, 100, awayMsMax[fault]);
     this.#away.add(node);
     count(fault);

@@ -52,7 +52,7 @@ export function soak(options: SoakOptions, diary: Diary): Promise<void> {
     };
     // What is wrong is looked into best while it is fresh.
     while (performance.now() < endMs && diary.problems.length === 0 && !over.aborted) {
-      await round().catch((error: unknown) => wrong(`the round broke off: ${error instanceof Error ? error.stack : String(error)}`));
+      await round().catch((error: unknown) => wrong(`the round was aborted: ${error instanceof Error ? error.stack : String(error)}`));
     }
     for (const growth of diary.growths()) wrong(growth);
     for (const client of clients) await client.close();

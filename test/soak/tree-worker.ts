@@ -38,7 +38,7 @@ export class TreeWorker implements Worker {
 
   async judge(): Promise<number> {
     const failure = await this.#turn(new AbortController().signal);
-    if (failure !== undefined) this.#deps.wrong(`in a calm cluster ${failure}`);
+    if (failure !== undefined) this.#deps.wrong(`without any fault, ${failure}`);
     return folders * perFolder;
   }
 
@@ -91,7 +91,7 @@ export class TreeWorker implements Worker {
     const failure = await this.#must(['get', '-r', path, this.#back]);
     if (failure !== undefined) return failure;
     const difference = await new Promise<string>((settle) => execFile('diff', ['-r', this.#source, this.#back], (error, stdout) => settle(error === null ? '' : `${stdout}${error.message}`)));
-    if (difference !== '') this.#deps.wrong(`${path} came back different: ${difference.slice(0, 2000)}`);
+    if (difference !== '') this.#deps.wrong(`${path} differs after download: ${difference.slice(0, 2000)}`);
     return undefined;
   }
 

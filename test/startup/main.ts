@@ -12,7 +12,7 @@ import { toldOptions, whole } from '../support/told-options.ts';
 const versionRatioMax = 1.6;
 const listMsMax = 250;
 
-const { rounds } = toldOptions({ name: 'startup', about: 'How long small commands take, beside the bare runtime.' }, { rounds: whole(31, 'runs of each', 3) });
+const { rounds } = toldOptions({ name: 'startup', about: 'Measures the start-up time of small commands, compared with Node.js alone.' }, { rounds: whole(31, 'runs per command', 3) });
 
 const script = [process.execPath, resolve('dist/offshore')] as const;
 const binary = resolve('dist/offshore-linux-x64');
@@ -35,7 +35,7 @@ await withCluster({ capacity: '2G' }, async (cluster) => {
       const [program = '', ...args] = commands[name] ?? [];
       const { status, stderr } = spawnSync(program, args, { env, encoding: 'utf8' });
       taken.get(name)?.wallMs.push(performance.now() - startMs);
-      if (status !== 0) throw new Error(`${name} ended with ${status}: ${stderr}`);
+      if (status !== 0) throw new Error(`${name} exited with ${status}: ${stderr}`);
       taken.get(name)?.cpuMs.push(processorMs([program, ...args], env));
     }
   }

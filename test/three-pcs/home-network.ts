@@ -1,5 +1,5 @@
-// A home network with machines, made of namespaces of the kernel: each machine has a root file system over that of this machine, an address, processes
-// and mounts of its own. Whatever they do is gone when the process that made them ends.
+// Simulates a home network with Linux namespaces. Each machine has an overlay root file system and its own address,
+// processes and mounts. All of it is discarded when the creating process exits.
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
@@ -10,10 +10,10 @@ export interface Printed {
   readonly text: string;
 }
 
-/** Only what a machine at home would have: no variable of the caller. */
+/** A minimal environment that inherits nothing from the caller. */
 const env = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root', LC_ALL: 'C.UTF-8' };
 
-/** The first process of a machine. Its name is that of a fresh Debian, for each of them. */
+/** The init process. Every machine has the default host name of a new Debian system. */
 const boot = `set -e
 mount -t overlay overlay -o "lowerdir=/,upperdir=$1/upper,workdir=$1/work" "$1/root"
 mount --rbind /dev "$1/root/dev"
@@ -31,7 +31,7 @@ export class Machine {
   readonly #disk: string;
   #boots = 0;
   #power: ChildProcess | undefined;
-  /** The first process, as this one sees it. */
+  /** The PID of the machine's init process, in our PID namespace. */
   #first = 0;
 
   constructor(name: string, address: string, folder: string) {
@@ -40,7 +40,7 @@ export class Machine {
     this.#disk = join(folder, name);
   }
 
-  /** `files`: what somebody copied to root's home directory. */
+  /** `files` are copied to root's home directory. */
   async switchOn(files: readonly string[] = []): Promise<void> {
     for (const folder of ['upper/root', 'upper/usr/bin', 'work', 'root'])
       mkdirSync(join(this.#disk, folder), { recursive: true });
@@ -67,7 +67,7 @@ export class Machine {
     );
   }
 
-  /** Like pulling the plug; what is on its disk stays. */
+  /** Kills every process of the machine. Its disk is kept. */
   async switchOff(): Promise<void> {
     if (this.#first === 0) return;
     const ended = new Promise((settle) => this.#power?.once('close', settle));
@@ -84,7 +84,7 @@ export class Machine {
     rmSync(this.#disk, { recursive: true, force: true });
   }
 
-  /** What root types there, and what it prints. */
+  /** Runs shell commands as root, and returns their exit code and combined output. */
   run(commands: string): Promise<Printed> {
     const spaces = ['--mount', '--net', '--uts', '--pid', '--root', '--wd'];
     const child = spawn('nsenter', ['--target', String(this.#first), ...spaces, 'bash', '-c', `cd\n${commands}`], {
@@ -100,7 +100,7 @@ export class Machine {
 
   async must(commands: string): Promise<string> {
     const { code, text } = await this.run(commands);
-    if (code !== 0) throw new Error(`${this.name}: exit ${code} of\n${commands}\n${text}`);
+    if (code !== 0) throw new Error(`${this.name}: exit code ${code} from\n${commands}\n${text}`);
     return text;
   }
 }

@@ -1,5 +1,5 @@
-// `npm run prove -- three-pcs`: docs/three-pcs.md as somebody follows it. Its own commands run, step by step, on three machines and a laptop in a network of their
-// own, and must print what the page says. A machine is switched off, one dies and is replaced, and a copy on a USB disk is damaged.
+// `npm run prove -- three-pcs` runs the commands of docs/three-pcs.md on three simulated machines and a laptop, and
+// checks their output. One machine is powered off, one fails and is replaced, and a backup on a USB disk is corrupted.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -14,12 +14,12 @@ const pcs = ['pc1', 'pc2', 'pc3'] as const;
 const addresses = { pc1: '192.168.1.11', pc2: '192.168.1.12', pc3: '192.168.1.13', laptop: '192.168.1.20' } as const;
 type Name = keyof typeof addresses;
 const names = Object.keys(addresses) as Name[];
-/** For what the page calls "within a minute", on a machine that has to be all of them. */
+/** The page says "within a minute", but here one host runs all the machines. */
 const soonMs = 3 * 60_000;
 
 const { program } = toldOptions(
-  { name: 'three-pcs', about: `Follows ${page} on machines made of namespaces. Needs root.` },
-  { program: text('dist/offshore-linux-x64', 'the single executable; made if it is not there') },
+  { name: 'three-pcs', about: `Runs the commands of ${page} on simulated machines. Requires root.` },
+  { program: text('dist/offshore-linux-x64', 'the single executable; built if it is missing') },
 );
 
 function say(line: string): void {
@@ -30,7 +30,7 @@ function masked(printed: string): string {
   return maskedExample(printed.replace(/leader pc\d/g, 'leader'));
 }
 
-/** Every line of the page, in this order; others may stand between them. */
+/** Returns the first expected line that is missing or out of order. Extra lines are allowed. */
 function missingLine(expected: string, printed: string): string | undefined {
   const lines = masked(printed).split('\n');
   let at = 0;
@@ -59,7 +59,7 @@ class Home {
     this.#blocks = readBlocks(readFileSync(page, 'utf8'), names);
   }
 
-  /** The blocks of these steps, on those of their machines that are named. */
+  /** Runs the blocks of the given steps, only on the machines in `on`. */
   async follow(
     steps: readonly number[],
     { when, on = names }: { readonly when?: string; readonly on?: readonly Name[] } = {},
@@ -87,7 +87,7 @@ class Home {
       await new Promise((settle) => setTimeout(settle, 1000));
       ({ code, text: printed } = await machine.run(last));
     }
-    say(`${machine.name}: line ${line}${expected === undefined ? '' : ' prints what the page says'}`);
+    say(`${machine.name}: line ${line}${expected === undefined ? '' : ' has the documented output'}`);
   }
 
   async logs(): Promise<string> {
@@ -99,7 +99,7 @@ class Home {
   }
 }
 
-/** Names that shells and other file systems stumble over, some thousand small files, and a large one. Programs make few files on the mount: each waits for a sync of three disks. */
+/** Creates awkward names, 3,000 small files and a large file. Few are created through the mount, which is slower. */
 const makeTree = `set -e
 mkdir -p /tmp/tree/photos /tmp/tree/empty "/tmp/tree/ odd names"
 cd /tmp/tree/photos
@@ -113,7 +113,7 @@ ln -s film.mp4 link
 ln film.mp4 same-film.mp4
 rm -r /tmp/tree`;
 
-/** Of a part of the tree: reading 3,000 small files on a mount takes minutes on a busy machine. */
+/** Covers only part of the tree: reading 3,000 small files on a mount takes minutes on a busy machine. */
 const sums =
   "cd /cluster/family && find . -type f -not -path './photos/[123]?/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum";
 
@@ -122,7 +122,7 @@ async function prove(home: Home): Promise<void> {
   for (const name of names) await home.machines[name].switchOn([program]);
   await home.follow([1, 2]);
   say(
-    `systemd-analyze verify: ${(await pc1.must('systemd-analyze verify /etc/systemd/system/offshore.service 2>&1')).trim() || 'no complaint'}`,
+    `systemd-analyze verify: ${(await pc1.must('systemd-analyze verify /etc/systemd/system/offshore.service 2>&1')).trim() || 'no warnings'}`,
   );
   await home.follow([3, 4, 5]);
   await pc1.must('systemd-analyze verify /etc/systemd/system/offshore-mount.service 2>&1');
@@ -132,14 +132,14 @@ async function prove(home: Home): Promise<void> {
 
   await pc2.switchOff();
   await home.follow([6], { when: 'off' });
-  mustEqual(await pc3.must(sums), whole, 'what PC 3 reads while PC 2 is off');
+  mustEqual(await pc3.must(sums), whole, 'checksum on PC 3 while PC 2 is off');
   await laptop.must('echo written without PC 2 > /cluster/family/meanwhile.txt');
   await pc2.switchOn();
   await untilOk(pc1);
   mustEqual(
     await soon(pc2, 'cat /cluster/family/meanwhile.txt'),
     'written without PC 2\n',
-    'what PC 2 reads when it is back',
+    'file content on PC 2 after its restart',
   );
   await laptop.must('rm /cluster/family/meanwhile.txt');
   say('PC 2 was off and is back');
@@ -150,9 +150,9 @@ async function prove(home: Home): Promise<void> {
   await home.follow([1, 2], { on: ['pc2'] });
   await home.follow([7], { when: 'new' });
   await home.follow([4], { on: ['pc2'] });
-  // Its copies count: of the others, one is off now.
+  // Power off another machine, so that the cluster depends on the new one.
   await pc3.switchOff();
-  mustEqual(await pc2.must(sums), whole, 'what the new PC 2 reads');
+  mustEqual(await pc2.must(sums), whole, 'checksum on the new PC 2');
   await pc3.switchOn();
   await untilOk(pc1);
   say('PC 2 died and was replaced');
@@ -165,8 +165,8 @@ async function prove(home: Home): Promise<void> {
   );
   const found = await pc1.run('offshore diff offshore:/ local:/media/usb/cluster');
   if (found.code !== 1 || !found.text.includes('film.mp4 differ') || !found.text.includes('77.txt'))
-    throw new Error(`the damage was not found: exit ${found.code}\n${found.text}`);
-  say('a changed byte and a missing file on the USB disk are found');
+    throw new Error(`the damage was not detected: exit ${found.code}\n${found.text}`);
+  say('a changed byte and a missing file on the USB disk were detected');
 
   // A mount that is stopped without a cluster waits half a minute for it.
   for (const name of names) await home.machines[name].must('systemctl stop offshore-mount');
@@ -180,7 +180,7 @@ async function untilOk(machine: Machine): Promise<void> {
   for (;;) {
     const { code, text: printed } = await machine.run('timeout 60 offshore repair --wait; offshore status');
     if (code === 0 && /^OK/m.test(printed)) return;
-    if (performance.now() > endMs) throw new Error(`not OK again:\n${printed}`);
+    if (performance.now() > endMs) throw new Error(`the cluster did not recover:\n${printed}`);
   }
 }
 
@@ -201,7 +201,7 @@ function mustEqual(found: string, wanted: string, what: string): void {
 await inOwnNetwork(
   async (folder) => {
     await prove(new Home(folder));
-    say(`${page} does what it says`);
+    say(`all steps of ${page} passed`);
   },
   () => existsSync(program) || spawnSync('npm', ['run', 'build:binary'], { stdio: 'inherit' }).status === 0,
 );

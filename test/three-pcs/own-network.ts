@@ -1,4 +1,4 @@
-// Runs a proof in namespaces of its own, with a home network: everything that the proof makes ends with them.
+// Runs a proof in private namespaces with a simulated network, so that nothing it creates outlives it.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,11 +9,11 @@ import { openNetwork } from './home-network.ts';
 
 const insideOf = 'OFFSHORE_HOME_NETWORK';
 
-/** Starts this program again in there, and ends the process. `prepare` runs before that, outside; it answers whether it succeeded. */
+/** Runs this program again inside the namespaces, then exits. `prepare` runs first, outside, and returns false on failure. */
 export async function inOwnNetwork(prove: (folder: string) => Promise<void>, prepare = () => true): Promise<never> {
   const folder = process.env[insideOf];
   if (folder === undefined) process.exit(await enter(prepare));
-  // Disks in memory: overlays cannot lie on what they cover.
+  // Use a tmpfs, because an overlay's upper directory cannot be inside its lower file system.
   spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', folder]);
   openNetwork();
   try {

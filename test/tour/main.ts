@@ -11,8 +11,8 @@ import { readCommandBlocks } from './page-commands.ts';
 import { tourPages, tryPage } from './pages.ts';
 import { runCommands, type Counts } from './run-commands.ts';
 
-const { write, verbose, only } = toldOptions({ name: 'tour', about: 'Runs the examples of the documentation and compares what they print.' }, {
-  write: flag('put what they print into the pages'),
+const { write, verbose, only } = toldOptions({ name: 'tour', about: 'Runs the examples of the documentation and checks their output.' }, {
+  write: flag('update the pages with the actual output'),
   verbose: flag('also show the commands that pass, with their output'),
   only: text(undefined, 'run only the plain blocks with a command or page that matches this regular expression'),
 });
@@ -48,6 +48,6 @@ async function compareOutputs(cluster: LiveCluster): Promise<void> {
     // What is right stays as it is: numbers that differ each time would only make noise.
     if (write) await writeFile(page, withOutputs(await readFile(page, 'utf8'), tried.map(({ example, printed, isRight }) => (isRight ? example.output : printed))));
   }
-  process.stdout.write(`${wrong === 0 ? 'every example prints what its page says' : `${wrong} examples ${write ? 'were written anew' : 'print something else'}`}\n`);
+  process.stdout.write(`${wrong === 0 ? 'all examples match their documented output' : `${wrong} examples ${write ? 'were updated' : 'have different output'}`}\n`);
   process.exitCode = wrong === 0 || write ? 0 : 1;
 }

@@ -2,6 +2,7 @@
 // output is compared too.
 
 import { readFileSync } from 'node:fs';
+import { readFences } from '../three-pcs/page-blocks.ts';
 
 export interface PageCommand {
   /** The page and line. */
@@ -17,13 +18,13 @@ export function readCommandBlocks(): PageCommand[][] {
   return pages.flatMap((name) => {
     const path = `docs/${name}.md`;
     const page = readFileSync(path, 'utf8');
-    const blocks = [...page.matchAll(/^```(\w*)\n(.*?)^```$/gms)].flatMap(({ 1: language, 2: body = '', index }) => {
+    const blocks = readFences(page).flatMap(({ line, language, text: body }) => {
       if (language !== '' && language !== 'sh') return [];
-      const above = page.slice(0, index);
-      const commands = [...body.matchAll(commandPattern(name, above, body))].map((line) => ({
-        place: `${path}:${(above + body.slice(0, line.index)).split('\n').length + 1}`,
+      const textBefore = page.split('\n', line - 1).join('\n');
+      const commands = [...body.matchAll(commandPattern(name, textBefore, body))].map((match) => ({
+        place: `${path}:${line + body.slice(0, match.index).split('\n').length}`,
         // Two spaces separate a command from its description.
-        text: line[0].replace(/ {2}.*/, ''),
+        text: match[0].replace(/ {2}.*/, ''),
       }));
       return commands.length === 0 ? [] : [commands];
     });
@@ -32,8 +33,8 @@ export function readCommandBlocks(): PageCommand[][] {
   });
 }
 
-function commandPattern(page: string, above: string, body: string): RegExp {
+function commandPattern(page: string, textBefore: string, body: string): RegExp {
   if (page === 'http-api') return /^curl .*/gm;
   if (page !== 'commands') return body.startsWith('$ ') ? /(?<=^\$ ).*/gm : /^.+/gm;
-  return /### (scripts|sides)\s+$/.test(above) ? /(?<=^ {2})\S.*/gm : /(?<=^Examples:[\s\S]*^ {2})\S.*/gm;
+  return /### (scripts|sides)\s*$/.test(textBefore) ? /(?<=^ {2})\S.*/gm : /(?<=^Examples:[\s\S]*^ {2})\S.*/gm;
 }

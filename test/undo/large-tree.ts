@@ -74,5 +74,5 @@ async function digest(files: RemoteFiles, top: string): Promise<string> {
 }
 
 function must(holds: boolean, rule: string): void {
-  if (!holds) throw new Error(`not so: ${rule}`);
+  if (!holds) throw new Error(`check failed: ${rule}`);
 }

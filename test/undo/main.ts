@@ -5,6 +5,6 @@ import { toldOptions, whole } from '../support/told-options.ts';
 import { tryLargeTree } from './large-tree.ts';
 
 setMaxListeners(0);
-const { files } = toldOptions({ name: 'undo', about: 'Removes a large tree, takes that back, and compares.' }, { files: whole(100_000, 'files in the tree') });
+const { files } = toldOptions({ name: 'undo', about: 'Removes a large tree, undoes the removal, and verifies the result.' }, { files: whole(100_000, 'files in the tree') });
 process.stdout.write(`${JSON.stringify({ files, ms: await tryLargeTree(files, () => performance.now()) }, undefined, 2)}\n`);
 process.exit(0);

@@ -58,7 +58,7 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
       assert.notEqual(
         (await cluster.run(['config', 'set', 'format-level', '5'])).code,
         0,
-        'the level rose with an older tracker',
+        'the level must not be raised while an older tracker is running',
       );
       await upgrade('tracker-3');
       await cluster.must(['config', 'set', 'format-level', '5']);
@@ -119,6 +119,6 @@ async function takeSteps(stage: Stage, seeds: readonly number[]): Promise<string
     const states = (await stage.files.status(signal)).trackers.map(({ state }) => state);
     assert.ok(!states.includes('differs'), 'the states of the trackers differ');
     if (states.every((state) => state === 'equal'))
-      return `${done} random steps succeeded; all trackers have one state`;
+      return `${done} random steps succeeded; all trackers have identical states`;
   }
 }

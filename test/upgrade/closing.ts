@@ -49,12 +49,12 @@ export async function closeAndOpen({ dir, offshore, keyless, say }: ClosingDeps)
     assert.match(await outcome(keyless(['cat', '/while-open'])), /ended with 6/);
     assert.is((await fetch(link)).status, 410);
     assert.is(await (await fetch((await offshore(['share', '/while-open'])).trim())).text(), 'x'.repeat(100_000));
-    say('closed node by node: a client without a key is refused, and old links have ended');
+    say('closed node by node: a client without a key is refused, and old links are revoked');
     await offshore(['secure', 'off', '--yes']);
     await keyless(['put', '-', '/open-again'], 'y'.repeat(100_000));
     assert.is((await keyless(['cat', '/while-open', '/open-again'])).length, 200_000);
   } finally {
     await work.end();
   }
-  say(`opened again; the work meanwhile is all there: ${await work.check(offshore)}`);
+  say(`reopened; all background writes are intact: ${await work.check(offshore)}`);
 }

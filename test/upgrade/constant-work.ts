@@ -11,7 +11,7 @@ export class ConstantWork {
   readonly #offshore: Offshore;
   readonly #triesMax: number;
   readonly #files = new Map<string, string>();
-  #state: 'on' | 'over' = 'on';
+  #state: 'running' | 'stopped' = 'running';
   #rounds = 0;
   #retries = 0;
   #done: Promise<void> = Promise.resolve();
@@ -29,7 +29,7 @@ export class ConstantWork {
   }
 
   async end(): Promise<void> {
-    this.#state = 'over';
+    this.#state = 'stopped';
     await this.#done;
   }
 
@@ -41,38 +41,38 @@ export class ConstantWork {
       .sort();
     const expected = [...this.#files.keys()].sort();
     if (listed.join() !== expected.join()) {
-      throw new Error(`work of ${this.#name}: there are ${listed.join()}, and there should be ${expected.join()}`);
+      throw new Error(`workload ${this.#name}: found ${listed.join()}, expected ${expected.join()}`);
     }
     const texts = await offshore(['cat', ...expected.map((name) => `/work-${this.#name}/${name}`)]);
     if (texts !== expected.map((name) => this.#files.get(name)).join('')) {
-      throw new Error(`work of ${this.#name}: a file has other bytes`);
+      throw new Error(`workload ${this.#name}: a file has the wrong content`);
     }
-    return `${this.#rounds} rounds, ${this.#retries} commands tried again`;
+    return `${this.#rounds} rounds, ${this.#retries} commands retried`;
   }
 
   async #work(): Promise<void> {
     const folder = `/work-${this.#name}`;
     await this.#must(['mkdir', '-p', folder]);
-    for (let round = 0; this.#state === 'on'; round += 1) {
+    for (let round = 0; this.#state === 'running'; round += 1) {
       const text = `${this.#name} ${round} `.repeat(round % 2 === 0 ? 10 : 1000);
       await this.#must(['put', '-', `${folder}/new`], text);
-      await this.#must(['mv', '-T', `${folder}/new`, `${folder}/${round}`], '', 'may be done');
+      await this.#must(['mv', '-T', `${folder}/new`, `${folder}/${round}`], '', 'ignore-missing');
       this.#files.set(String(round), text);
       const old = String(round - 5);
-      if (this.#files.has(old)) await this.#must(['rm', `${folder}/${old}`], '', 'may be done');
+      if (this.#files.has(old)) await this.#must(['rm', `${folder}/${old}`], '', 'ignore-missing');
       this.#files.delete(old);
       this.#rounds += 1;
     }
   }
 
-  /** With `may be done`, a retry accepts a missing source, because an attempt whose response was lost removed it. */
-  async #must(args: readonly string[], stdin = '', again: 'the same' | 'may be done' = 'the same'): Promise<void> {
+  /** With `ignore-missing`, a retry accepts a missing source, because an attempt whose response was lost removed it. */
+  async #must(args: readonly string[], stdin = '', again: 'strict' | 'ignore-missing' = 'strict'): Promise<void> {
     for (let tries = 1; ; tries += 1) {
       try {
         await this.#offshore(args, stdin);
         return;
       } catch (error) {
-        if (tries > 1 && again === 'may be done' && String(error).includes('No such file')) return;
+        if (tries > 1 && again === 'ignore-missing' && String(error).includes('No such file')) return;
         if (tries >= this.#triesMax) throw error;
         this.#retries += 1;
       }

@@ -66,7 +66,7 @@ export async function mustHoldTrees(
   for (const [at, offshore] of programs.entries()) {
     const path = `/held/${at}`;
     await files.run([makeDirectory(path)], { signal });
-    const tree = mustExist(await files.trees.take(path, signal), 'the level is high enough for a lease');
+    const tree = mustExist(await files.trees.take(path, signal), 'a lease must be granted at this level');
     await flushMkdir(tree, `${path}/before`);
     if (at === 0) await restart();
     await flushMkdir(tree, `${path}/between`);

@@ -1,7 +1,7 @@
 // `npm run prove -- upgrade --from PROGRAM`: a cluster of the released executable PROGRAM becomes one of the present build, a node at a time, as
 // docs/operations.md says, one of the older again, and the present one for good: then the format level rises. Meanwhile clients of both versions are at
 // work, and after each step they write, and read what either wrote. Then the cluster is closed and opened again. At the end everything is there, and all
-// trackers have one state. With --closed the cluster is closed from the start (closed-cluster.ts).
+// trackers have identical states. With --closed the cluster is closed from the start (closed-cluster.ts).
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -24,11 +24,11 @@ import { mustBeRefused, mustWork, prepare } from './level-2.ts';
 import { mustDoWithoutLeases, mustHoldTrees } from './level-3.ts';
 import { SmallFiles } from './small-files.ts';
 
-const { from, closed } = toldOptions({ name: 'upgrade', about: 'Goes from an older program to this one, node by node, and back, while the cluster is in use.' }, { from: text('dist/offshore-linux-x64', 'the older program'), closed: flag('a closed cluster of a release with format level 4; without it, an open one of the first release') });
+const { from, closed } = toldOptions({ name: 'upgrade', about: 'Runs a rolling upgrade from an older release, and a rollback, while the cluster is in use.' }, { from: text('dist/offshore-linux-x64', 'executable of the older release'), closed: flag('upgrade a closed cluster at format level 4, instead of an open cluster of the first release') });
 const older = [resolve(from)] as const;
 const newer = [process.execPath, resolve('dist/offshore')] as const;
 if (!existsSync(older[0])) {
-  process.stderr.write(`there is no ${older[0]}: name a released executable with --from, or make one by npm run build:binary\n`);
+  process.stderr.write(`${older[0]} does not exist: specify a released executable with --from, or build one with npm run build:binary\n`);
   process.exit(2);
 }
 
@@ -50,9 +50,9 @@ await withFolderKeptOnFailure(async (folder) => {
     }
     for (const program of [older, newer]) {
       const texts = await must(program, ['cat', ...written.keys()]);
-      if (texts !== [...written.values()].join('')) throw new Error(`after ${step}: ${program.join(' ')} reads something else than was written`);
+      if (texts !== [...written.values()].join('')) throw new Error(`after ${step}: ${program.join(' ')} read the wrong content`);
     }
-    process.stdout.write(`${step}: both write, and read everything\n`);
+    process.stdout.write(`${step}: both releases can write, and read all files\n`);
   };
 
   /** Waits until each tracker says so itself: they compare hashes of their states every few seconds. */
@@ -60,7 +60,7 @@ await withFolderKeptOnFailure(async (folder) => {
     for (;;) {
       const { trackers } = await library.files.status(new AbortController().signal);
       if (trackers.some(({ state }) => state === 'differs')) throw new Error(`states differ: ${JSON.stringify(trackers)}`);
-      if (trackers.length === 3 && trackers.every(({ state }) => state === 'equal')) return `${trackers.map(({ name }) => name).join(', ')} have one state`;
+      if (trackers.length === 3 && trackers.every(({ state }) => state === 'equal')) return `${trackers.map(({ name }) => name).join(', ')} have identical states`;
       await sleep(limits.stateCompareRestMs / 10, nodeClock, new AbortController().signal);
     }
   };
@@ -96,20 +96,20 @@ await withFolderKeptOnFailure(async (folder) => {
     const level = async (): Promise<string> => (await must(newer, ['config', 'get', 'format-level'])).trim();
     const before = await level();
     await must(newer, ['config', 'set', 'format-level', String(supportedLevel)]);
-    if (await level() !== String(supportedLevel)) throw new Error('the format level did not rise');
+    if (await level() !== String(supportedLevel)) throw new Error('the format level was not raised');
     await writeAndRead(`level-${before}-to-${supportedLevel}`);
     await mustWork(library.files);
     await mustHoldTrees(library.files, both, async () => {
       await must(newer, ['cluster', 'stop', 'tracker-1', '--dir', dir]);
       const said = await must(older, ['cluster', 'start', 'tracker-1', '--dir', dir]).then(() => 'it started', String);
-      if (!/ended with 2: .*tracker-1 ended/s.test(said)) throw new Error(`the older program does not refuse to be a tracker again: ${said}`);
+      if (!/ended with 2: .*tracker-1 (?:ended|exited)/s.test(said)) throw new Error(`the older release must refuse to start as a tracker: ${said}`);
       await must(newer, ['cluster', 'start', 'tracker-1', '--dir', dir]);
     });
-    process.stdout.write('what the levels added works; the older program refuses to be a tracker again\n');
+    process.stdout.write('the features of the new levels work; the older release refuses to start as a tracker\n');
     for (const client of clients) await client.end();
     for (const [at, client] of clients.entries()) {
       const done = [await client.check((args) => must(older, args)), await client.check((args) => must(newer, args))];
-      process.stdout.write(`work of the ${at === 0 ? 'older' : 'newer'} client is all there: ${done[0]}\n`);
+      process.stdout.write(`all writes of the ${at === 0 ? 'older' : 'newer'} client are intact: ${done[0]}\n`);
     }
     await must(newer, ['config', 'set', 'collect-grace', '5s']);
     const reads = await small.join(library.files, both);

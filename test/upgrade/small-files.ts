@@ -23,7 +23,7 @@ export class SmallFiles {
   async check(programs: readonly Offshore[], when: string): Promise<void> {
     for (const program of programs) {
       const texts = await program(['cat', ...this.#texts.map((_, i) => `/small/${i}`)]);
-      if (texts !== this.#texts.join('')) throw new Error(`small files are not the same ${when} they were joined`);
+      if (texts !== this.#texts.join('')) throw new Error(`small files had the wrong content ${when} they were bundled`);
     }
   }
 
