@@ -138,7 +138,7 @@ test('a read by another client recalls the lease and waits for the flush', async
   assert.is(tree.lost.aborted, false);
   const mine = await world.drive(other.trees.take('/t', signal));
   assert.ok(mine !== undefined);
-  assert.is(await world.drive(world.files.trees.take('/t', signal)), undefined, 'another client has it');
+  assert.is(await world.drive(world.files.trees.take('/t', signal)), undefined, 'another client holds the lease');
   await world.drive(Promise.all([world.files.close(), other.close()]));
 });
 
@@ -234,7 +234,7 @@ test('inode numbers increase, and are reserved before they are needed', async ()
       assert.ok(ino > last);
       last = ino;
     }
-    assert.is(turns, 0, 'none of them waited for an answer');
+    assert.is(turns, 0, 'no allocation may wait for a response');
     await advance(world, 1000);
   }
   await world.drive(tree.release());
@@ -251,7 +251,7 @@ test('a client cannot lease a tree twice, but can lease it again as soon as it h
   assert.is(again.lost.aborted, false);
   await world.drive(refused(world.files.trees.take('/nothing', signal), 'not-found'));
   await world.drive(world.files.close());
-  assert.is(world.cluster.tracker.namespace.leases.size, 0, 'a client that ends keeps nobody waiting');
+  assert.is(world.cluster.tracker.namespace.leases.size, 0, 'closing a client must release its leases');
 });
 
 test('the in-memory test double handles leases as the real client does', async () => {

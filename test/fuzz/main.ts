@@ -6,8 +6,8 @@ import { toldOptions, whole } from '../support/told-options.ts';
 
 const portion = 2500;
 
-const { lines, seed: first } = toldOptions({ name: 'fuzz', about: 'Types lines that no person would, and looks for crashes, hangs and escape sequences.' }, {
-  lines: whole(100_000, `lines in all, ${portion} a seed`, portion), seed: whole(1, 'the first seed'),
+const { lines, seed: first } = toldOptions({ name: 'fuzz', about: 'Fuzzes the shell with random and malformed lines, and checks for crashes, hangs and leaked escape sequences.' }, {
+  lines: whole(100_000, `total number of lines (${portion} per seed)`, portion), seed: whole(1, 'the first seed'),
 });
 
 const startMs = performance.now();
@@ -16,4 +16,4 @@ for (let done = 0, seed = first; done < lines; done += portion, seed += 1) {
   await fuzz({ lines: portion, kind: seed % 4 === 0 ? 'random-text' : 'commands', seed });
   if ((done / portion) % 4 === 3) process.stdout.write(`${((performance.now() - startMs) / 1000).toFixed(0).padStart(5)} s  ${done + portion} lines, seeds ${first} to ${seed}\n`);
 }
-process.stdout.write('every line ended with a status, and nothing raw reached the terminal\n');
+process.stdout.write('every line returned an exit status, and no unescaped control characters reached the terminal\n');

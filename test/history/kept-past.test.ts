@@ -45,7 +45,7 @@ async function setUp(level?: number) {
     }
   };
   /** Advances the cluster age by `ms`, prunes all expired history, then reads `path` at index `at`. */
-  const after = async (ms: number, path = file, at = index): Promise<string> => {
+  const readAfter = async (ms: number, path = file, at = index): Promise<string> => {
     state.age += ms;
     await root.must(mkdir('/'));
     const { versions, files } = await state.machine.queries.thinnable(undefined);
@@ -53,7 +53,7 @@ async function setUp(level?: number) {
     await forget(state);
     return read(path, at);
   };
-  return { world, state, root, ann, bob, after, read };
+  return { world, state, root, ann, bob, readAfter, read };
 }
 
 type Fixture = Awaited<ReturnType<typeof setUp>>;
@@ -62,7 +62,7 @@ async function inoOf({ state }: Fixture, path: string): Promise<Ino> {
   return (await state.machine.queries.stat(path, 'never')).ino;
 }
 
-const attempts: Record<string, (at: Fixture) => Promise<unknown>> = {
+const attempts: Record<string, (fixture: Fixture) => Promise<unknown>> = {
   'moving a tree to the upload staging directory and removing it': ({ ann }) =>
     ann.must(mv(docs, `${uploads}/x`), rm(`${uploads}/x`)),
   'moving a file and overwriting it': ({ ann }) => ann.must(mv(file, '/scratch/f'), put('/scratch/f', 'x'), rm(docs)),
@@ -94,9 +94,9 @@ const attempts: Record<string, (at: Fixture) => Promise<unknown>> = {
     ann.must(ln(file, '/scratch/f'), rm(docs), put('/scratch/f', 'x'), rm('/scratch/f')),
   'moving the first of two hard links': ({ ann }) =>
     ann.must(ln(file, `${docs}/g`), mv(file, '/scratch/f'), mv(`${docs}/g`, '/scratch/g'), put('/scratch/f', 'x')),
-  'restoring it from the trash to another place': async (at) => {
-    const ino = await inoOf(at, docs);
-    await at.ann.must(rm(docs), { kind: 'attach', ino, path: '/scratch/x', replace: 'never' }, rm('/scratch/x'));
+  'restoring it from the trash to another place': async (fixture) => {
+    const ino = await inoOf(fixture, docs);
+    await fixture.ann.must(rm(docs), { kind: 'attach', ino, path: '/scratch/x', replace: 'never' }, rm('/scratch/x'));
   },
   'renaming it and reusing the new name, as journals do': ({ ann }) =>
     ann.must(mv(file, `${docs}/g`), rm(`${docs}/g`), put(`${docs}/g`, 'x')),
@@ -104,70 +104,70 @@ const attempts: Record<string, (at: Fixture) => Promise<unknown>> = {
 
 for (const [name, attempt] of Object.entries(attempts)) {
   test(`history survives ${name}, and expires on schedule`, async () => {
-    const at = await setUp();
-    await attempt(at);
-    assert.is(await at.after(7 * day - minute), 'precious');
-    assert.is(await at.after(2 * minute), 'pruned');
+    const fixture = await setUp();
+    await attempt(fixture);
+    assert.is(await fixture.readAfter(7 * day - minute), 'precious');
+    assert.is(await fixture.readAfter(2 * minute), 'pruned');
   });
 }
 
 test('below format level 5 a move does not preserve retention, for compatibility with older trackers', async () => {
-  const { ann, after } = await setUp(4);
+  const { ann, readAfter } = await setUp(4);
   await ann.must(mv(docs, '/scratch/x'), rm('/scratch/x'));
-  assert.is(await after(minute), 'pruned');
+  assert.is(await readAfter(minute), 'pruned');
 });
 
 test('history survives undoing a move out of a directory with zero retention', async () => {
-  const { ann, after } = await setUp();
+  const { ann, readAfter } = await setUp();
   const index = (await ann.must(put('/scratch/g', 'mine'), mv('/scratch/g', `${docs}/g`))) as LogIndex;
   await ann.must({ kind: 'take-back', change: { index, position: 0 }, conflicts: 'refuse' }, rm('/scratch/g'));
-  assert.is(await after(day, `${docs}/g`, index), 'mine');
+  assert.is(await readAfter(day, `${docs}/g`, index), 'mine');
 });
 
 test('a longer retention still applies after the file is moved or an ancestor is removed', async () => {
   for (const steps of [[mv(file, '/home/ann/f'), rm('/home/ann/f')], [rm('/home/ann')]]) {
-    const { root, after } = await setUp();
+    const { root, readAfter } = await setUp();
     await root.must(setRetention(docs, 90 * day), ...steps);
-    assert.is(await after(89 * day), 'precious');
-    assert.is(await after(2 * day), 'pruned');
+    assert.is(await readAfter(89 * day), 'precious');
+    assert.is(await readAfter(2 * day), 'pruned');
   }
 });
 
 test('zero retention applies to files created under it, and to a moved tree once its old retention expires', async () => {
-  const { state, ann, after } = await setUp();
+  const { state, ann, readAfter } = await setUp();
   const piece = await ann.must(mkdir(`${uploads}/~1`), put(`${uploads}/~1/0`, 'piece'));
   await ann.must(mv(docs, '/scratch/x'), rm(`${uploads}/~1`));
-  assert.is(await after(minute, `${uploads}/~1/0`, piece), 'pruned');
-  await after(7 * day);
+  assert.is(await readAfter(minute, `${uploads}/~1/0`, piece), 'pruned');
+  await readAfter(7 * day);
   const later = await ann.must(put('/scratch/x/new', 'new'));
   await ann.must(rm('/scratch/x'));
-  assert.is(await after(minute, '/scratch/x/new', later), 'pruned');
-  await after(8 * day);
+  assert.is(await readAfter(minute, '/scratch/x/new', later), 'pruned');
+  await readAfter(8 * day);
   const rows = await state.machine.queries.pinned((view) => view.count(holdsTable, 10));
-  assert.ok(rows <= 1, 'only the directory above has a row left');
+  assert.ok(rows <= 1, 'only the parent directory may still have a row');
 });
 
 test('root can shorten the history of a moved tree with a retention rule or the cluster setting', async () => {
   for (const how of ['rule', 'setting']) {
-    const { state, root, ann, after } = await setUp();
+    const { state, root, ann, readAfter } = await setUp();
     await ann.must(mv(docs, '/scratch/x'), put('/scratch/x/f', 'x'));
     if (how === 'rule') await root.must(setRetention('/scratch/x', 0));
     else await state.command({ kind: 'set-config', setting: { name: 'history-age-ms', value: String(minute) } });
-    assert.is(await after(2 * minute), 'pruned');
+    assert.is(await readAfter(2 * minute), 'pruned');
   }
 });
 
 test('a user cannot obtain a zero-retention rule through the system directory', async () => {
-  const at = await setUp();
-  await at.ann.must(mkdir(`${uploads}/mine`));
-  assert.is(await at.ann.code(setRetention(`${uploads}/mine`, 0)), 'permission-denied');
-  const { ino, version } = await at.state.machine.queries.stat('/.offshore', 'never');
+  const fixture = await setUp();
+  await fixture.ann.must(mkdir(`${uploads}/mine`));
+  assert.is(await fixture.ann.code(setRetention(`${uploads}/mine`, 0)), 'permission-denied');
+  const { ino, version } = await fixture.state.machine.queries.stat('/.offshore', 'never');
   const copyAs = async (client: Client, path: string): Promise<unknown> => {
     const [copy] = await client.run([{ kind: 'copy-node', source: { ino, version }, times: 'kept' }]);
     await client.must({ kind: 'attach', ino: (copy?.ok ? copy.ino : 0) as Ino, path, replace: 'never' });
-    return (await at.state.machine.queries.stat(path, 'never')).retention;
+    return (await fixture.state.machine.queries.stat(path, 'never')).retention;
   };
-  assert.equal([await copyAs(at.ann, '/home/ann/copy'), await copyAs(at.root, '/copy')], [undefined, { ageMs: 0 }]);
+  assert.equal([await copyAs(fixture.ann, '/home/ann/copy'), await copyAs(fixture.root, '/copy')], [undefined, { ageMs: 0 }]);
 });
 
 const floods: Record<string, readonly Operation[]> = {
@@ -177,14 +177,14 @@ const floods: Record<string, readonly Operation[]> = {
 
 for (const [name, steps] of Object.entries(floods)) {
   test(`${name} a file beyond the version limit prunes only the new versions`, async () => {
-    const { root, ann, after, read } = await setUp();
+    const { root, ann, readAfter, read } = await setUp();
     await ann.must(setRetention(docs, 7 * day));
     const first = await ann.must(...steps);
     for (let round = 0; round <= limits.historyVersionsDefault; round += 1) await ann.run(steps);
-    assert.is(await after(minute), 'precious');
+    assert.is(await readAfter(minute), 'precious');
     assert.is(await read(file, first), 'pruned');
     await root.must({ kind: 'set-retention', path: docs, retention: { versions: 5 } });
-    assert.is(await after(minute), 'pruned', 'root may ask for fewer');
+    assert.is(await readAfter(minute), 'pruned', 'root can lower the version limit');
   });
 }
 

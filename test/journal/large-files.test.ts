@@ -22,7 +22,7 @@ async function withoutCommits(seeders = 2) {
   /** Returns the result code, or `waits` after a timeout that is shorter than the lease. */
   const outcomeOf = (work: Promise<unknown>) =>
     Promise.race([codeOf(work), world.script.pass(500).then(() => 'waits')]);
-  return { ...world, file, write, outcomeOf, commits: world.cutOff('/v1/batch') };
+  return { ...world, file, write, outcomeOf, commits: world.blockRequests('/v1/batch') };
 }
 
 test('large files can be closed, renamed, reopened, read and modified before anything is committed', async () => {
@@ -79,9 +79,9 @@ test('a version does not survive a crash unless the changes before it do', async
 });
 
 test('close fails if the chunks cannot be stored', async () => {
-  const { script, mount, play, cutOff } = await mounted();
+  const { script, mount, play, blockRequests } = await mounted();
   const file = await play(() => mount.open('large'));
-  cutOff('/v1/chunks');
+  blockRequests('/v1/chunks');
   const closing = codeOf(file.write(0, text('lost')).then(file.close));
   await script.pass(600_000);
   assert.is.not(await closing, 'ok');
@@ -166,9 +166,9 @@ test('a file converted while open does not refer to chunks of its old storage cl
 });
 
 test('fsync reports a version that was lost with the lease, and later versions are not based on it', async () => {
-  const { script, file, content, write, commits, play, read, cutOff } = await withoutCommits();
+  const { script, file, content, write, commits, play, read, blockRequests } = await withoutCommits();
   await play(() => file.write(0, text('lost')).then(file.flush));
-  const everything = cutOff('/');
+  const everything = blockRequests('/');
   assert.ok((await read('large')).equals(content));
   commits.release();
   everything.release();

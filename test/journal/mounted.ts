@@ -30,7 +30,7 @@ export async function mounted(largeBytes = 3 * chunkBytes, directory = 'd', seed
     play: <T>(work: () => Promise<T>) => script.play(work()),
     kill: () => machine.process.die(),
     read: async (name: string) => Buffer.from(await script.play(readAll(script.client(), `${path}/${name}`))),
-    cutOff: (prefix: string) =>
+    blockRequests: (prefix: string) =>
       script.world.requests.holdBack(
         (from, message) => from === 'mount' && message.method !== 'GET' && message.path.startsWith(prefix),
       ),

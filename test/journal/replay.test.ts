@@ -14,8 +14,8 @@ import { chunkBytes, codeOf, mounted } from './mounted.ts';
 const { signal } = new AbortController();
 
 test('fsync uploads no chunks, and another client can read the synced data after the mount crashes', async () => {
-  const { mount, content, play, kill, read, cutOff } = await mounted(300 * chunkBytes);
-  const chunks = cutOff('/v1/chunks');
+  const { mount, content, play, kill, read, blockRequests } = await mounted(300 * chunkBytes);
+  const chunks = blockRequests('/v1/chunks');
   const small = Buffer.from(patternBytes(2000, 2));
   await play(async () => {
     const [file, large] = [await mount.create('new'), await mount.open('large')];
@@ -38,10 +38,10 @@ test('fsync uploads no chunks, and another client can read the synced data after
 });
 
 test('a mount recovers from a missed recall deadline, even if no client is still waiting for the lease', async () => {
-  const { script, mount, play, read, cutOff } = await mounted();
+  const { script, mount, play, read, blockRequests } = await mounted();
   const large = await play(() => mount.open('large'));
   await play(() => large.write(0, Buffer.from('synced')).then(() => large.fsync()));
-  const chunks = cutOff('/v1/chunks');
+  const chunks = blockRequests('/v1/chunks');
   const other = openClient('other', { timeoutMs: 1000, chunkBytes }, script.world);
   assert.is.not(await play(() => codeOf(other.files.stat('/d/large', 'never', signal))), 'ok');
   await script.pass(limits.treeRecallMs + limits.requestTimeoutMs);
@@ -67,10 +67,10 @@ test('replay does not resurrect a file that was synced and then removed', async 
 });
 
 test("a mount that has lost its lease does not overwrite another client's data with its synced writes", async () => {
-  const { script, mount, content, play, read, cutOff } = await mounted();
+  const { script, mount, content, play, read, blockRequests } = await mounted();
   const log = await play(() => mount.open('large', 'appended'));
   await play(() => log.write(content.length, Buffer.from('once')).then(log.fsync));
-  const cut = cutOff('/');
+  const cut = blockRequests('/');
   assert.is((await read('large')).subarray(content.length).toString(), 'once');
   await script.play(script.put('/d/large', 7));
   cut.release();
@@ -80,10 +80,10 @@ test("a mount that has lost its lease does not overwrite another client's data w
 });
 
 test('synced data survives a close that fails to upload it', async () => {
-  const { script, mount, play, read, cutOff } = await mounted();
+  const { script, mount, play, read, blockRequests } = await mounted();
   const file = await play(() => mount.open('large'));
   await play(() => file.write(0, Buffer.from('synced')).then(file.fsync));
-  cutOff('/v1/chunks');
+  blockRequests('/v1/chunks');
   const closing = codeOf(file.close());
   await script.pass(600_000);
   assert.is.not(await closing, 'ok');
@@ -118,9 +118,9 @@ test('fsync fails if too few seeders are available to replay the journal', async
 });
 
 test('in a bucket, fsync waits until the trackers have accepted the change', async () => {
-  const { script, mount, play, cutOff } = await mounted(3 * chunkBytes, 's3');
+  const { script, mount, play, blockRequests } = await mounted(3 * chunkBytes, 's3');
   for (const file of [await play(() => mount.create('new')), await play(() => mount.open('large'))]) {
-    const chunks = cutOff('/v1/chunks');
+    const chunks = blockRequests('/v1/chunks');
     const syncing = file.write(0, patternBytes(2000, 2)).then(file.fsync);
     assert.is(await Promise.race([syncing, script.pass(300).then(() => 'waits')]), 'waits');
     chunks.release();
@@ -129,7 +129,7 @@ test('in a bucket, fsync waits until the trackers have accepted the change', asy
 });
 
 for (const end of ['released', 'forfeited'] as const) {
-  test(`a ${end} lease blocks other clients until its keepFor period has elapsed`, async () => {
+  test(`a ${end} lease blocks other clients until its pinFor period has elapsed`, async () => {
     const { script, files, play } = await mounted();
     const tree = (await play(() => files.trees.take('/d', signal))) as TreeLeaseHandle;
     const keptUntilMs = script.world.nowMs + 400;

@@ -41,63 +41,63 @@ async function syncing(trackers = 3) {
     post,
     record: (number: number, bytes = 1) =>
       witnessRequest.encode({ top, file: ino, opened, number, record: new Uint8Array(bytes) }),
-    found: async () => (await read('large')).toString('latin1', 0, 6),
+    readBack: async () => (await read('large')).toString('latin1', 0, 6),
     /** Blocks the mount's records from reaching these trackers. */
-    hide: (...hidden: SimTracker[]) =>
-      world.requests.holdBack((_, { to, path }) => path === pathTo('witness') && hidden.some(({ url }) => url === to)),
+    blockWitnesses: (...blocked: SimTracker[]) =>
+      world.requests.holdBack((_, { to, path }) => path === pathTo('witness') && blocked.some(({ url }) => url === to)),
   };
 }
 
 for (const trackers of [1, 3, 5]) {
   test(`records after the first bypass the log, and survive a power failure of all ${trackers} trackers`, async () => {
-    const { script, sync, kill, journal, found } = await syncing(trackers);
+    const { script, sync, kill, journal, readBack } = await syncing(trackers);
     for (const text of ['second', 'third ', 'fourth']) await sync(text);
     assert.is(journal()?.streams[0]?.records, 1);
     kill();
     for (const tracker of script.world.trackers) tracker.kill('machine');
     for (const tracker of script.world.trackers) void tracker.boot();
-    assert.is(await found(), 'fourth');
+    assert.is(await readBack(), 'fourth');
   });
 }
 
 for (const dead of [0, 1]) {
   test(`a leader that was not a witness recovers the records with ${dead} of the witnesses down`, async () => {
-    const { script, leader, followers, sync, kill, found, hide, journal } = await syncing();
-    hide(leader);
+    const { script, leader, followers, sync, kill, readBack, blockWitnesses, journal } = await syncing();
+    blockWitnesses(leader);
     await sync('second');
     assert.is(journal()?.streams[0]?.records, 1);
     kill();
     for (const follower of followers.slice(0, dead)) follower.kill('machine');
     const slow = script.world.requests.holdBack((_, { path }) => path === pathTo('witnessed'));
     script.world.later(limits.treeLeaseMs + 2000, slow.release);
-    assert.is(await found(), 'second');
+    assert.is(await readBack(), 'second');
   });
 }
 
 test('a mount that reaches only one witness publishes the file instead, then falls back to the log', async () => {
-  const { leader, followers, sync, kill, found, hide, journal } = await syncing();
-  hide(...followers);
+  const { leader, followers, sync, kill, readBack, blockWitnesses, journal } = await syncing();
+  blockWitnesses(...followers);
   await sync('second');
   assert.equal(journal()?.streams, []);
   for (const text of ['third ', 'fourth']) await sync(text);
   assert.equal([journal()?.streams[0]?.records, journal()?.witnessed], [2, undefined]);
   kill();
   leader.kill('machine');
-  assert.is(await found(), 'fourth');
+  assert.is(await readBack(), 'fourth');
 });
 
 test('the records survive the removal of all their witnesses', async () => {
-  const { script, leader, followers, sync, kill, found, hide } = await syncing();
-  hide(leader);
+  const { script, leader, followers, sync, kill, readBack, blockWitnesses } = await syncing();
+  blockWitnesses(leader);
   await sync('second');
   kill();
   for (const follower of followers) await script.play(script.world.operator.remove(follower));
   assert.is(leader.tracker?.raft.status().voters.length, 1);
-  assert.is(await found(), 'second');
+  assert.is(await readBack(), 'second');
 });
 
 test('a backup includes the witnessed records, and the mount keeps working', async () => {
-  const { script, leader, sync, kill, found, journal } = await syncing();
+  const { script, leader, sync, kill, readBack, journal } = await syncing();
   await sync('second');
   const pieces = script.client().trackers.backup(signal)[Symbol.asyncIterator]();
   const { value } = await script.play(pieces.next());
@@ -105,7 +105,7 @@ test('a backup includes the witnessed records, and the mount keeps working', asy
   assert.equal([journal()?.streams[0]?.records, journal()?.witnessed], [2, undefined]);
   await sync('third ');
   kill();
-  assert.is(await found(), 'third ');
+  assert.is(await readBack(), 'third ');
 });
 
 test('witnesses remove the records once the file is published', async () => {
@@ -119,7 +119,7 @@ test('witnesses remove the records once the file is published', async () => {
 });
 
 test('a witness that has deleted records can reopen its store after a power failure', async () => {
-  const { script, leader, sync, kill, found } = await syncing(1);
+  const { script, leader, sync, kill, readBack } = await syncing(1);
   for (let round = 0; round < 10; round += 1) {
     await sync('second');
     await script.pass(2 * limits.mountTellMsMax);
@@ -129,7 +129,7 @@ test('a witness that has deleted records can reopen its store after a power fail
   kill();
   leader.kill('machine');
   void leader.boot();
-  assert.is(await found(), 'third ');
+  assert.is(await readBack(), 'third ');
 });
 
 test('a witness rejects other clients, malformed bodies, and records that exceed the limits', async () => {

@@ -120,7 +120,7 @@ test('relocating files to another bundle keeps their identity, and includes file
   assert.equal(
     await world.command(command),
     { kind: 'counted', accepted: 0, skipped: files.length },
-    'a second one finds nothing',
+    'a repeated relocation must skip every file',
   );
   const [removed] = (await world.machine.queries.removed({ limit: 1 })).nodes;
   await world.must({ kind: 'attach', ino: removed?.ino as never, path: '/5', replace: 'never' });
@@ -149,7 +149,7 @@ test('a relocation is rejected if the stamp of the new bundle is stale', async (
     });
     return result.kind === 'refused' ? result.code : result.kind;
   };
-  assert.is(await relocate(stamp), 'reupload', 'its chunk was condemned since');
+  assert.is(await relocate(stamp), 'reupload', 'the chunk was condemned after the stamp');
   const later = world.index;
   await world.registerSeeder('s4');
   await world.command({
@@ -159,7 +159,7 @@ test('a relocation is rejected if the stamp of the new bundle is stale', async (
     basedOn: world.index,
     moves: [{ partition: 0, now: [1, 2, 4] as SeederId[] }],
   });
-  assert.is(await relocate(later), 'reupload', 'its partition changed since');
+  assert.is(await relocate(later), 'reupload', 'the partition changed after the stamp');
   assert.is((await placeOf(world, '/3'))?.[0], chunkNamed('b'));
   assert.is(await relocate(world.index), 'counted');
   await mustBeConsistent(world);
@@ -202,7 +202,7 @@ test('permanently deleting a file during its relocation makes the new bundle due
   const command = { kind: 'relocate', classCode: copies3, bundle, stamp: world.index, files: movesOf(files) } as const;
   assert.equal(await world.command(command), { kind: 'counted', accepted: 7, skipped: 2 });
   const verdicts = await queries.verdicts(copies3, [chunkNamed('b')]);
-  assert.is(verdicts[0]?.kind, 'condemned', 'the old bundle was marked after the leader had looked');
+  assert.is(verdicts[0]?.kind, 'condemned', 'the old bundle was marked after the leader read its files');
   assert.is((await queries.collection()).purgeThrough, world.index);
   assert.is((await queries.bundlesDue(10)).length, 1);
   assert.equal(new Set((await filesIn(world)).map(({ chunk }) => chunk.chunk)), new Set([chunkNamed('new')]));
@@ -249,7 +249,7 @@ test('pruning history to free space does not count as a permanent delete', async
   await world.command({ kind: 'prune', changes: changes.map(({ change }) => change), age: 'skipped' });
   assert.equal(await queries.bundlesDue(10, (world.age + 100 * day) as never), []);
   await world.command({ kind: 'collect-now', what: 'chunks' });
-  assert.is((await queries.bundlesDue(10)).length, 1, 'and the gap is known');
+  assert.is((await queries.bundlesDue(10)).length, 1, 'the unused range must still be recorded');
   await mustBeConsistent(world);
 });
 

@@ -39,7 +39,7 @@ export class Client {
 
   /** Returns `ok` or the error code. */
   async code(operation: Operation): Promise<string> {
-    const outcome = mustExist((await this.run([operation]))[0], 'one outcome an operation');
+    const outcome = mustExist((await this.run([operation]))[0], 'each operation has an outcome');
     return outcome.ok ? 'ok' : outcome.code;
   }
 

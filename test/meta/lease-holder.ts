@@ -43,7 +43,7 @@ export class LeaseHolder {
   async do(operation: Operation): Promise<Outcome> {
     const result = await this.send([operation]);
     if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
-    return mustExist(result.outcomes[0], 'one outcome an operation');
+    return mustExist(result.outcomes[0], 'each operation has an outcome');
   }
 
   async must(operation: Operation): Promise<Outcome & { readonly ok: true }> {
@@ -60,7 +60,7 @@ export class LeaseHolder {
 
   /** Takes a lease and returns its first reserved inode number. */
   async take(path: string): Promise<Ino> {
-    return mustExist((await this.must({ kind: 'take-lease', path })).ino, 'a new lease has numbers');
+    return mustExist((await this.must({ kind: 'take-lease', path })).ino, 'a new lease reserves inodes');
   }
 }
 
@@ -71,7 +71,7 @@ export class LeaseHolder {
 export function renewal({ machine }: StateWorld, { holder }: LeaseHolder, after?: number): Operation {
   const lease = mustExist(
     machine.treeLeases().find((each) => each.holder === holder),
-    'it has a lease',
+    'the client must hold a lease',
   );
   const { top, granted } = lease;
   return { kind: 'renew-lease', top, granted, ...(after === undefined ? {} : { after: after as Ino }) };

@@ -17,18 +17,18 @@ async function locked(mode: ObjectLock['mode']) {
   const bucket = await BucketWorld.make();
   const { world } = bucket;
   await world.must(setExtendedOperation('/s3/bucket', toAttribute(s3Attributes.lock, '')));
-  const marked = world.index;
+  const lockEnabledIndex = world.index;
   await bucket.set({ versioning: { status: 'Enabled', since: 0 } });
   const lock: ObjectLock = { mode, untilMs: world.wallMs + day, hold: 'NONE' };
   await bucket.put('d/k', 'kept', { lock: formatLock(lock) });
-  const written = world.index;
+  const writtenIndex = world.index;
   await world.put('/other', 'other');
   await world.mkdir('/s3/bucket/.s3~uploads');
-  return { bucket, world, lock, marked, written };
+  return { bucket, world, lock, lockEnabledIndex, writtenIndex };
 }
 
 test('no operation can remove or modify a locked file, or move it out of its bucket', async () => {
-  const { world, lock, marked, written } = await locked('COMPLIANCE');
+  const { world, lock, lockEnabledIndex, writtenIndex } = await locked('COMPLIANCE');
   const above = ['/s3/bucket/d', '/s3/bucket', '/s3'];
   const attacks: readonly Operation[] = [
     inlineFile(file, 'other'),
@@ -44,8 +44,8 @@ test('no operation can remove or modify a locked file, or move it out of its buc
     ...[file, '/s3/bucket', '/s3'].map((path) => setExtendedOperation(path, { name: s3Attributes.lock })),
     relock({ ...lock, untilMs: lock.untilMs - 1 }),
     relock({ ...lock, mode: 'GOVERNANCE' }),
-    { kind: 'take-back', change: { index: written, position: 1 }, conflicts: 'overrule' },
-    { kind: 'take-back', change: { index: marked, position: 0 }, conflicts: 'overrule' },
+    { kind: 'take-back', change: { index: writtenIndex, position: 1 }, conflicts: 'overrule' },
+    { kind: 'take-back', change: { index: lockEnabledIndex, position: 0 }, conflicts: 'overrule' },
   ];
   for (const attack of attacks) assert.is(await world.code(attack), 'permission-denied', JSON.stringify(attack));
   await world.must({ kind: 'link', from: file, to: '/second', replace: 'never' });

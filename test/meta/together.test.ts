@@ -91,7 +91,7 @@ test('a random transaction either matches its operations run one by one or chang
     }),
     runs(50),
   );
-  assert.ok(done > 2 && refused > 2, `${done} done, ${refused} refused`);
+  assert.ok(done > 2 && refused > 2, `${done} committed, ${refused} rejected`);
 });
 
 test('quotas are checked at the end of a transaction, so a later step can free space for an earlier step', async () => {

@@ -27,7 +27,7 @@ test('a lease reserves an exclusive range of inode numbers, and a renewal can re
 
   const again = await ann.must(renewal(world, ann));
   assert.equal([again.version, again.ino], [first.version, undefined]);
-  for (const why of ['more are reserved', 'an answer that was lost costs none']) {
+  for (const why of ['a renewal reserves a new range', 'a retry returns the same range']) {
     const more = await ann.must(renewal(world, ann, Number(other.ino) - 1));
     assert.equal([more.version, more.ino], [first.version, Number(other.ino) + 1], why);
   }
@@ -55,7 +55,7 @@ test("a lease is denied if it overlaps another client's lease or is subject to a
   await ann.take('/a/t/d');
   await bob.take('/b');
   await ann.must({ kind: 'drop-lease', top: (await world.machine.queries.stat('/b', 'never')).ino });
-  assert.is(world.machine.treeLeases().length, 3, 'nobody gives back what is not theirs');
+  assert.is(world.machine.treeLeases().length, 3, 'only the holder can release a lease');
 
   await world.mkdir('/q/below');
   await world.must({ kind: 'set-quota', path: '/q', quota });
@@ -121,11 +121,11 @@ test('flushed changes keep the inode numbers and timestamps that the holder assi
   assert.equal(
     [directory.ctimeMs, file.ctimeMs, directory.mtimeMs],
     [grantedMs + 1000, grantedMs, world.wallMs],
-    'never before the lease, never later than now',
+    'timestamps must be clamped between the grant and the current time',
   );
   assert.ok(
     (await queries.log({ limit: 3, each: 'change' })).changes.every(({ wallMs }) => wallMs === world.wallMs),
-    'others learn of it now',
+    'the log must record the commit time',
   );
   await mustBeSound(world);
 });
@@ -154,7 +154,7 @@ test('a whole flush is rejected if an operation reaches outside the tree or remo
   assert.is(
     await ann.code(told(world, [[{ kind: 'set-attributes', path: '/a/t', change: { mode: 0o700 }, follow: 'never' }]])),
     'ok',
-    'the top itself is in its tree',
+    'a lease covers its root directory',
   );
   await mustBeSound(world);
 });
@@ -166,7 +166,7 @@ test('a failed flush identifies the rejected operation and changes nothing', asy
     told(world, [[mkdir('/a/t/x'), ino], [{ kind: 'remove', path: '/a/t/none', what: 'file' }]]),
   );
   assert.equal(outcome, { ok: false, code: 'not-found', details: { path: '/a/t/none', refused: 1 } });
-  assert.is((await ann.must(told(world, [[mkdir('/a/t/x'), ino]]))).ino, ino, 'its numbers are as they were');
+  assert.is((await ann.must(told(world, [[mkdir('/a/t/x'), ino]]))).ino, ino, 'the inode is still unused');
 });
 
 test('each reserved inode number can be used once, in increasing order, and only by its holder', async () => {
@@ -188,7 +188,7 @@ test('each reserved inode number can be used once, in increasing order, and only
   assert.is(
     (await ann.must(told(world, [[mkdir('/a/t/2')]]))).ino,
     foreign + leasedInos,
-    'without one the trackers give it',
+    'the trackers allocate an inode number if the holder supplies none',
   );
   await ann.must(told(world, [[mkdir('/a/t/3'), ino + leasedInos - 1]]));
   assert.equal(world.machine.treeLeases().find(({ holder }) => holder === ann.holder)?.numbers, []);
@@ -230,14 +230,14 @@ test('other clients are blocked until the expiry of a lease is committed, which 
   world.age += limits.treeLeaseMs - 1;
   assert.equal(await world.command(expire), { kind: 'counted', accepted: 0, skipped: 1 });
   world.age += 1;
-  assert.ok(isLeased(await bob.send([theirs])), 'its holder would not learn of it');
+  assert.ok(isLeased(await bob.send([theirs])), 'the expiry is not committed yet');
   assert.equal(await world.command(expire), { kind: 'counted', accepted: 1, skipped: 0 });
   await bob.must(theirs);
   assert.is(await ann.code(renew), 'lease-lost');
   assert.is(await ann.code(told(world, [[mkdir('/a/t/late'), ino]])), 'lease-lost');
   await ann.take('/a/t');
-  assert.is(await ann.code(renew), 'lease-lost', 'the next lease is another one');
-  assert.is(await ann.code(told(world, [[mkdir('/a/t/late'), ino]])), 'bad-request', 'nor has it its old numbers');
+  assert.is(await ann.code(renew), 'lease-lost', 'a stale renewal must not match the new lease');
+  assert.is(await ann.code(told(world, [[mkdir('/a/t/late'), ino]])), 'bad-request', 'stale inode number');
   await mustBeSound(world);
 });
 
@@ -293,7 +293,7 @@ test('a recalled lease expires after a fixed time, however often it is renewed',
   assert.equal(await world.command(recall), { kind: 'counted', accepted: 1, skipped: 0 });
   const recalledAge = world.age;
   world.age += 1000;
-  assert.equal(await world.command(recall), { kind: 'counted', accepted: 0, skipped: 1 }, 'the first recall counts');
+  assert.equal(await world.command(recall), { kind: 'counted', accepted: 0, skipped: 1 }, 'already recalled');
   const expire: Command = { kind: 'expire-leases', tops };
   for (let at = 0; world.age < recalledAge + limits.treeRecallMs - 5000; at += 1) {
     world.age += 5000;
@@ -314,7 +314,7 @@ test('a holder cannot take an overlapping lease until its recalled lease is rele
   await world.command({ kind: 'recall-leases', tops: [top] });
   const recalled = world.machine.treeLeases();
   for (const path of ['/a', '/a/t', '/a/t/d'])
-    assert.is(await ann.code({ kind: 'take-lease', path }), 'locked', `others would wait anew: ${path}`);
+    assert.is(await ann.code({ kind: 'take-lease', path }), 'locked', `must not reset the recall: ${path}`);
   assert.equal(world.machine.treeLeases(), recalled);
   await ann.take('/b');
   await ann.must({ kind: 'drop-lease', top });
@@ -322,7 +322,7 @@ test('a holder cannot take an overlapping lease until its recalled lease is rele
   await world.command({ kind: 'recall-leases', tops: [top] });
   world.age += limits.treeLeaseMs;
   await ann.take('/a/t');
-  assert.is(world.machine.treeLeases().at(-1)?.recalled, undefined, 'one that is over gives way');
+  assert.is(world.machine.treeLeases().at(-1)?.recalled, undefined, 'an expired lease must be replaced');
   await mustBeSound(world);
 });
 

@@ -28,7 +28,7 @@ test("a batch that touches another client's leased tree is deferred as a whole, 
   const done = await world.command(batch);
   assert.ok(done.kind === 'batch' && done.outcomes.every(({ ok }) => ok));
   await ann.take('/a/t');
-  assert.equal(await world.command(batch), done, 'what is remembered comes into no tree');
+  assert.equal(await world.command(batch), done, 'a retry must return the stored outcomes despite the lease');
   await mustBeSound(world);
 });
 
@@ -91,7 +91,7 @@ test('every operation that reaches a leased tree waits, and no other operation d
   ];
   for (const operation of free) assert.is(await bob.code(operation), 'ok', JSON.stringify(operation));
   for (const operation of waiting.slice(0, 3))
-    assert.is(isLeased(await ann.send([operation])), false, 'nobody is in their own way');
+    assert.is(isLeased(await ann.send([operation])), false, 'a lease must not block its holder');
   await mustBeSound(world);
 });
 
@@ -115,7 +115,7 @@ test('a holder can remove its leased directory, and the leftover lease does not 
   assert.is(await ann.code(told(world, [[mkdir('/a/t/x'), ino]])), 'lease-lost');
   assert.ok(
     isLeased(await bob.send([{ kind: 'attach', ino: removal.ino as Ino, path: '/a', replace: 'never' }])),
-    'what comes back may still be changed',
+    'restoring the tree must wait for its lease',
   );
   await world.command({ kind: 'collect-now', what: 'history' });
   for (let turn = 0; turn < 5; turn += 1) {

@@ -23,7 +23,7 @@ export async function bundle(entry: string, bug: PlantedBug | undefined): Promis
     keepNames: true, banner: { js: tellCpuTime }, logLevel: 'silent', plugins: [tellingTests, compiledWat, ...(bug === undefined ? [] : [planting(bug)])],
   });
   await rename(written, outfile);
-  if (bug !== undefined && metafile.inputs[bug.file] === undefined) throw new Error(`${entry} does not run ${bug.file}: it cannot notice ${bug.id}`);
+  if (bug !== undefined && metafile.inputs[bug.file] === undefined) throw new Error(`${entry} does not import ${bug.file}, so it cannot detect ${bug.id}`);
   return outfile;
 }
 

@@ -12,7 +12,7 @@ export const interfaces: Detector = async (bug, { firstSeed, seedsMax, secondsMa
     build(folder: string, plugins: Plugin[]): Promise<unknown>;
   };
   // Tests resolve `dist/offshore` relative to their working directory.
-  const cwd = resolve(outputFolder, String(process.pid), bug?.id ?? `as-it-is-${firstSeed}`);
+  const cwd = resolve(outputFolder, String(process.pid), bug?.id ?? `unmodified-${firstSeed}`);
   await build(join(cwd, 'dist'), bug === undefined ? [] : [planting(bug)]);
   const model = resolve(await bundle('test/interfaces/main.ts', undefined));
   const args = ['--first', String(firstSeed), '--seeds', String(seedsMax), '--stop'];

@@ -13,10 +13,10 @@ import { noticedBy, Trials, type TrialResult } from './trial.ts';
 
 const options = toldOptions({
   name: 'planted-bugs', names: bugs.map(({ id }) => id),
-  about: 'Plants each bug, or those named, in a copy of the program, and lets its detectors look until one notices it.',
+  about: 'Plants each selected bug in a copy of the program, and runs its detectors until one detects it.',
 }, {
-  list: flag('only say which there are'), seeds: whole(300, 'seeds that the simulator plays for each'), seconds: whole(400, 'processor time that it takes for each'), first: whole(1, 'its first seed'),
-  jobs: whole(2, 'bugs at once'), record: flag('write the table of docs/testing.md and a line of test/planted/results.jsonl'),
+  list: flag('list the bugs and exit'), seeds: whole(300, 'maximum number of simulator seeds per bug'), seconds: whole(400, 'CPU time limit per bug and detector'), first: whole(1, 'the first seed'),
+  jobs: whole(2, 'number of bugs to test in parallel'), record: flag('append to test/planted/results.jsonl, and update results.md and docs/testing.md'),
 });
 
 function describe(by: DetectorName, finding: Finding): string {
@@ -28,7 +28,7 @@ function describe(by: DetectorName, finding: Finding): string {
 async function main(): Promise<number> {
   const bounds = { firstSeed: options.first, seedsMax: options.seeds, secondsMax: options.seconds };
   const ledger = options.record ? new Ledger(resultsFile, ['src']) : undefined;
-  const trials = new Trials(bounds, (by, finding) => process.stdout.write(`  the program as it is fails too: ${describe(by, finding)}`));
+  const trials = new Trials(bounds, (by, finding) => process.stdout.write(`  the unmodified program also fails: ${describe(by, finding)}`));
   const results: TrialResult[] = [];
   const waiting = bugs.filter(({ id }) => options.names.includes(id));
   await Promise.all(Array.from({ length: options.jobs }, async () => {

@@ -21,6 +21,6 @@ export interface PlantedBug {
 export function alteredText(bug: PlantedBug): string {
   const text = readFileSync(bug.file, 'utf8');
   const places = text.split(bug.find).length - 1;
-  if (places !== 1) throw new Error(`planted bug ${bug.id}: its text is ${places} times in ${bug.file}, not once: bring the table up to date`);
+  if (places !== 1) throw new Error(`planted bug ${bug.id}: its find text must occur once in ${bug.file}, but occurs ${places} times; update test/planted/bugs`);
   return text.replace(bug.find, () => bug.replace);
 }

@@ -11,9 +11,9 @@ export const scripts: Detector = async (bug) => {
   const program = await bundle('test/raft-script/main.ts', bug);
   const { output, seconds } = await runProgram(program, folders.filter((folder) => existsSync(folder)), { secondsMax: 30 });
   const total = /(\d+) passed, (\d+) failed\s*$/.exec(output);
-  if (total === null) return { kind: 'no-verdict', why: `the scripts did not end: ${output.slice(-500)}` };
+  if (total === null) return { kind: 'no-verdict', why: `the scripts did not finish: ${output.slice(-500)}` };
   const tried = Number(total[1]) + Number(total[2]);
   const failure = /^(?:.*\/)?([\w-]+\.txt):(\d+): (.*?) {2}\(/m.exec(output);
   if (failure === null) return { kind: 'missed', tried, seconds };
-  return { kind: 'noticed', says: `${failure[1]} expects another outcome of \`${failure[3]}\` at line ${failure[2]}`, tried, seconds };
+  return { kind: 'noticed', says: `${failure[1]} expects a different result from \`${failure[3]}\` at line ${failure[2]}`, tried, seconds };
 };

@@ -14,9 +14,9 @@ export const simulator = (world: WorldName): Detector => async (bug, { firstSeed
   const { output, ended, seconds } = await runProgram(program, [world, ...[firstSeed, seedsMax, secondsMax].map(String)], { secondsMax: secondsMax + secondsOfSeedMax });
   const played = output.split('\n').filter((line) => line.startsWith('{"seed"')).map((line) => JSON.parse(line) as PlayedLine);
   const last = played.at(-1);
-  if (last === undefined) return { kind: 'no-verdict', why: `no seed was played: ${output.slice(0, 500)}` };
+  if (last === undefined) return { kind: 'no-verdict', why: `no seed was run: ${output.slice(0, 500)}` };
   if (last.violation === undefined) {
-    return ended === 'killed' ? { kind: 'no-verdict', why: `seed ${last.seed + 1} does not end` } : { kind: 'missed', tried: played.length, seconds };
+    return ended === 'killed' ? { kind: 'no-verdict', why: `seed ${last.seed + 1} did not finish` } : { kind: 'missed', tried: played.length, seconds };
   }
   const lines = last.violation.split('\n');
   // A history that no order explains names the operation that does not fit.

@@ -10,7 +10,7 @@ export function testFile(path: string): Detector {
     const tried = [...output.matchAll(/^\s*Total:\s+(\d+)/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
     const failure = /^\s*FAIL\s.*?"(.*)"\n\s*(.*)$/m.exec(output);
     if (failure?.[1] !== undefined && !isAccident(failure[2] ?? '')) return { kind: 'noticed', says: failure[1], tried, seconds };
-    if (ended === 'killed' || tried === 0) return { kind: 'no-verdict', why: `${path} did not end: ${output.slice(-500)}` };
+    if (ended === 'killed' || tried === 0) return { kind: 'no-verdict', why: `${path} did not finish: ${output.slice(-500)}` };
     return { kind: 'missed', tried, seconds };
   };
 }

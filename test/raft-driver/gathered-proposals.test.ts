@@ -61,7 +61,7 @@ test('a former leader rejects a membership change immediately, even during a log
   const asked = new Promise<void>((resolve) => {
     answer = resolve;
   });
-  joiner.node.handle = (request) => asked.then(() => mustExist(handle(request), 'a tracker says who it is'));
+  joiner.node.handle = (request) => asked.then(() => mustExist(handle(request), 'a tracker reports its identity'));
   let refusal: unknown;
   former.node.addLearner({ name: 'd' as NodeName, url: joiner.url }, never).catch((error: unknown) => {
     refusal = error;

@@ -17,7 +17,7 @@ const quietCount = (cluster: RaftCluster): number =>
 async function quietCluster(seed = 1): Promise<RaftCluster> {
   const cluster = await RaftCluster.start({ names, seed, mayBeQuiet: () => true });
   await cluster.append('first');
-  await cluster.until(() => quietCount(cluster) === 3, 'all are quiet');
+  await cluster.until(() => quietCount(cluster) === 3, 'all members are quiet');
   return cluster;
 }
 
@@ -102,7 +102,7 @@ for (const [what, wake] of [
       assert.is(quietCount(cluster), 3);
 
       wake(follower.node);
-      await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another one leads', 4 * electionTicks);
+      await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another node leads', 4 * electionTicks);
     }
   });
 }
@@ -115,10 +115,10 @@ test('without any request, followers detect an overdue heartbeat and the isolate
 
   await cluster.until(
     () => cluster.leaders().some((seat) => seat !== old),
-    'another one leads',
+    'another node leads',
     periodTicks + 5 * electionTicks,
   );
-  await cluster.until(() => !old.node.isLeader(), 'it steps down', periodTicks + 3 * electionTicks);
+  await cluster.until(() => !old.node.isLeader(), 'the old leader steps down', periodTicks + 3 * electionTicks);
 });
 
 test('a killed leader is replaced without waiting for the quiet period', async () => {
@@ -126,7 +126,7 @@ test('a killed leader is replaced without waiting for the quiet period', async (
   const old = await cluster.leader();
   await cluster.kill(old.name);
 
-  await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another one leads', 4 * electionTicks);
+  await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another node leads', 4 * electionTicks);
 });
 
 test('the group stays awake while a follower is unreachable, and returns to quiet mode when it reconnects', async () => {
@@ -137,7 +137,7 @@ test('the group stays awake while a follower is unreachable, and returns to quie
   assert.not(leader.node.isQuiet);
 
   cluster.network.heal();
-  await cluster.until(() => quietCount(cluster) === 3, 'all are quiet');
+  await cluster.until(() => quietCount(cluster) === 3, 'all members are quiet');
   assert.ok(leader.node.isLeader());
 });
 

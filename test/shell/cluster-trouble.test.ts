@@ -49,17 +49,17 @@ async function setUp(up: readonly string[]) {
     ...change,
   });
   /** Simulates a command that requests a listing in vain and exits after `ms`. */
-  const waits = async (ms: number, exit = 5): Promise<number> => {
+  const waitAndExit = async (ms: number, exit = 5): Promise<number> => {
     await watched(ls, never).catch(() => undefined);
     await new Promise<void>((resolve) => void clock.schedule(ms, resolve));
     return exit;
   };
-  return { clock, messages, command, waits, trouble: new OutageReporter(contact, clock) };
+  return { clock, messages, command, waitAndExit, reporter: new OutageReporter(contact, clock) };
 }
 
 test('a waiting command reports once, within seconds, which trackers are up, which are down and how many are needed', async () => {
-  const { clock, messages, command, waits, trouble } = await setUp(['tracker-3']);
-  const running = trouble.monitor(command(), () => waits(30_000));
+  const { clock, messages, command, waitAndExit, reporter } = await setUp(['tracker-3']);
+  const running = reporter.monitor(command(), () => waitAndExit(30_000));
   await clock.advance(1500);
   assert.equal(messages, []);
   await clock.advance(1500);
@@ -73,9 +73,9 @@ test('a waiting command reports once, within seconds, which trackers are up, whi
 });
 
 test('a command that fails early reports the problem on exit, once per pipeline', async () => {
-  const { clock, messages, command, waits, trouble } = await setUp([]);
+  const { clock, messages, command, waitAndExit, reporter } = await setUp([]);
   const run = async (): Promise<void> => {
-    const both = [1, 2].map(() => trouble.monitor(command(), () => waits(100)));
+    const both = [1, 2].map(() => reporter.monitor(command(), () => waitAndExit(100)));
     await clock.advance(200);
     await Promise.all(both);
   };
@@ -91,12 +91,12 @@ test('a command that fails early reports the problem on exit, once per pipeline'
 
 test('no diagnosis is printed for a healthy cluster, or for a command that reports the status itself', async () => {
   const healthy = await setUp(['tracker-1', 'tracker-2', 'tracker-3']);
-  const slow = healthy.trouble.monitor(healthy.command(), () => healthy.waits(10_000));
+  const slow = healthy.reporter.monitor(healthy.command(), () => healthy.waitAndExit(10_000));
   await healthy.clock.advance(10_000);
   await slow;
   const unavailable = await setUp(['tracker-3']);
-  const status = unavailable.trouble.monitor(unavailable.command({ tells: 'how the cluster is' }), () =>
-    unavailable.waits(10_000),
+  const status = unavailable.reporter.monitor(unavailable.command({ tells: 'how the cluster is' }), () =>
+    unavailable.waitAndExit(10_000),
   );
   await unavailable.clock.advance(10_000);
   await status;

@@ -103,19 +103,19 @@ test('sync --delete matches rsync in both directions, and changes nothing outsid
       for (const path of [...strangers, `${folder}/world/outside/a/b`]) await writeFile(path, 'precious');
       growWildTree(rng, { top: `${folder}/source`, strangers: [], targets });
       growWildTree(rng, { top: `${folder}/world/target`, strangers, targets });
-      sh('cp -a world judge; cp -a world here', folder);
-      sh('rsync -aHX --delete source/ judge/target/', folder);
+      sh('cp -a world expected; cp -a world here', folder);
+      sh('rsync -aHX --delete source/ expected/target/', folder);
 
       await must(offshore('put', '-r', 'world', '/'));
       const synced = await offshore('sync', '--delete', 'local:source', 'offshore:/world/target');
       assert.is(synced.status, 0, `seed ${seed}: ${synced.stderr}`);
       await must(offshore('get', '-r', '/world', 'back'));
-      assert.is(differences(`${folder}/judge`, `${folder}/back`), '', `in the cluster, seed ${seed}`);
+      assert.is(differences(`${folder}/expected`, `${folder}/back`), '', `in the cluster, seed ${seed}`);
 
       await must(offshore('put', '-r', 'source', '/source'));
       const fetched = await offshore('sync', '--delete', 'offshore:/source', 'local:here/target');
       assert.is(fetched.status, 0, `seed ${seed}: ${fetched.stderr}`);
-      assert.is(differences(`${folder}/judge`, `${folder}/here`), '', `here, seed ${seed}`);
+      assert.is(differences(`${folder}/expected`, `${folder}/here`), '', `on the local disk, seed ${seed}`);
     });
   }
 });
@@ -219,11 +219,11 @@ test('reserved attributes are hidden from stat and are not copied to local files
     assert.not.match((await must(run(['stat', '/X/f'], { remote: connect(), cwd }))).stdout, 'offshore.posix');
     assert.not.match(
       (await must(run(['get', '-r', '/X', 'back'], { remote: connect(), cwd, diskAttributes }))).stderr,
-      'lost',
+      'extended attributes',
     );
     assert.not.match(
       (await must(run(['get', '/X/f', 'f'], { remote: connect(), cwd, diskAttributes }))).stderr,
-      'lost',
+      'extended attributes',
     );
   });
 });

@@ -56,7 +56,7 @@ export class Credentials implements Disposable {
     }
     const identity = mustExist(
       openTrackerIdentity({ data, id: name as NodeName, start: 'found' }, { log }),
-      'it has a secret',
+      'the tracker must have a secret',
     );
     const { raw } = new X509Certificate(String(identity.node.serverTls.options('own').cert));
     this.#certificates.set(name, { point: pointOf(identity.node.publicKey), chain: [raw] });
@@ -78,7 +78,7 @@ export class Credentials implements Disposable {
         this.#joined.add(disk);
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
-        await process.wait('rest', restMs);
+        await process.wait('backoff', restMs);
       }
     }
   }

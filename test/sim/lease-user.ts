@@ -22,8 +22,8 @@ const beside = '/beside';
 /** Never aborted: only the timeouts of the client library apply. */
 const { signal: never } = new AbortController();
 
-/** A `deaf` client ignores recalls and keeps working for as long as its lease allows. */
-type Manner = 'well-behaved' | 'deaf';
+/** An `uncooperative` client ignores recalls and keeps working for as long as its lease allows. */
+type Manner = 'well-behaved' | 'uncooperative';
 
 export class LeaseUser extends SimUser {
   readonly #book: LeaseBook;
@@ -46,35 +46,35 @@ export class LeaseUser extends SimUser {
     if (seen !== undefined && dice < 0.15) return this.#follow(path, seen);
     const present = await this.#read(path);
     if (present === 'absent') await this.#begin(path);
-    else if (present !== 'unanswered' && dice < 0.3) await this.#follow(path, present);
+    else if (present !== 'failed' && dice < 0.3) await this.#follow(path, present);
     else if (dice > 0.5) await this.#hold(path);
   }
 
   protected async lookBack(): Promise<void> {
-    for (const path of paths) assert((await this.#read(path)) !== 'unanswered', `${path} can be read when all is well`);
+    for (const path of paths) assert((await this.#read(path)) !== 'failed', `${path} must be readable without faults`);
     await this.#checkRecall();
   }
 
   /** Reads the directory and returns its current step. */
   async #read(
     path: string,
-    as = { who: this.name, files: this.client.files },
-  ): Promise<Step | 'absent' | 'unanswered'> {
-    const { who, files } = as;
+    as = { client: this.name, files: this.client.files },
+  ): Promise<Step | 'absent' | 'failed'> {
+    const { client, files } = as;
     const askedMs = this.world.nowMs;
     const names: string[] = [];
     try {
       for await (const { name } of files.list(path, never)) names.push(name);
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
-      this.note('look', path, messageOf(error));
-      if (error.code !== 'not-found') return 'unanswered';
-      this.#book.saw({ who, path, askedMs, name: undefined });
+      this.note('read', path, messageOf(error));
+      if (error.code !== 'not-found') return 'failed';
+      this.#book.saw({ client, path, askedMs, name: undefined });
       return 'absent';
     }
-    this.note('look', path, names.join(' and '));
-    assert(names.length === 1, `a group happens whole: ${path} has ${names.length} names: ${names.join(' and ')}`);
-    const step = mustExist(this.#book.saw({ who, path, askedMs, name: names[0] }), 'a name that is known has a step');
+    this.note('read', path, names.join(' and '));
+    assert(names.length === 1, `atomicity violated: ${path} has ${names.length} entries: ${names.join(' and ')}`);
+    const step = mustExist(this.#book.saw({ client, path, askedMs, name: names[0] }), 'every entry belongs to a step');
     this.#seen.set(path, step);
     return step;
   }
@@ -90,7 +90,7 @@ export class LeaseUser extends SimUser {
     const step = this.#book.next(path, present, this.name);
     const mark = makeDirectory(`${beside}/${step.name}`, 'must-exist');
     const [marked] = await this.#do(step, [], [mark]);
-    assert(marked === undefined || marked.ok || marked.code !== 'exists', `a batch that waited ran once: ${step.name}`);
+    assert(marked === undefined || marked.ok || marked.code !== 'exists', `a deferred batch ran twice: ${step.name}`);
   }
 
   /**
@@ -123,9 +123,9 @@ export class LeaseUser extends SimUser {
       if (!isOffshoreError(error)) throw error;
       return undefined;
     });
-    this.note('hold', path, tree === undefined ? 'refused' : 'has a lease');
+    this.note('lease', path, tree === undefined ? 'denied' : 'granted');
     if (tree === undefined) return;
-    const holding = { who: this.name, path, tree };
+    const holding = { client: this.name, path, tree };
     this.#book.took(holding, askedMs);
     const present = await this.#read(path);
     if (typeof present === 'string' || (await this.#work(holding, present)) !== 'dead') await this.#release(holding);
@@ -134,12 +134,12 @@ export class LeaseUser extends SimUser {
   async #release(holding: HeldLease): Promise<void> {
     this.#book.ended(holding);
     await holding.tree.release();
-    this.note('give back', holding.path, holding.tree.lost.aborted ? 'it was lost' : 'done');
+    this.note('release', holding.path, holding.tree.lost.aborted ? 'lease lost' : 'done');
   }
 
   async #work(holding: HeldLease, start: Step): Promise<'alive' | 'dead'> {
     const { path, tree } = holding;
-    const manner: Manner = this.rng() < 0.15 ? 'deaf' : 'well-behaved';
+    const manner: Manner = this.rng() < 0.15 ? 'uncooperative' : 'well-behaved';
     const mayCrash = this.rng() < 0.1;
     let last = start;
     for (let rounds = randomInt(this.rng, 1, 12); rounds > 0; rounds -= 1) {
@@ -172,7 +172,7 @@ export class LeaseUser extends SimUser {
         group.operations.push(operation);
         group.done.push(operation.kind === 'make-directory' ? { wallMs, ino } : { wallMs });
       }
-      await this.client.process.wait('works alone', this.rng() * 200);
+      await this.client.process.wait('works locally', this.rng() * 200);
     }
     return group;
   }
@@ -182,16 +182,16 @@ export class LeaseUser extends SimUser {
     const last = mustExist(steps.at(-1), 'a group has steps');
     try {
       await tree.tell(operations, done, never);
-      this.note('tell', last.path, last.name);
+      this.note('flush', last.path, last.name);
       this.#book.committed(last);
       return true;
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
-      this.note('tell', last.path, messageOf(error));
+      this.note('flush', last.path, messageOf(error));
       const isWrong = isRefusal(error.code);
       assert(
         !isWrong,
-        `a holder is alone in its tree: ${last.name}: ${messageOf(error)} ${JSON.stringify(error.details)}`,
+        `a flush conflicted with another change in the leased tree: ${last.name}: ${messageOf(error)} ${JSON.stringify(error.details)}`,
       );
       if (!isUnsure(error)) this.#book.refused(steps);
       return false;
@@ -233,24 +233,24 @@ export class LeaseUser extends SimUser {
     const path = `/leased/${this.name}`;
     await this.#begin(path);
     const askedMs = this.world.nowMs;
-    const tree = mustExist(await this.client.files.trees.take(path, never), 'a directory of its own can be leased');
-    const holding = { who: this.name, path, tree };
+    const tree = mustExist(await this.client.files.trees.take(path, never), 'an uncontended lease must be granted');
+    const holding = { client: this.name, path, tree };
     this.#book.took(holding, askedMs);
     const first = await this.#read(path);
-    assert(typeof first !== 'string', `${path} can be read when all is well`);
+    assert(typeof first !== 'string', `${path} must be readable without faults`);
     const group = await this.#bufferSteps(holding, first);
     const guest = openClient(`${this.name}-guest`, { timeoutMs: 10_000 }, this.world);
-    const looking = this.#read(path, { who: `${this.name}-guest`, files: guest.files });
+    const looking = this.#read(path, { client: `${this.name}-guest`, files: guest.files });
     // Awaited below.
     looking.catch(() => undefined);
     const recalled = new Promise<void>((resolve) => {
       onAbort(tree.recalled, resolve);
     });
     await Promise.race([recalled, this.client.process.wait('waits for a recall', limits.treeLeaseMs)]);
-    assert(tree.recalled.aborted, `a holder hears that another client waits: ${path}`);
-    assert(await this.#flush(tree, group), `a holder can tell what it did when all is well: ${path}`);
+    assert(tree.recalled.aborted, `the holder did not receive the recall: ${path}`);
+    assert(await this.#flush(tree, group), `a flush must succeed without faults: ${path}`);
     await this.#release(holding);
-    assert((await looking) === group.steps.at(-1), `another client sees all that was told: ${path}`);
+    assert((await looking) === group.steps.at(-1), `another client must see all flushed changes: ${path}`);
   }
 
   /** Returns undefined if the request failed, leaving the outcomes unknown. */

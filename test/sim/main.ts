@@ -5,10 +5,10 @@ import { playOnWorkers, serveParent } from './fleet.ts';
 import { Tally } from './tally.ts';
 import { worlds, type WorldName } from './worlds.ts';
 
-const options = toldOptions({ name: 'sim', about: 'Plays seeds in a simulated world, and shows those that broke a rule.' }, {
-  seeds: whole(undefined, 'so many: 100, or all that --minutes allows'), first: whole(1, 'the first of them'), minutes: amount(undefined, 'no new seed after these'), jobs: whole(2, 'seeds at once'),
-  seed: whole(undefined, 'play this one alone'), trace: flag('with --seed: everything that happens'), 'trackers-only': flag('trackers without seeders, under more and harsher faults of their own'),
-  closed: flag('a cluster whose trackers ask for keys'), worker: text(undefined, 'what the program tells its own helpers'),
+const options = toldOptions({ name: 'sim', about: 'Runs the deterministic simulator, and reports the seeds that violate an invariant.' }, {
+  seeds: whole(undefined, 'number of seeds (default: 100, or as many as --minutes allows)'), first: whole(1, 'the first seed'), minutes: amount(undefined, 'start no new seeds after this many minutes'), jobs: whole(2, 'number of seeds to run in parallel'),
+  seed: whole(undefined, 'run only this seed'), trace: flag('with --seed, print every event'), 'trackers-only': flag('simulate only trackers, with more frequent and harsher faults'),
+  closed: flag('simulate a closed cluster, which requires keys'), worker: text(undefined, 'internal: run as a worker for this kind of simulation'),
 });
 
 const world: WorldName = options['trackers-only'] ? 'trackers' : options.closed ? 'closed' : 'cluster';

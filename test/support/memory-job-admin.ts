@@ -40,7 +40,7 @@ export class MemoryJobAdmin implements JobAdmin {
 
   #change(id: JobId, change: Partial<JobStatus>): JobStatus {
     const old = this.all.find((job) => job.id === id);
-    if (old === undefined) throw new OffshoreError('not-found', { job: id }, { message: `There is no job ${id}` });
+    if (old === undefined) throw new OffshoreError('not-found', { job: id }, { message: `Job ${id} does not exist` });
     const next = { ...old, ...change };
     this.all = this.all.map((job) => (job.id === id ? next : job));
     return next;

@@ -13,12 +13,12 @@ export function whyNoMount(): string | undefined {
 }
 
 export function missingForMount(): Missing | undefined {
-  if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'mounting needs root' };
+  if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'mounting requires root' };
   try {
     accessSync('/dev/fuse');
     return undefined;
   } catch {
-    return { kind: 'kernel feature', reason: 'there is no /dev/fuse' };
+    return { kind: 'kernel feature', reason: '/dev/fuse does not exist' };
   }
 }
 
@@ -71,7 +71,7 @@ export class MountedCluster {
       });
       void serving.done.then(() => settle(false));
     });
-    if (!(await isReady)) throw new Error(`mount ended: ${(await serving.done).stderr}`);
+    if (!(await isReady)) throw new Error(`mount exited: ${(await serving.done).stderr}`);
     return serving;
   }
 

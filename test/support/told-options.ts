@@ -35,7 +35,7 @@ export function amount<const Usual extends number | undefined>(usual: Usual, abo
 }
 
 export function storage(about: string): ToldOption<StorageClass> {
-  return { usual: defaultClass, about: `${about}, such as ${formatStorageClass(defaultClass)} (as usual) or ec=4+2`, takes: 'CLASS', read: parseStorageClass };
+  return { usual: defaultClass, about: `${about}, such as ${formatStorageClass(defaultClass)} (the default) or ec=4+2`, takes: 'CLASS', read: parseStorageClass };
 }
 
 export function text<const Usual extends string | undefined>(usual: Usual, about: string): ToldOption<string | Usual> {
@@ -70,7 +70,7 @@ export function toldOptions<const Options extends Readonly<Record<string, ToldOp
   });
   const { names = [] } = program;
   const unknown = positionals.find((word) => !(names as readonly string[]).includes(word));
-  if (unknown !== undefined) refuse(names.length === 0 ? `"${unknown}" is not understood` : `there is no "${unknown}"`);
+  if (unknown !== undefined) refuse(names.length === 0 ? `unexpected argument "${unknown}"` : `unknown name "${unknown}"`);
   return { ...(Object.fromEntries(told) as Told<Options>), names: positionals.length === 0 ? names : names.filter((name) => positionals.includes(name)) };
 }
 
@@ -95,11 +95,11 @@ function typed(argv: readonly string[], options: Readonly<Record<string, ToldOpt
 
 function helpOf({ name, about, names = [] }: ToldProgram<string>, options: Readonly<Record<string, ToldOption<unknown>>>): string {
   const rows = Object.entries(options).map(([option, { takes, usual, about: what }]) => [
-    `  --${option}${takes === undefined ? '' : ` ${takes}`}`, `${what}${typeof usual === 'string' || typeof usual === 'number' ? ` (${usual})` : ''}`,
+    `  --${option}${takes === undefined ? '' : ` ${takes}`}`, `${what}${typeof usual === 'string' || typeof usual === 'number' ? ` (default: ${usual})` : ''}`,
   ] as const);
   const width = Math.max(...rows.map(([left]) => left.length)) + 2;
   return [
     `usage: npm run prove -- ${name} ${names.length === 0 ? '' : '[NAME…] '}[options]`, '', about, '', ...rows.map(([left, right]) => `${left.padEnd(width)}${right}`),
-    ...(names.length === 0 ? [] : ['', `NAME is one of ${names.join(', ')}; without any, all.`]), '',
+    ...(names.length === 0 ? [] : ['', `NAME is one of ${names.join(', ')} (default: all).`]), '',
   ].join('\n');
 }

@@ -100,7 +100,7 @@ export class TeamBucket {
     ]);
     const record = {
       ...labels,
-      content: mustExist(sample?.ok === true ? sample.contentId : undefined, 'it was stored'),
+      content: mustExist(sample?.ok === true ? sample.contentId : undefined, 'the sample must be stored'),
     };
     const object = { content, record, mode: 0o660, lock, uid: this.world.actor(user).uid };
     return (await this.change(user, key, (state, random) => writeObject(state, object, random))).version ?? '';

@@ -5,7 +5,7 @@ import type { PlantedBug } from '../planted-bug.ts';
 export const idlingBugs: readonly PlantedBug[] = [
   {
     id: 'duties-trust-their-wake-ups',
-    what: 'A duty of the leader that missed its wake-up rests until there is another one.',
+    what: 'A leader duty that misses a wake-up sleeps until the next one.',
     file: 'src/roles/tracker/duties/duty.ts',
     find: 'const safetyMs = duty.safetyMs ?? limits.dutySafetyMs;',
     replace: 'const safetyMs = 1e9;',
@@ -13,7 +13,7 @@ export const idlingBugs: readonly PlantedBug[] = [
   },
   {
     id: 'quiet-followers-never-wake',
-    what: 'A follower in quiet mode takes no ticks any more, also when the heartbeat of its leader is overdue.',
+    what: 'A follower in quiet mode never resumes ticking, even when the heartbeat is overdue.',
     file: 'src/raft/driver/quiet-mode.ts',
     find: 'Math.min(periodMs, this.#periodMs) + this.#electionMs',
     replace: '1e12',
@@ -21,7 +21,7 @@ export const idlingBugs: readonly PlantedBug[] = [
   },
   {
     id: 'report-sums-ignore-partitions',
-    what: 'The sum over the reports of a seeder does not say which partitions they are of.',
+    what: 'The checksum of seeder reports omits their partition numbers.',
     file: 'src/model/report-sum.ts',
     find: '[classCode, partition, of]',
     replace: '[classCode, of]',
@@ -29,7 +29,7 @@ export const idlingBugs: readonly PlantedBug[] = [
   },
   {
     id: 'leaders-believe-all-reports',
-    what: 'A leader does not ask for all reports when it lacks some by the sum.',
+    what: 'A leader does not request a full report when the checksum shows that reports are missing.',
     file: 'src/roles/tracker/roster.ts',
     find: "if (reportSum === heard.reportSum.text) return 'changes';",
     replace: "if (reportSum !== '') return 'changes';",

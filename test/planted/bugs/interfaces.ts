@@ -5,7 +5,7 @@ import type { PlantedBug } from '../planted-bug.ts';
 const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   {
     id: 'past-ignores-chmod',
-    what: 'The past of a file stays readable after chmod has closed the file.',
+    what: 'The history of a file stays readable after chmod has removed read permission.',
     file: 'src/storage/meta/access/read-filter.ts',
     find: "if (!permissions.has(node, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;",
     replace: "if (!permissions.has(node, 'r')) return false;",
@@ -19,28 +19,28 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   },
   {
     id: 'key-rights-ignored',
-    what: 'A key that is limited to a folder has every right there.',
+    what: 'A key that is scoped to a directory has every right in it.',
     file: 'src/storage/meta/core/access/permission-checker.ts',
     find: 'scope.rights.includes(right) && this.#covers(scope, location)',
     replace: 'this.#covers(scope, location)',
   },
   {
     id: 'restore-ends-keys',
-    what: 'A key loses its folder when the folder is restored.',
+    what: 'A scoped key loses access when its directory is restored.',
     file: 'src/storage/meta/core/access/restored-keys.ts',
     find: 'for (const id of draft.get(userTable, name)?.keys ?? []) rebindKey(context, id);',
     replace: '',
   },
   {
     id: 'deny-binds-only-s3',
-    what: 'A Deny of a bucket policy binds S3 and no other interface.',
+    what: 'A Deny statement in a bucket policy is enforced only for S3.',
     file: 'src/storage/meta/core/access/permission-checker.ts',
     find: 'return isDeniedByPolicy(this.#rows, this, location, right);',
     replace: 'return false;',
   },
   {
     id: 's3-ignores-key-folders',
-    what: 'S3 lets a key that is limited to a folder use the whole bucket.',
+    what: 'S3 lets a key that is scoped to a directory access the whole bucket.',
     file: 'src/s3/core/key-rights.ts',
     find: 'existing.filter((scope) => path.startsWith(prefixOf(scope)))',
     replace: 'existing',
@@ -54,7 +54,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   },
   {
     id: 'private-bucket-stays-open',
-    what: 'A file that another interface puts into a private bucket stays readable for all users.',
+    what: 'A file that another interface writes to a private bucket stays readable by all users.',
     file: 'src/storage/meta/core/s3/rules.ts',
     find: 'restrictIncomingNode(context, running, incoming);',
     replace: '',
@@ -75,7 +75,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   },
   {
     id: 'dav-put-ignores-team',
-    what: 'WebDAV creates files that the group of a team folder cannot write.',
+    what: 'WebDAV creates files that are not group-writable in a team directory.',
     file: 'src/dav/put.ts',
     find: 'attributes: mtimeMs === undefined ? {} : { mtimeMs },',
     replace:
@@ -83,14 +83,14 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   },
   {
     id: 'link-follows-swap',
-    what: 'A link serves whatever its path leads to now.',
+    what: 'A link serves whatever its path currently resolves to.',
     file: 'src/storage/meta/core/access/link-target.ts',
     find: 'return target?.folder === link.target.folder && target.path === link.target.path ? scope : undefined;',
     replace: 'return scope;',
   },
   {
     id: 'link-lost-by-restore',
-    what: 'A link does not recognize its folder after a restore.',
+    what: 'A link does not recognize its directory after a restore.',
     file: 'src/storage/meta/core/access/link-target.ts',
     find: 'folder: identityOf(rows, ino)',
     replace: 'folder: ino',

@@ -5,7 +5,7 @@ import type { PlantedBug } from '../planted-bug.ts';
 export const journalBugs: readonly PlantedBug[] = [
   {
     id: 'record-replayed-twice',
-    what: 'A commit of a group leaves its journal records, so the leader applies them again.',
+    what: 'Committing a group does not remove its journal records, so the leader applies them again.',
     file: 'src/storage/meta/core/leases/write-back.ts',
     find: 'removeStream(context.draft, { top: lease.top, file: groupStream });',
     replace: '',
@@ -13,7 +13,7 @@ export const journalBugs: readonly PlantedBug[] = [
   },
   {
     id: 'write-replayed-twice',
-    what: 'A publish of a file leaves its journal records, so the leader writes them over a later version.',
+    what: 'Publishing a file does not remove its journal records, so they are replayed over a later version.',
     file: 'src/storage/meta/core/journal/append.ts',
     find: 'if (lease.holder === holder) removeStream',
     replace: 'if (lease.holder === undefined) removeStream',
@@ -29,7 +29,7 @@ export const journalBugs: readonly PlantedBug[] = [
   },
   {
     id: 'record-accepted-after-lease',
-    what: 'A journal record is acknowledged although its lease has ended.',
+    what: 'A journal record is acknowledged after its lease is lost.',
     file: 'src/storage/meta/core/journal/append.ts',
     find: "lease.user !== batch.user) throw refusal('lease-lost');",
     replace: 'lease.user !== batch.user) return { ok: true, index };',
@@ -45,7 +45,7 @@ export const journalBugs: readonly PlantedBug[] = [
   },
   {
     id: 'witness-accepts-after-lease',
-    what: 'A witness acknowledges a record of a stream that has ended.',
+    what: 'A witness acknowledges a record for a closed stream.',
     file: 'src/roles/tracker/journal/witness.ts',
     find: ' || !this.#isOpenFor(request, sender)',
     replace: '',
@@ -61,7 +61,7 @@ export const journalBugs: readonly PlantedBug[] = [
   },
   {
     id: 'one-witness-is-enough',
-    what: 'A mount takes a record for durable when one tracker has it.',
+    what: 'A mount treats a record as durable when only one tracker has it.',
     file: 'src/client/trees/witnesses.ts',
     find: '.size > voters.length',
     replace: '.size > 1',
@@ -77,7 +77,7 @@ export const journalBugs: readonly PlantedBug[] = [
   },
   {
     id: 'members-change-before-recovery',
-    what: 'Trackers are removed while they are the only ones that have some records.',
+    what: 'Trackers are removed while they hold the only copies of some records.',
     file: 'src/roles/tracker/tracker.ts',
     find: 'recovery.withAllInLog(propose, signal)',
     replace: 'propose()',

@@ -5,7 +5,7 @@ import type { PlantedBug } from '../planted-bug.ts';
 export const leaseBugs: readonly PlantedBug[] = [
   {
     id: 'silent-holder-is-passed-by',
-    what: 'A client changes the tree of a silent holder, and the holder does not learn of it when it comes back.',
+    what: 'A client modifies the tree of an unresponsive holder, which is not notified when it reconnects.',
     file: 'src/storage/meta/core/whole-batch.ts',
     find: 'function leasedToOthers({ draft }: Context, { holder }: BatchCommand): ReadonlySet<Ino> {\n  const leases = leasesOf(draft);',
     replace:
@@ -14,7 +14,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'group-told-twice',
-    what: 'What a batch did stays although it was refused for a lease, and is done again afterwards.',
+    what: 'A batch that conflicts with a lease is not rolled back, and is applied again on retry.',
     file: 'src/storage/meta/core/whole-batch.ts',
     find: '    draft.rollbackHeld();\n',
     replace: '',
@@ -22,7 +22,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'recall-is-lost',
-    what: 'A lease is not recalled: others wait until its holder gives it back, or is silent.',
+    what: 'A lease is not recalled, so other clients wait until it is released or expires.',
     file: 'src/storage/meta/core/leases/tree-leases.ts',
     find: 'isTarget(lease) ? { ...lease, recalled: context.age } : lease',
     replace: 'lease',
@@ -30,7 +30,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'recall-without-end',
-    what: 'A client that renews its lease for ever keeps others waiting for ever, although the lease was recalled.',
+    what: 'A client can renew a recalled lease indefinitely, which blocks other clients.',
     file: 'src/storage/meta/core/records/records-leases.ts',
     find: 'Math.min(renewed + limits.treeLeaseMs, (recalled ?? Infinity) + limits.treeRecallMs)',
     replace: 'Math.max(renewed + limits.treeLeaseMs, recalled ?? 0)',
@@ -38,7 +38,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'recall-ends-by-taking-again',
-    what: 'A client that has to give a lease back takes the tree again, and nobody remembers who waits.',
+    what: 'A client can cancel a recall by taking the lease again.',
     file: 'src/storage/meta/core/leases/tree-leases.ts',
     find: '(lease.holder !== holder || lease.recalled !== undefined)',
     replace: 'lease.holder !== holder',
@@ -46,7 +46,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'silent-holder-goes-on',
-    what: 'A client that does not hear the trackers goes on in its tree after they may have let another client in.',
+    what: 'A disconnected client keeps using its tree after its lease may have expired.',
     file: 'src/client/trees/cluster-tree.ts',
     find: 'return leftMs <= limits.treeLeaseMarginMs;',
     replace: 'return leftMs <= -60_000;',
@@ -54,7 +54,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'group-sent-as-a-new-one',
-    what: 'A client that got no answer to a group sends it once more as another one.',
+    what: 'A client that receives no response to a flush resends it as a new request.',
     file: 'src/client/wire/session.ts',
     find: 'wasUnsure ||= isUnknown;',
     replace: 'if (isUnknown) return { outcomes: batch.map(() => gone), unsure: false };',
@@ -62,7 +62,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'group-told-under-any-lease',
-    what: 'A group that comes after its lease has ended is taken where another client has a lease by now.',
+    what: 'A flush that arrives after its lease is lost is accepted under the lease of another client.',
     file: 'src/storage/meta/core/leases/write-back.ts',
     find: 'leasesOf(context.draft).filter((lease) => lease.holder === holder)',
     replace: '[...leasesOf(context.draft)]',
@@ -70,7 +70,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   },
   {
     id: 'reads-pass-by-leases',
-    what: 'A client that reads does not wait for the holder of a lease, and sees what the trackers know.',
+    what: 'A read does not wait for the lease holder, and misses its unflushed changes.',
     file: 'src/roles/tracker/tree-recalls.ts',
     find: 'return trees.length === 0 ? {',
     replace: 'return trees.length >= 0 ? {',

@@ -14,16 +14,16 @@ export interface Step {
   /** Undefined for the initial entry of a directory, whose value is 0. */
   readonly before: Step | undefined;
   readonly value: number;
-  readonly who: string;
+  readonly client: string;
   /** When the step was acknowledged to the application. */
   doneMs: number;
-  /** `open` means that the outcome is unknown: the step may have committed, or may commit later. */
-  fate: 'open' | 'happened' | 'refused';
+  /** If `unknown`, the step may have committed, or may commit later. */
+  fate: 'unknown' | 'committed' | 'rejected';
 }
 
 /** A client's lease on a directory. */
 export interface HeldLease {
-  readonly who: string;
+  readonly client: string;
   readonly path: string;
   readonly tree: TreeLeaseHandle;
 }
@@ -47,16 +47,16 @@ export class LeaseBook {
   }
 
   /** Creates the successor of `before`, or an initial step. It is not yet acknowledged. */
-  next(path: string, before: Step | undefined, who: string): Step {
+  next(path: string, before: Step | undefined, client: string): Step {
     const value = before === undefined ? 0 : before.value + 1;
     const step: Step = {
       path,
-      name: `${value}-${who}-${this.#steps.length}`,
+      name: `${value}-${client}-${this.#steps.length}`,
       before,
       value,
-      who,
+      client,
       doneMs: Infinity,
-      fate: 'open',
+      fate: 'unknown',
     };
     this.#steps.push(step);
     return step;
@@ -69,21 +69,21 @@ export class LeaseBook {
 
   /** Records that the step, and therefore all its predecessors, committed. */
   committed(step: Step): void {
-    for (let each: Step | undefined = step; each !== undefined && each.fate !== 'happened'; each = each.before)
+    for (let each: Step | undefined = step; each !== undefined && each.fate !== 'committed'; each = each.before)
       this.#happened(each);
   }
 
   /** Records that the steps were rejected or never sent. */
   refused(steps: readonly Step[]): void {
     for (const step of steps) {
-      assert(step.fate !== 'happened', `a group that is refused did not happen: ${describe(step)}`);
-      step.fate = 'refused';
+      assert(step.fate !== 'committed', `a committed transaction was reported as rejected: ${describe(step)}`);
+      step.fate = 'rejected';
     }
   }
 
   /** Records a new lease. `askedMs` is the time just before it was requested. */
   took(holding: HeldLease, askedMs: number): void {
-    this.#checkExclusion(holding.who, holding.path, askedMs);
+    this.#checkExclusion(holding.client, holding.path, askedMs);
     this.#holdings.set(holding, this.#world.nowMs);
   }
 
@@ -94,50 +94,50 @@ export class LeaseBook {
 
   /** Validates a read. Returns the step that it observed, or undefined if the directory does not exist yet. */
   saw(
-    look: Pick<Observation, 'path' | 'askedMs'> & { readonly who: string; readonly name: string | undefined },
+    look: Pick<Observation, 'path' | 'askedMs'> & { readonly client: string; readonly name: string | undefined },
   ): Step | undefined {
-    const { who, path, askedMs, name } = look;
+    const { client, path, askedMs, name } = look;
     const step = this.#steps.find((each) => each.path === path && each.name === name);
-    assert(name === undefined || step !== undefined, `${who} sees ${name} in ${path}, which no client made`);
-    this.#checkExclusion(who, path, askedMs);
+    assert(name === undefined || step !== undefined, `${client} sees ${name} in ${path}, which no client created`);
+    this.#checkExclusion(client, path, askedMs);
     if (step !== undefined) this.committed(step);
     const value = step?.value ?? -1;
     const missed = this.#steps.find(
-      (each) => each.path === path && each.fate === 'happened' && each.doneMs < askedMs && each.value > value,
+      (each) => each.path === path && each.fate === 'committed' && each.doneMs < askedMs && each.value > value,
     );
-    assert(missed === undefined, `a client sees what was done before it looks: ${who} misses ${describe(missed)}`);
+    assert(missed === undefined, `stale read: ${client} missed the acknowledged step ${describe(missed)}`);
     const newer = this.#observations.find(
       (other) => other.path === path && other.answeredMs < askedMs && other.value > value,
     );
-    assert(newer === undefined, `what was seen stays: ${who} sees ${value} in ${path}, which was at ${newer?.value}`);
+    assert(newer === undefined, `non-monotonic read: ${client} saw ${value} in ${path}, which had reached ${newer?.value}`);
     this.#observations.push({ path, askedMs, answeredMs: this.#world.nowMs, value });
     return step;
   }
 
   #happened(step: Step): void {
     const { path, value, doneMs } = step;
-    assert(step.fate !== 'refused', `a group that was refused never happens: ${describe(step)}`);
-    const rival = this.#steps.find((each) => each.path === path && each.value === value && each.fate === 'happened');
-    assert(rival === undefined, `one client at a time changes a directory: ${describe(step)} and ${describe(rival)}`);
+    assert(step.fate !== 'rejected', `a rejected transaction was committed: ${describe(step)}`);
+    const rival = this.#steps.find((each) => each.path === path && each.value === value && each.fate === 'committed');
+    assert(rival === undefined, `conflicting steps were committed: ${describe(step)} and ${describe(rival)}`);
     const late = this.#observations.find((look) => look.path === path && look.askedMs > doneMs && look.value < value);
     assert(
       late === undefined,
-      `what others did not see does not happen later: ${describe(step)}, and a client that asked later saw ${late?.value}`,
+      `late commit: ${describe(step)} was acknowledged before a read that saw ${late?.value}`,
     );
-    step.fate = 'happened';
+    step.fate = 'committed';
   }
 
   /**
    * Checks mutual exclusion. If another client's request began during a lease and succeeded, the holder must have
    * released the lease or know that it may have lost it.
    */
-  #checkExclusion(who: string, path: string, askedMs: number): void {
+  #checkExclusion(client: string, path: string, askedMs: number): void {
     for (const [holding, sinceMs] of this.#holdings) {
       const { tree } = holding;
-      if (holding.path !== path || holding.who === who || sinceMs >= askedMs) continue;
+      if (holding.path !== path || holding.client === client || sinceMs >= askedMs) continue;
       assert(
         tree.isSilent || tree.lost.aborted,
-        `a holder stops before another client is let in: ${who} comes into ${path}, which ${holding.who} still changes`,
+        `mutual exclusion violated: ${client} accessed ${path} while ${holding.client} was still using its lease`,
       );
     }
   }

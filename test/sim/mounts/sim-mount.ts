@@ -90,6 +90,6 @@ export class SimMount {
 
   async #lookup(name: string): Promise<KernelNode> {
     const { node } = await this.#names.lookup(this.#parent, name, signal);
-    return mustExist(this.#context.table.get(node), 'a lookup enters its node');
+    return mustExist(this.#context.table.get(node), 'a lookup adds its node to the table');
   }
 }

@@ -77,19 +77,19 @@ export class SyncProgram {
         each.size === found.length &&
         found.every(({ name, ino }) => each.has(name) && (each.get(name)?.handle.ino ?? ino) === ino);
       const state = names.find(fits);
-      assert(state !== undefined, `synced changes of names happen exactly once: ${found.map(({ name }) => name)}`);
+      assert(state !== undefined, `synced namespace changes must apply exactly once: ${found.map(({ name }) => name)}`);
       for (const { name, bytes } of found) {
         const allowed = versions.get(state.get(name)) ?? [new Uint8Array(0)];
         assert(
           allowed.some((each) => equalBytes(each, bytes)),
-          `synced writes happen exactly once: ${name} has ${bytes.length} bytes, and none of the contents of ${allowed.map(({ length }) => length)}`,
+          `synced writes must apply exactly once: ${name} (${bytes.length} bytes) matches no valid version (sizes ${allowed.map(({ length }) => length)})`,
         );
       }
     };
   }
 
   get #now() {
-    return mustExist(this.#names.at(-1), 'there is a present state');
+    return mustExist(this.#names.at(-1), 'the list of states is never empty');
   }
 
   #changedNames() {

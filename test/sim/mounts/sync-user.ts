@@ -52,7 +52,7 @@ export class SyncUser extends SimUser {
     const syncing = this.#unlessFailed(program.writeAndSync());
     await this.#check(directory).finally(cut.release);
     await syncing;
-    await process.wait('goes on', 1500);
+    await process.wait('continues', 1500);
   }
 
   async #check(directory: string): Promise<void> {
