@@ -1,13 +1,12 @@
-// What CI does, in this order: types, pure types, dependencies, tidiness, form of new files, generated pages, build, Raft conformance, recorded histories, some simulation,
-// tests (the executable among them).
+// What CI runs: the static checks, the build, Raft conformance, recorded histories, the tests and a short simulation.
 // Every step runs, whatever the others found. The last line is `N passed, N failed`, summed over steps and single tests,
 // followed by `, N skipped` if any were skipped.
 // With --install it also installs the programs that tests need (testing/programs.mjs), and a skip for a missing program is a failure.
 
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
+import { parseArgs, promisify } from 'node:util';
 import { build } from '../build.mjs';
 import { checkDeps } from './check-deps.mjs';
 import { checkGeneratedPages } from './docs.mjs';
@@ -20,6 +19,8 @@ import { checkTidy } from './tidy.mjs';
 
 const { install } = parseArgs({ options: { install: { type: 'boolean', default: false } } }).values;
 const installing = install ? installTestPrograms() : undefined;
+// It uses the core that the first steps leave idle.
+const simulating = simulate();
 const steps = [
   { name: 'types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.json']) },
   { name: 'pure types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.pure.json']) },
@@ -31,9 +32,9 @@ const steps = [
   { name: 'build', run: () => build().then(() => problems([])) },
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
   { name: 'recorded histories', run: () => judged({ proof: 'linearize', folder: '../shared/conformance/porcupine', variable: 'OFFSHORE_HISTORIES' }) },
-  { name: 'simulation', run: () => [[], ['--closed'], ['--trackers-only']].map((world) => counted('sim', ['--minutes', '0.2', ...world])).reduce(sum) },
   ...(install ? [{ name: 'programs for tests', run: async () => problems(await installing) }] : []),
   { name: 'tests', run: tests },
+  { name: 'simulation', run: () => simulating },
 ];
 
 const longer = 'The long proofs are not part of this run; `npm run prove` lists them.';
@@ -51,8 +52,11 @@ function command(argv) {
   return status === 0 ? problems([]) : problems(`${stdout}${stderr}`.trim().split('\n'));
 }
 
-function sum(left, right) {
-  return { passed: left.passed + right.passed, failed: left.failed + right.failed };
+/** The seeds are fixed, so that a slow machine checks as much as a fast one. */
+async function simulate() {
+  const worlds = [['--seeds=4'], ['--seeds=4', '--closed'], ['--seeds=8', '--trackers-only']];
+  const results = await Promise.all(worlds.map((world) => counted('sim', ['--jobs=1', ...world])));
+  return results.reduce((left, right) => ({ passed: left.passed + right.passed, failed: left.failed + right.failed }));
 }
 
 function problems(lines) {
@@ -68,10 +72,10 @@ function judged({ proof, folder, variable }) {
 }
 
 /** One of scripts/prove.mjs; each ends with the line `N passed, N failed`. */
-function counted(proof, args) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(root, 'scripts/prove.mjs'), proof, ...args], { cwd: root, encoding: 'utf8', maxBuffer: 1 << 28 });
+async function counted(proof, args) {
+  const { code = 0, stdout, stderr } = await promisify(execFile)(process.execPath, [join(root, 'scripts/prove.mjs'), proof, ...args], { cwd: root, encoding: 'utf8', maxBuffer: 1 << 28 }).catch((error) => error);
   const [, passed = 0, failed = 0] = /(\d+) passed, (\d+) failed\s*$/.exec(stdout) ?? [];
-  const isWell = status === 0 && Number(passed) > 0;
+  const isWell = code === 0 && Number(passed) > 0;
   if (!isWell) console.log(`${stdout}${stderr}`.trim());
   return { passed: Number(passed), failed: Math.max(Number(failed), isWell ? 0 : 1) };
 }
