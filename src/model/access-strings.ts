@@ -1,4 +1,4 @@
-// The strings that users copy: the cluster secret, invitations and keys (docs/formats.md, "Strings of access").
+// The strings that users copy: the cluster secret, invitations and keys (docs/formats.md, "Access strings").
 // Invitations and keys name the trackers and their certificate authority, so that their holder trusts no other machine.
 
 import { fromBase64Url, toBase64Url } from '../base/base64.ts';

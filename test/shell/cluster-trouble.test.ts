@@ -43,7 +43,7 @@ async function setUp(up: readonly string[]) {
   const watched = contact.wrap(trackers, send);
   const messages: string[] = [];
   const command = (change: Partial<MonitoredCommand> = {}): MonitoredCommand => ({
-    tells: 'nothing',
+    reports: 'nothing',
     signal: never,
     warn: async (text) => void messages.push(text),
     ...change,
@@ -95,7 +95,7 @@ test('no diagnosis is printed for a healthy cluster, or for a command that repor
   await healthy.clock.advance(10_000);
   await slow;
   const unavailable = await setUp(['tracker-3']);
-  const status = unavailable.reporter.monitor(unavailable.command({ tells: 'how the cluster is' }), () =>
+  const status = unavailable.reporter.monitor(unavailable.command({ reports: 'cluster-status' }), () =>
     unavailable.waitAndExit(10_000),
   );
   await unavailable.clock.advance(10_000);

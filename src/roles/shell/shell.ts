@@ -25,9 +25,8 @@ import { type FoundKey, findKey, keyFromEnvironment, keyWarnings } from './find-
 /** Time for the system to stop the process before the terminal is taken back. */
 const suspendedMsMin = 50;
 
-/** Runs the shell or one command on this process's streams; resolves with its status. */
-export async function runShellProcess(argv: readonly string[]): Promise<number> {
-  const io: ShellIo = { stdin: process.stdin, stdout: process.stdout, stderr: process.stderr, env: process.env, cwd: process.cwd() };
+/** Runs the shell or one command in this process; resolves with its status. */
+export async function runShellProcess(argv: readonly string[], io: ShellIo = processIo()): Promise<number> {
   const closers: (() => void | Promise<void>)[] = [];
   const signals = new Signals();
   const plain = httpSend({}, { clock: nodeClock });
@@ -90,6 +89,10 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
     signals.close();
     for (const close of closers) await close();
   }
+}
+
+function processIo(): ShellIo {
+  return { stdin: process.stdin, stdout: process.stdout, stderr: process.stderr, env: process.env, cwd: process.cwd() };
 }
 
 function streamingHash(algorithm: string): StreamingHash {

@@ -145,7 +145,7 @@ export async function storeRelayed(
 
 function relayOf(c: Context): 'all' | 'none' {
   const relay = c.req.header(headerNames.relay) ?? 'all';
-  if (relay !== 'all' && relay !== 'none') throw new OffshoreError('bad-request', { field: headerNames.relay, problem: 'is `all` or `none`' });
+  if (relay !== 'all' && relay !== 'none') throw new OffshoreError('bad-request', { field: headerNames.relay, problem: 'must be `all` or `none`' });
   return relay;
 }
 

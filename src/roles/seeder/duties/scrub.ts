@@ -1,5 +1,5 @@
 // Duty: everything that is held is read once in the time that the cluster says, in one stretch a day so that a disk can spin down, and at once when somebody asked for it
-// (docs/repair.md, "Rot"). Bytes that turn out wrong are dropped by the store, so that repair brings them again; nothing here deletes.
+// (docs/repair.md, "Scrubbing"). Bytes that turn out wrong are dropped by the store, so that repair brings them again; nothing here deletes.
 
 import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';

@@ -1,4 +1,4 @@
-// Duty of the leader: what silence and heartbeats mean for the state of a seeder (docs/repair.md, "A seeder falls silent"). Heartbeats are not
+// Duty of the leader: what silence and heartbeats mean for the state of a seeder (docs/repair.md, "Unresponsive seeders"). Heartbeats are not
 // entries; `down` and `up` are. Many seeders falling silent at once, or all of a zone, look like a network or a switch, not like dead disks:
 // then nobody is declared down for a while, and the log says so.
 

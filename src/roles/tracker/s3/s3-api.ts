@@ -70,7 +70,7 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
       }),
     );
   });
-  // A log index alone does not identify a state: a restored cluster reuses indexes.
+  // A log index alone does not identify a state: another cluster at this address can have the same index.
   let incarnation: string | undefined;
   mount(app, 's3Places', async (c, signal) => {
     const readAll = deps.recalls.beginReads(undefined, signal);

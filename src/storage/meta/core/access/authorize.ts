@@ -1,4 +1,4 @@
-// Authorizes each operation (docs/security.md, "Who may do what"). It runs in apply, immediately before the operation,
+// Authorizes each operation (docs/security.md, "Permissions"). It runs in apply, immediately before the operation,
 // so that even the latest `chmod` takes effect. If an operation would fail for every user, such as on a missing name,
 // it is allowed here and reports its own error.
 
