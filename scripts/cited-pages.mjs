@@ -15,7 +15,12 @@ const sourcePath = /^(?:src|test|bench|scripts|docs|packaging)\/[\w./-]*$/;
 
 /** Problems, one line each, of all sources and documents. */
 export function checkCitations() {
-  const pages = ['README.md', ...filesBelow('docs', ['.md']), ...filesBelow('src', ['.md']), ...filesBelow('bench', ['.md'])];
+  const pages = [
+    'README.md',
+    ...filesBelow('docs', ['.md']),
+    ...filesBelow('src', ['.md']),
+    ...filesBelow('bench', ['.md']),
+  ];
   const sources = [
     ...['src', 'test', 'bench'].flatMap((directory) => filesBelow(directory, ['.ts', '.tsx'])),
     ...filesBelow('scripts', ['.mjs']),

@@ -8,12 +8,12 @@ test('aborting a command also kills its child processes', async () => {
   const running = new Clients(stop.signal).run({ program: 'sh', args: ['-c', 'sleep 60 & wait'] });
   setTimeout(() => stop.abort(new Error('enough')), 200);
 
-  const problem = await running.then(
+  const failure = await running.then(
     () => undefined,
     (error: unknown) => error,
   );
 
-  assert.is(problem instanceof Error && problem.message, 'enough');
+  assert.is(failure instanceof Error && failure.message, 'enough');
   assert.ok(performance.now() - startMs < 30_000);
 });
 

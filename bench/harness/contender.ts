@@ -6,7 +6,7 @@ import { cpuSecondsHere, cpuSecondsOf, forgetPeaks, type Groups, peaksOf } from 
 import type { Side } from './result.ts';
 import { summarize } from './statistics.ts';
 
-export interface Turn {
+export interface Trial {
   /** The process groups to measure. Called after `prepare`, which may start new processes. */
   readonly groups: () => Groups;
   readonly prepare?: () => Promise<void>;
@@ -26,7 +26,7 @@ export interface Task {
 
 export class Contender {
   readonly name: string;
-  readonly figures: number[] = [];
+  readonly samples: number[] = [];
   readonly #task: Task;
   readonly #bench: Bench;
   readonly #cpuSeconds: number[] = [];
@@ -38,7 +38,7 @@ export class Contender {
     this.#bench = bench;
   }
 
-  async take({ groups: groupsOf, prepare, work, check, amount = this.#task.amount }: Turn): Promise<void> {
+  async measure({ groups: groupsOf, prepare, work, check, amount = this.#task.amount }: Trial): Promise<void> {
     const { signal, clients } = this.#bench;
     await prepare?.();
     await this.#bench.settle();
@@ -46,14 +46,14 @@ export class Contender {
     const groups = groupsOf();
     forgetPeaks(groups);
     clients.takePeaks();
-    const [before, beforeHere, startMs] = [cpuSecondsOf(groups), cpuSecondsHere(), performance.now()];
-    const figure = await work();
+    const [cpuBefore, ownCpuBefore, startMs] = [cpuSecondsOf(groups), cpuSecondsHere(), performance.now()];
+    const sample = await work();
     const seconds = (performance.now() - startMs) / 1000;
     // Scale the CPU time to the task's full amount.
     this.#cpuSeconds.push(
-      ((cpuSecondsOf(groups) - before + cpuSecondsHere() - beforeHere) * this.#task.amount) / amount,
+      ((cpuSecondsOf(groups) - cpuBefore + cpuSecondsHere() - ownCpuBefore) * this.#task.amount) / amount,
     );
-    this.figures.push(figure ?? amount / seconds);
+    this.samples.push(sample ?? amount / seconds);
     for (const [name, mib] of [...clients.takePeaks(), ...peaksOf(groups)])
       this.#peaks.set(name, Math.max(mib, this.#peaks.get(name) ?? 0));
     await check?.();
@@ -64,7 +64,7 @@ export class Contender {
     const gigabytes = (this.#task.bytes ?? 0) / 1e9;
     return {
       name: this.name,
-      figures: this.figures,
+      figures: this.samples,
       ...(gigabytes === 0 ? {} : { cpuSecondsPerGB: summarize(this.#cpuSeconds).median / gigabytes }),
       peakMiB: Object.fromEntries(this.#peaks),
     };

@@ -22,10 +22,10 @@ export class Mount implements AsyncDisposable {
     await mkdir(point, { recursive: true });
     // The log of an earlier client must not satisfy the readiness check.
     await rm(log, { force: true });
-    const isServed = async (): Promise<boolean> =>
+    const isMounted = async (): Promise<boolean> =>
       (await readFile('/proc/mounts', 'utf8')).includes(` ${point} `) && isReady(await readFile(log, 'utf8'));
     try {
-      return new Mount(point, await Service.start({ ...program, log, isReady: isServed }));
+      return new Mount(point, await Service.start({ ...program, log, isReady: isMounted }));
     } catch (error) {
       unmountLazily(point);
       throw error;

@@ -1,7 +1,7 @@
 // Two contenders do the same work in turns, so that whatever else the machine does hits both alike.
 
 import type { Bench } from './bench.ts';
-import { Contender, type Task, type Turn } from './contender.ts';
+import { Contender, type Task, type Trial } from './contender.ts';
 import type { Better, Result, Unit } from './result.ts';
 import { quotients, summarize } from './statistics.ts';
 
@@ -33,18 +33,18 @@ export class Race {
   }
 
   /** Who begins changes with every round. */
-  async round(turns: { readonly ours: Turn; readonly reference: Turn }): Promise<void> {
-    const round = this.#ours.figures.length;
-    const both = [() => this.#ours.take(turns.ours), () => this.#reference.take(turns.reference)];
+  async round(turns: { readonly ours: Trial; readonly reference: Trial }): Promise<void> {
+    const round = this.#ours.samples.length;
+    const both = [() => this.#ours.measure(turns.ours), () => this.#reference.measure(turns.reference)];
     for (const take of round % 2 === 0 ? both : both.reverse()) await take();
-    const figure = ({ figures }: Contender): string => (figures.at(-1) ?? 0).toPrecision(3);
+    const figure = ({ samples }: Contender): string => (samples.at(-1) ?? 0).toPrecision(3);
     this.#bench.say(`${this.#options.name}, round ${round + 1}: ${figure(this.#ours)} and ${figure(this.#reference)} ${this.#options.unit}`);
   }
 
   result(): Result {
     const { name, unit, better = 'more', aim, figureAim, note } = this.#options;
     return {
-      name, unit, better, ours: this.#ours.side(), reference: this.#reference.side(), ratio: summarize(quotients(this.#ours.figures, this.#reference.figures)).median,
+      name, unit, better, ours: this.#ours.side(), reference: this.#reference.side(), ratio: summarize(quotients(this.#ours.samples, this.#reference.samples)).median,
       ...(aim === undefined ? {} : { aim }), ...(figureAim === undefined ? {} : { figureAim }), ...(note === undefined ? {} : { note }),
     };
   }

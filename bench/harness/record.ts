@@ -16,7 +16,7 @@ export const headlines: readonly Headline[] = [
   { row: 'failover', prefix: 'leader killed', results: /without writes/ },
 ];
 
-const marks = {
+const markers = {
   start: '<!-- benchmark: written by `npm run bench -- --record` -->',
   end: '<!-- end of benchmark -->',
 };
@@ -24,11 +24,11 @@ const marks = {
 export function record(reports: readonly Report[], args: readonly string[]): void {
   const table = tableOf(headlines, reports);
   const { machine, date } = mustExist(reports[0], 'the table requires at least one report');
-  const facts = [
+  const conditions = [
     `Command: \`npm run bench -- ${args.join(' ')}\``,
     `Program: ${execFileSync('dist/offshore', ['version'], { encoding: 'utf8' }).trim()}`,
     `Machine: ${machine}`,
     `Date: ${date.slice(0, 10)}`,
   ];
-  writeTable('docs/performance.md', marks, `${table}\n${facts.map((fact) => `- ${fact}\n`).join('')}`);
+  writeTable('docs/performance.md', markers, `${table}\n${conditions.map((fact) => `- ${fact}\n`).join('')}`);
 }

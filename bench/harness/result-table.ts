@@ -37,6 +37,6 @@ function cellsOf(results: readonly Result[]): readonly string[] {
         throw new Error(`cannot write the table: the reference of "${name}" has no result`);
       return { unit, ours, reference, speed: better === 'more' ? ratio : 1 / ratio };
     })
-    .reduce((hardest, each) => (each.speed < hardest.speed ? each : hardest));
+    .reduce((worst, each) => (each.speed < worst.speed ? each : worst));
   return [unit, figureText(ours), reference.name, figureText(reference), short(speed)];
 }

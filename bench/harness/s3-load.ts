@@ -26,7 +26,7 @@ export type Verb = 'PUT' | 'GET' | 'HEAD' | 'list' | 'DELETE';
 const bucket = '/load';
 const region = 'us-east-1';
 const signedHeaders = 'host;x-amz-content-sha256;x-amz-date';
-const folders = 20;
+const prefixCount = 20;
 const readyTriesMax = 30;
 export const listings = 200;
 
@@ -36,8 +36,8 @@ export class S3Load implements Disposable {
   readonly #send = httpSend({}, { clock: nodeClock });
   readonly #signingKeys = new Map<string, string>();
   /** The number of the latest `PUT` run, and the checksums of its objects. */
-  #set = 0;
-  readonly #sums: number[] = [];
+  #generation = 0;
+  readonly #checksums: number[] = [];
 
   constructor(endpoint: S3Endpoint, signal: AbortSignal) {
     this.#endpoint = endpoint;
@@ -62,8 +62,8 @@ export class S3Load implements Disposable {
    * run.
    */
   async run(verb: Verb, { objects, bytes, clients }: Load): Promise<readonly number[]> {
-    if (verb === 'PUT') this.#set += 1;
-    const times: number[] = [];
+    if (verb === 'PUT') this.#generation += 1;
+    const latencies: number[] = [];
     let next = 0;
     const client = async (): Promise<void> => {
       const body = randomFillSync(Buffer.alloc(verb === 'PUT' ? bytes : 0));
@@ -71,11 +71,11 @@ export class S3Load implements Disposable {
         const startMs = performance.now();
         next += 1;
         await this.#step(verb, next - 1, body);
-        times.push(performance.now() - startMs);
+        latencies.push(performance.now() - startMs);
       }
     };
     await Promise.all(Array.from({ length: clients }, client));
-    return times;
+    return latencies;
   }
 
   [Symbol.dispose](): void {
@@ -83,17 +83,17 @@ export class S3Load implements Disposable {
   }
 
   async #step(verb: Verb, number: number, body: Buffer): Promise<unknown> {
-    const folder = `set-${this.#set}/${number % folders}/`;
+    const prefix = `set-${this.#generation}/${number % prefixCount}/`;
     if (verb === 'list')
-      return this.#request('GET', `${bucket}?list-type=2&max-keys=100&prefix=${encodeURIComponent(folder)}`);
-    const path = `${bucket}/${folder}${number}`;
+      return this.#request('GET', `${bucket}?list-type=2&max-keys=100&prefix=${encodeURIComponent(prefix)}`);
+    const path = `${bucket}/${prefix}${number}`;
     if (verb === 'PUT') {
       body.writeDoubleLE(Math.random());
-      this.#sums[number] = crc32(body);
+      this.#checksums[number] = crc32(body);
       return this.#request(verb, path, [body]);
     }
     const parts = await this.#request(verb, path);
-    if (verb === 'GET' && parts.reduce((sum, part) => crc32(part, sum), 0) !== this.#sums[number])
+    if (verb === 'GET' && parts.reduce((sum, part) => crc32(part, sum), 0) !== this.#checksums[number])
       throw new Error(`${path} does not match its checksum`);
     return parts;
   }

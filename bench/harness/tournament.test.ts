@@ -16,33 +16,33 @@ function withBench(use: (bench: Bench) => Promise<void>): Promise<void> {
   );
 }
 
-function entrant(name: string, seconds: number, played: string[] = []): Entrant {
+function entrant(name: string, seconds: number, runOrder: string[] = []): Entrant {
   return {
     name,
-    play: async (contender) => {
-      played.push(name);
-      await contender.take({ groups: () => new Map(), work: async () => seconds });
+    run: async (contender) => {
+      runOrder.push(name);
+      await contender.measure({ groups: () => new Map(), work: async () => seconds });
     },
   };
 }
 
 function failing(name: string, error: Error): Entrant {
-  return { name, play: () => Promise.reject(error) };
+  return { name, run: () => Promise.reject(error) };
 }
 
 test('an unavailable entrant drops out with a reason, and the rest keep alternating', () =>
   withBench(async (bench) => {
-    const played: string[] = [];
+    const runOrder: string[] = [];
     const others = [
-      { ...entrant('disk', 1, played), aim: 3 },
+      { ...entrant('disk', 1, runOrder), aim: 3 },
       { ...failing('peer', new Unavailable('no package')), aim: 1 },
     ];
-    const tournament = new Tournament(task, { ours: entrant('ours', 2, played), others }, bench);
+    const tournament = new Tournament(task, { ours: entrant('ours', 2, runOrder), others }, bench);
 
     await tournament.round();
     await tournament.round();
 
-    assert.equal(played, ['ours', 'disk', 'disk', 'ours']);
+    assert.equal(runOrder, ['ours', 'disk', 'disk', 'ours']);
     const [disk, peer] = tournament.results();
     assert.equal([disk?.name, disk?.ratio, disk && meetsAim(disk)], ['work, beside disk', 2, true]);
     assert.equal(peer?.missing, { name: 'peer', kind: 'unavailable', text: 'no package' });
@@ -54,12 +54,12 @@ test('a round fails if our own entrant fails', () =>
     const ours = failing('ours', new Error('broken'));
     const tournament = new Tournament(task, { ours, others: [{ ...entrant('disk', 1), aim: 3 }] }, bench);
 
-    const problem = await tournament.round().then(
+    const failure = await tournament.round().then(
       () => undefined,
       (error: unknown) => error,
     );
 
-    assert.is(problem instanceof Error && problem.message, 'broken');
+    assert.is(failure instanceof Error && failure.message, 'broken');
   }));
 
 test.run();

@@ -11,7 +11,7 @@ import { quotients, summarize } from './statistics.ts';
 export interface Entrant {
   readonly name: string;
   /** Sets up the system, runs one turn, and cleans up. */
-  play(contender: Contender): Promise<void>;
+  run(contender: Contender): Promise<void>;
 }
 
 export interface Opponent extends Entrant {
@@ -57,7 +57,7 @@ export class Tournament {
     const first = this.#rounds % all.length;
     this.#rounds += 1;
     for (const participant of [...all.slice(first), ...all.slice(0, first)])
-      if (participant.problem === undefined) await this.#play(participant);
+      if (participant.problem === undefined) await this.#runTrial(participant);
   }
 
   /** Returns one result per opponent. Call it after the last round. */
@@ -65,11 +65,11 @@ export class Tournament {
     const { name, unit, better = 'more' } = this.#task;
     const ours = this.#ours.contender;
     return this.#others.map(({ entrant, contender, problem }) => {
-      const about = { name: `${name}, beside ${entrant.name}`, unit, better, ours: ours.side() };
-      if (problem !== undefined) return { ...about, missing: { name: entrant.name, ...problem } };
-      const ratio = summarize(quotients(ours.figures, contender.figures)).median;
+      const common = { name: `${name}, beside ${entrant.name}`, unit, better, ours: ours.side() };
+      if (problem !== undefined) return { ...common, missing: { name: entrant.name, ...problem } };
+      const ratio = summarize(quotients(ours.samples, contender.samples)).median;
       return {
-        ...about,
+        ...common,
         reference: contender.side(),
         ratio,
         ...(entrant.aim === undefined ? {} : { aim: entrant.aim }),
@@ -77,17 +77,17 @@ export class Tournament {
     });
   }
 
-  async #play(participant: Participant<Entrant>): Promise<void> {
+  async #runTrial(participant: Participant<Entrant>): Promise<void> {
     const { entrant, contender } = participant;
-    const say = (line: string): void =>
+    const log = (line: string): void =>
       this.#bench.say(`${this.#task.name}, round ${this.#rounds}, ${entrant.name}: ${line}`);
     try {
-      await entrant.play(contender);
-      say(`${(contender.figures.at(-1) ?? 0).toPrecision(3)} ${this.#task.unit}`);
+      await entrant.run(contender);
+      log(`${(contender.samples.at(-1) ?? 0).toPrecision(3)} ${this.#task.unit}`);
     } catch (error) {
       if (participant === this.#ours || this.#bench.signal.aborted) throw error;
       participant.problem = problemOf(error);
-      say(`drops out: ${participant.problem.text}`);
+      log(`drops out: ${participant.problem.text}`);
     }
   }
 }

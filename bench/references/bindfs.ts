@@ -9,14 +9,14 @@ export const bindfsPackages = ['bindfs'] as const;
 
 export class Bindfs extends MountedReference {
   static start(bench: Bench, options: ReferenceOptions): Promise<Bindfs> {
-    return new Bindfs(bench, options).started();
+    return new Bindfs(bench, options).startOrDispose();
   }
 
   protected async startDaemons(): Promise<void> {
     await mkdir(this.#source, { recursive: true });
   }
 
-  protected async clientAt(point: string): Promise<MountOptions> {
+  protected async mountOptionsFor(point: string): Promise<MountOptions> {
     // Use the same entry and attribute cache timeouts as our mount.
     const args = ['-f', '-o', 'attr_timeout=30,entry_timeout=30', this.#source, point];
     return { name: 'bindfs', point, program: 'bindfs', args };

@@ -8,16 +8,18 @@ export interface Translator {
   readonly options?: GlusterOptions;
 }
 
-/** Each translator has the previous translator as its subvolume. The subvolumes of the first are `below`. */
-export function stackOf(translators: readonly Translator[], below: readonly string[] = []): string {
-  return translators.map((each, at) => textOf(each, at === 0 ? below : [translators[at - 1]?.name ?? ''])).join('');
+/** Each translator has the previous translator as its subvolume. The subvolumes of the first are `subvolumes`. */
+export function stackOf(translators: readonly Translator[], subvolumes: readonly string[] = []): string {
+  return translators
+    .map((each, at) => formatTranslator(each, at === 0 ? subvolumes : [translators[at - 1]?.name ?? '']))
+    .join('');
 }
 
-function textOf({ name, type, options = {} }: Translator, below: readonly string[]): string {
+function formatTranslator({ name, type, options = {} }: Translator, subvolumes: readonly string[]): string {
   const lines = [
     `type ${type}`,
     ...Object.entries(options).map(([key, value]) => `option ${key} ${value}`),
-    ...(below.length === 0 ? [] : [`subvolumes ${below.join(' ')}`]),
+    ...(subvolumes.length === 0 ? [] : [`subvolumes ${subvolumes.join(' ')}`]),
   ];
   return `volume ${name}\n${lines.map((line) => `  ${line}\n`).join('')}end-volume\n`;
 }

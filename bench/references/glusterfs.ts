@@ -18,7 +18,7 @@ const socket: GlusterOptions = { 'transport-type': 'socket', 'transport.address-
 
 export class Glusterfs extends MountedReference {
   static start(bench: Bench, options: ReferenceOptions): Promise<Glusterfs> {
-    return new Glusterfs(bench, options).started();
+    return new Glusterfs(bench, options).startOrDispose();
   }
 
   /** GlusterFS has no option to sync on close. One `sync -f` is enough, because all bricks are on one disk. */
@@ -57,7 +57,7 @@ export class Glusterfs extends MountedReference {
         },
       },
     ]);
-    await this.serve({
+    await this.startDaemon({
       name: `glusterfs-${name}`,
       program: 'glusterfsd',
       args: await this.#argsWith({ name, graph }),
@@ -67,14 +67,14 @@ export class Glusterfs extends MountedReference {
   }
 
   /** Uses the default translators of a replicated volume. */
-  protected async clientAt(point: string): Promise<MountOptions> {
+  protected async mountOptionsFor(point: string): Promise<MountOptions> {
     const clients = bricks.map((number) => ({
       name: `client-${number}`,
       type: 'protocol/client',
       options: { ...socket, 'remote-host': host, 'remote-port': this.#portOf(number), 'remote-subvolume': 'brick' },
     }));
     const names = clients.map((client) => client.name);
-    const closing = this.options.closedFiles === 'stored' ? 'off' : 'on';
+    const flushBehind = this.options.closedFiles === 'stored' ? 'off' : 'on';
     const graph =
       clients.map((client) => stackOf([client])).join('') +
       stackOf(
@@ -82,7 +82,7 @@ export class Glusterfs extends MountedReference {
           { name: 'replicate', type: 'cluster/replicate', options: { 'afr-pending-xattr': names.join(',') } },
           { name: 'distribute', type: 'cluster/distribute' },
           { name: 'utime', type: 'features/utime' },
-          { name: 'write-behind', type: 'performance/write-behind', options: { 'flush-behind': closing } },
+          { name: 'write-behind', type: 'performance/write-behind', options: { 'flush-behind': flushBehind } },
           { name: 'open-behind', type: 'performance/open-behind' },
           { name: 'quick-read', type: 'performance/quick-read' },
           { name: 'md-cache', type: 'performance/md-cache' },
@@ -109,10 +109,10 @@ export class Glusterfs extends MountedReference {
 function isListening(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const attempt = connect({ host, port });
-    const end = (answer: boolean) => () => {
+    const finish = (isConnected: boolean) => () => {
       attempt.destroy();
-      resolve(answer);
+      resolve(isConnected);
     };
-    attempt.once('connect', end(true)).once('error', end(false));
+    attempt.once('connect', finish(true)).once('error', finish(false));
   });
 }

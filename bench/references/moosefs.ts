@@ -15,7 +15,7 @@ export class Moosefs extends MountedReference {
   readonly #network = new OwnNetwork();
 
   static start(bench: Bench, options: ReferenceOptions): Promise<Moosefs> {
-    return new Moosefs(bench, options).started();
+    return new Moosefs(bench, options).startOrDispose();
   }
 
   override async mount(name?: string): Promise<string> {
@@ -35,7 +35,7 @@ export class Moosefs extends MountedReference {
     for (let number = 1; number <= copies; number += 1) await this.#startChunkserver(number);
   }
 
-  protected async clientAt(point: string): Promise<MountOptions> {
+  protected async mountOptionsFor(point: string): Promise<MountOptions> {
     return { name: 'mfsmount', point, ...this.#network.enter({ program: 'mfsmount', args: ['-f', '-H', this.#network.host, '-P', String(this.#port + 2), '-o', 'mfsnice=0', point] }) };
   }
 
@@ -69,6 +69,6 @@ export class Moosefs extends MountedReference {
     await writeFile(`${data}/daemon.cfg`, Object.entries(all).map(([key, value]) => `${key} = ${value}\n`).join(''));
     const log = `${this.options.folder}/${name}.log`;
     const isReady = async (): Promise<boolean> => /initialized properly/.test(await readFile(log, 'utf8'));
-    await this.serve({ name, ...this.#network.enter({ program, args: ['-f', '-c', `${data}/daemon.cfg`, 'start'] }), log, isReady });
+    await this.startDaemon({ name, ...this.#network.enter({ program, args: ['-f', '-c', `${data}/daemon.cfg`, 'start'] }), log, isReady });
   }
 }

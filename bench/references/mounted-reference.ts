@@ -32,7 +32,7 @@ export abstract class MountedReference implements AsyncDisposable {
 
   /** Starts a new client, whose cache is empty, and returns its mount point. */
   async mount(name = 'mounted'): Promise<string> {
-    const client = await this.clientAt(`${this.options.folder}/${name}`);
+    const client = await this.mountOptionsFor(`${this.options.folder}/${name}`);
     const mount = await Mount.start({ ...client, name: `${client.name}-${this.#mounts.size + 1}` });
     this.#mounts.set(name, mount);
     return mount.point;
@@ -49,7 +49,7 @@ export abstract class MountedReference implements AsyncDisposable {
   }
 
   /** Returns `this` once the daemons are running. On failure, stops any that have started. */
-  protected async started(): Promise<this> {
+  protected async startOrDispose(): Promise<this> {
     try {
       await this.startDaemons();
       return this;
@@ -59,10 +59,10 @@ export abstract class MountedReference implements AsyncDisposable {
     }
   }
 
-  protected async serve(options: ServiceOptions): Promise<void> {
+  protected async startDaemon(options: ServiceOptions): Promise<void> {
     this.#daemons.push(await Service.start(options));
   }
 
   protected abstract startDaemons(): Promise<void>;
-  protected abstract clientAt(point: string): Promise<MountOptions>;
+  protected abstract mountOptionsFor(point: string): Promise<MountOptions>;
 }

@@ -86,7 +86,7 @@ async function startGarage({ folder, port, start, run }: Setup): Promise<number>
     await writeFile(`${folder}/${node}.toml`, lines);
     await start(`garage-${node}`, port + node, [...config(node), 'server'], { RUST_LOG: 'error' });
   }
-  const admin = (words: string): string => run([...config(1), ...words.split(' ')]);
+  const admin = (command: string): string => run([...config(1), ...command.split(' ')]);
   for (const node of nodes) {
     const address = run([...config(node), 'node', 'id', '--quiet']);
     if (node > 1) admin(`node connect ${address}`);
@@ -119,12 +119,12 @@ async function startMinio({ folder, port, start }: Setup): Promise<number> {
 }
 
 async function startSeaweedfs({ folder, port, start, run }: Setup): Promise<number> {
-  const listening = (at: number): readonly string[] => [`-ip=${host}`, `-ip.bind=${host}`, `-port=${at}`];
+  const listenArgs = (at: number): readonly string[] => [`-ip=${host}`, `-ip.bind=${host}`, `-port=${at}`];
   const [master, s3Port] = [`${host}:${port}`, port + 20];
   const copies = ['-defaultReplication=002', '-volumeSizeLimitMB=1024'];
   await start('master', port, [
     'master',
-    ...listening(port),
+    ...listenArgs(port),
     `-mdir=${folder}`,
     '-peers=none',
     '-telemetry=false',
@@ -133,7 +133,7 @@ async function startSeaweedfs({ folder, port, start, run }: Setup): Promise<numb
   for (const node of nodes)
     await start(`volume-${node}`, port + node, [
       'volume',
-      ...listening(port + node),
+      ...listenArgs(port + node),
       `-dir=${folder}/${node}`,
       '-max=60',
       `-mserver=${master}`,
@@ -142,7 +142,7 @@ async function startSeaweedfs({ folder, port, start, run }: Setup): Promise<numb
   await start(
     'filer',
     s3Port,
-    ['filer', ...listening(port + 10), `-master=${master}`, `-defaultStoreDir=${folder}/0`, ...s3],
+    ['filer', ...listenArgs(port + 10), `-master=${master}`, `-defaultStoreDir=${folder}/0`, ...s3],
     {
       AWS_ACCESS_KEY_ID: credentials.id,
       AWS_SECRET_ACCESS_KEY: credentials.secret,

@@ -3,7 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
 import type { Bench } from '../harness/bench.ts';
-import type { Turn } from '../harness/contender.ts';
+import type { Trial } from '../harness/contender.ts';
 import { checkFetched } from '../harness/fetched-file.ts';
 import { withOwnCluster, type OwnCluster } from '../harness/own-cluster.ts';
 import { Race } from '../harness/race.ts';
@@ -42,7 +42,7 @@ export const ec: Row = {
           for (const side of ['ours', 'reference'] as const) both[side] = `/${classes[side]}/${round}`;
           // Equal chunks of different classes are stored apart: neither finds what the other left.
           hashes.push(await writeRandomFile(source, bytes));
-          const put = (to: string): Turn => ({ groups: () => cluster.groups, work: async () => void await cluster.command('put', '-q', source, to) });
+          const put = (to: string): Trial => ({ groups: () => cluster.groups, work: async () => void await cluster.command('put', '-q', source, to) });
           await races.put.round({ ours: put(both.ours), reference: put(both.reference) });
           await rm(source);
           await races.get.round(getting(bench, cluster, { round, hash: hashes[round] }));
@@ -55,8 +55,8 @@ export const ec: Row = {
   },
 };
 
-function getting(bench: Bench, cluster: OwnCluster, file: { readonly round: number; readonly hash: string | undefined }): { readonly ours: Turn; readonly reference: Turn } {
+function getting(bench: Bench, cluster: OwnCluster, file: { readonly round: number; readonly hash: string | undefined }): { readonly ours: Trial; readonly reference: Trial } {
   const target = `${bench.folder}/target`;
-  const get = (storageClass: string): Turn => ({ groups: () => cluster.groups, work: async () => void await cluster.command('get', '-q', `/${storageClass}/${file.round}`, target), check: () => checkFetched(target, file.hash) });
+  const get = (storageClass: string): Trial => ({ groups: () => cluster.groups, work: async () => void await cluster.command('get', '-q', `/${storageClass}/${file.round}`, target), check: () => checkFetched(target, file.hash) });
   return { ours: get(classes.ours), reference: get(classes.reference) };
 }

@@ -3,7 +3,7 @@
 import { rename } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
 import type { Bench } from '../harness/bench.ts';
-import type { Turn } from '../harness/contender.ts';
+import type { Trial } from '../harness/contender.ts';
 import { checkFetched } from '../harness/fetched-file.ts';
 import { withOwnCluster } from '../harness/own-cluster.ts';
 import { Race } from '../harness/race.ts';
@@ -28,7 +28,7 @@ export const getLarge: Row = {
           const hash = await writeRandomFile(source, bytes);
           await cluster.command('put', '-q', source, `/large-${round}`);
           await rename(source, `${nginx.files}/large`);
-          const into = (groups: Turn['groups'], work: () => Promise<unknown>): Turn => ({ groups, work: async () => void await work(), check: () => checkFetched(target, hash) });
+          const into = (groups: Trial['groups'], work: () => Promise<unknown>): Trial => ({ groups, work: async () => void await work(), check: () => checkFetched(target, hash) });
           await race.round({
             ours: into(() => cluster.groups, () => cluster.command('get', '-q', `/large-${round}`, target)),
             reference: into(() => nginx.groups, () => bench.clients.run({ name: 'curl', program: 'curl', args: ['-sSf', '-o', target, `${nginx.url}/large`] })),

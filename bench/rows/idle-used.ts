@@ -14,12 +14,12 @@ import type { Result, Unit } from '../harness/result.ts';
 import type { Row } from './row.ts';
 
 const mounts = 2;
-const versionsAtOnce = 100;
+const versionsPerBatch = 100;
 /** Smaller files share chunks. */
 const ownChunkBytes = 65 * 1024;
-const watchedSeconds = 30;
+const sampleSeconds = 30;
 /** Excludes the background work that directly follows the last use, such as compaction. */
-const restSeconds = 20;
+const settleSeconds = 20;
 
 export const idleUsed: Row = {
   name: 'idle-used',
@@ -28,25 +28,25 @@ export const idleUsed: Row = {
   async run(bench: Bench) {
     const figures = { cpu: [] as number[], wakeUps: [] as number[], memory: [] as number[] };
     await withOwnCluster(bench, {}, async (cluster) => {
-      await use(cluster, bench);
-      const served =
+      await populate(cluster, bench);
+      const unmounts =
         whyNoMount() === undefined
-          ? await Promise.all(Array.from({ length: mounts }, (_, at) => mounted(cluster, at)))
+          ? await Promise.all(Array.from({ length: mounts }, (_, at) => startMount(cluster, at)))
           : [];
-      await pause(restSeconds * 1000);
+      await pause(settleSeconds * 1000);
       const nodes = [...cluster.groups.values()];
       for (let round = 0; round < bench.sizes.rounds; round += 1) {
         bench.signal.throwIfAborted();
         const before = { cpu: cpuSecondsOf(cluster.groups), wakeUps: wakeUpsOf(nodes) };
-        await pause(watchedSeconds * 1000);
-        figures.cpu.push((100 * (cpuSecondsOf(cluster.groups) - before.cpu)) / watchedSeconds);
-        figures.wakeUps.push((wakeUpsOf(nodes) - before.wakeUps) / watchedSeconds / nodes.length);
+        await pause(sampleSeconds * 1000);
+        figures.cpu.push((100 * (cpuSecondsOf(cluster.groups) - before.cpu)) / sampleSeconds);
+        figures.wakeUps.push((wakeUpsOf(nodes) - before.wakeUps) / sampleSeconds / nodes.length);
         figures.memory.push(nodes.reduce((sum, pid) => sum + ownMiB(pid), 0));
         bench.say(
           `${figures.cpu.at(-1)?.toFixed(1)} % of a core, ${figures.wakeUps.at(-1)?.toFixed(0)} wake-ups/s per node`,
         );
       }
-      for (const unmount of served) await unmount();
+      for (const unmount of unmounts) await unmount();
     });
     return [
       { ...resultOf('processor time of all nodes', '% of a core', figures.cpu), figureAim: 2 },
@@ -57,7 +57,7 @@ export const idleUsed: Row = {
 };
 
 /** Leaves `files` deleted chunks and half as many old versions. */
-async function use(cluster: OwnCluster, { sizes: { files }, folder, signal }: Bench): Promise<void> {
+async function populate(cluster: OwnCluster, { sizes: { files }, folder, signal }: Bench): Promise<void> {
   await writeRandomTree(`${folder}/tree`, { files, bytes: ownChunkBytes });
   await cluster.command('put', '-q', '-r', `${folder}/tree`, '/');
   await cluster.command('rm', '-r', '/tree');
@@ -65,8 +65,8 @@ async function use(cluster: OwnCluster, { sizes: { files }, folder, signal }: Be
   await cluster.command('trash', 'empty', '--yes');
   await untilDeleted(cluster, files);
   const client = processClient(cluster.live.trackerUrls);
-  for (let written = 0; written < files / 2; written += versionsAtOnce) {
-    const versions = Array.from({ length: Math.min(versionsAtOnce, files / 2 - written) }, (_, at) =>
+  for (let written = 0; written < files / 2; written += versionsPerBatch) {
+    const versions = Array.from({ length: Math.min(versionsPerBatch, files / 2 - written) }, (_, at) =>
       inlineFile(`/file-${at % 10}`, `version ${written + at}`),
     );
     await client.files.run(versions, { signal });
@@ -85,7 +85,7 @@ async function untilDeleted(cluster: OwnCluster, files: number): Promise<void> {
   }
 }
 
-async function mounted(cluster: OwnCluster, at: number): Promise<() => Promise<void>> {
+async function startMount(cluster: OwnCluster, at: number): Promise<() => Promise<void>> {
   const directory = cluster.live.path(`mount-${at}`);
   await mkdir(directory);
   await cluster.live.must(['mount', '--detach', directory]);

@@ -2,11 +2,11 @@
 
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { programs as tried } from '../../test/programs/programs.ts';
+import { programs as testedPrograms } from '../../test/programs/programs.ts';
 import { whyNoMount } from '../../test/support/mounted-cluster.ts';
 import type { Bench, Sizes } from '../harness/bench.ts';
-import { coldFilesPackages, evictFiles } from '../harness/cold-files.ts';
-import type { Turn } from '../harness/contender.ts';
+import { pageCachePackages, evictFiles } from '../harness/page-cache.ts';
+import type { Trial } from '../harness/contender.ts';
 import { writeRandomTree } from '../harness/random-tree.ts';
 import type { Result } from '../harness/result.ts';
 import { type Entrant, Tournament } from '../harness/tournament.ts';
@@ -45,7 +45,7 @@ const programs: readonly Program[] = [
   {
     script: 'npm',
     about: 'npm ci, offline',
-    packages: tried.npm.packages,
+    packages: testedPrograms.npm.packages,
     syncs: 'rarely',
     task: () => ({ name: 'npm ci of this project, offline' }),
   },
@@ -59,21 +59,21 @@ const programs: readonly Program[] = [
   {
     script: 'make',
     about: 'make -j4 of a C program',
-    packages: tried.make.packages,
+    packages: testedPrograms.make.packages,
     syncs: 'rarely',
     task: () => ({ name: 'make -j4 of 200 C files' }),
   },
   {
     script: 'postgres',
     about: 'initdb and pgbench -i',
-    packages: tried.postgres.packages,
+    packages: testedPrograms.postgres.packages,
     syncs: 'each step',
     task: () => ({ name: 'initdb and pgbench -i' }),
   },
   {
     script: 'sqlite',
     about: 'sequential SQLite commits',
-    packages: tried.sqlite.packages,
+    packages: testedPrograms.sqlite.packages,
     syncs: 'each step',
     task: ({ files }) => ({ name: `${tenthOf(files)} commits of SQLite`, count: tenthOf(files) }),
   },
@@ -106,52 +106,52 @@ const programs: readonly Program[] = [
 export const mountedPrograms: readonly Row[] = programs.map((program) => ({
   name: `mount-${program.script}`,
   about: `${program.about}, on a mount; references: the local disk, bindfs, mounted MooseFS 3 and GlusterFS 10`,
-  packages: [...program.packages, ...coldFilesPackages],
-  run: (bench) => raceProgram(bench, program),
+  packages: [...program.packages, ...pageCachePackages],
+  run: (bench) => benchmarkProgram(bench, program),
 }));
 
 function tenthOf(files: number): number {
   return Math.ceil(files / 10);
 }
 
-async function raceProgram(bench: Bench, { script, syncs, task }: Program): Promise<readonly Result[]> {
-  const obstacle = whyNoMount();
-  if (obstacle !== undefined) throw new Unavailable(obstacle);
+async function benchmarkProgram(bench: Bench, { script, syncs, task }: Program): Promise<readonly Result[]> {
+  const skipReason = whyNoMount();
+  if (skipReason !== undefined) throw new Unavailable(skipReason);
   const { name, files, count = 0 } = task(bench.sizes);
-  const kit = `${bench.folder}/kit`;
-  await mkdir(kit);
-  if (files !== undefined) await writeRandomTree(`${kit}/tree`, { files, bytes: fileBytes });
-  const run: RunPart = async (part, cwd) => {
+  const inputDir = `${bench.folder}/kit`;
+  await mkdir(inputDir);
+  if (files !== undefined) await writeRandomTree(`${inputDir}/tree`, { files, bytes: fileBytes });
+  const run: RunPhase = async (phase, cwd) => {
     const env = {
-      KIT: kit,
+      KIT: inputDir,
       PROJECT: resolve('.'),
       COUNT: String(count),
       MIB: String(bench.sizes.mib),
       LC_ALL: 'C.UTF-8',
     };
-    await bench.clients.run({ program: 'bash', args: [resolve('bench/programs/run.sh'), script, part], cwd, env });
+    await bench.clients.run({ program: 'bash', args: [resolve('bench/programs/run.sh'), script, phase], cwd, env });
   };
-  await run('prepare', kit);
-  const playOn =
-    (host: (use: (disk: Disk) => Promise<void>) => Promise<void>): Entrant['play'] =>
+  await run('prepare', inputDir);
+  const runOn =
+    (host: (use: (disk: Disk) => Promise<void>) => Promise<void>): Entrant['run'] =>
     (contender) =>
-      host((disk) => contender.take(turnOn(disk, run, bench)));
+      host((disk) => contender.measure(trialOn(disk, run, bench)));
   // For a fair comparison, every system must store the data that a program syncs.
   const closedFiles = syncs === 'each step' ? 'stored' : 'write-back';
   const tournament = new Tournament(
     { name, unit: 's', better: 'less', amount: 1 },
     {
-      ours: { name: 'offshore', play: playOn((use) => onOwnCluster(bench, use)) },
+      ours: { name: 'offshore', run: runOn((use) => onOwnCluster(bench, use)) },
       others: [
-        { name: 'the local disk', play: playOn((use) => onLocalDisk(bench, use)) },
+        { name: 'the local disk', run: runOn((use) => onLocalDisk(bench, use)) },
         ...(bench.earlier === undefined ? [] : [bench.earlier]).map((program) => ({
           name: 'the earlier release',
-          play: playOn((use) => onOwnCluster(bench, use, { program })),
+          run: runOn((use) => onOwnCluster(bench, use, { program })),
         })),
         ...peers.map((peer) => ({
           name: peer.name,
           aim: peer.aim,
-          play: playOn((use) => onPeer(bench, { peer, closedFiles }, use)),
+          run: runOn((use) => onPeer(bench, { peer, closedFiles }, use)),
         })),
       ],
     },
@@ -161,26 +161,26 @@ async function raceProgram(bench: Bench, { script, syncs, task }: Program): Prom
   return tournament.results();
 }
 
-type RunPart = (part: 'prepare' | 'place' | 'work' | 'check', cwd: string) => Promise<void>;
+type RunPhase = (phase: 'prepare' | 'place' | 'work' | 'check', cwd: string) => Promise<void>;
 
 /** Stores the program's input, then evicts the page cache and remounts, so that the timed run starts cold. */
-function turnOn(disk: Disk, run: RunPart, bench: Bench): Turn {
-  let folder = '';
+function trialOn(disk: Disk, run: RunPhase, bench: Bench): Trial {
+  let directory = '';
   return {
     groups: () => disk.groups,
     prepare: async () => {
-      folder = `${await disk.mount()}/program`;
-      await mkdir(folder);
-      await run('place', folder);
+      directory = `${await disk.mount()}/program`;
+      await mkdir(directory);
+      await run('place', directory);
       await disk.unmount();
       await evictFiles(bench);
       await disk.mount();
     },
     work: async () => {
       const startMs = performance.now();
-      await run('work', folder);
+      await run('work', directory);
       return (performance.now() - startMs) / 1000;
     },
-    check: () => run('check', folder),
+    check: () => run('check', directory),
   };
 }

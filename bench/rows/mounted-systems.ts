@@ -4,7 +4,7 @@
 import { rm } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
 import type { Bench } from '../harness/bench.ts';
-import type { Turn } from '../harness/contender.ts';
+import type { Trial } from '../harness/contender.ts';
 import { withOwnCluster, type OwnCluster } from '../harness/own-cluster.ts';
 import { Race } from '../harness/race.ts';
 import { mustBeEqual, writeRandomTree } from '../harness/random-tree.ts';
@@ -32,8 +32,8 @@ interface DataSet {
  */
 interface ReferenceMounts {
   readonly system: System;
-  readonly writing: string;
-  readonly reading: string;
+  readonly writeMount: string;
+  readonly readMount: string;
 }
 
 /** `sync` exists for systems that do not make a file durable on close. */
@@ -53,7 +53,7 @@ export const moosefs: Row = {
     'upload and download of a large file and of small files; reference: cp on a mounted MooseFS 3 with three copies, synced',
   packages: moosefsPackages,
   run: (bench) =>
-    raceSystem(bench, { reference: 'MooseFS, cp', smallestPutAim: 5, start: (...how) => Moosefs.start(...how) }),
+    compareSystem(bench, { reference: 'MooseFS, cp', smallestPutAim: 5, start: (...args) => Moosefs.start(...args) }),
 };
 
 export const glusterfs: Row = {
@@ -61,10 +61,10 @@ export const glusterfs: Row = {
   about: 'the same workload as moosefs; reference: cp on a mounted GlusterFS 10 with three copies, then sync',
   packages: glusterfsPackages,
   run: (bench) =>
-    raceSystem(bench, { reference: 'GlusterFS, cp, sync -f', start: (...how) => Glusterfs.start(...how) }),
+    compareSystem(bench, { reference: 'GlusterFS, cp, sync -f', start: (...args) => Glusterfs.start(...args) }),
 };
 
-async function raceSystem(
+async function compareSystem(
   bench: Bench,
   { reference, smallestPutAim = aim, start }: ReferenceSystem,
 ): Promise<readonly Result[]> {
@@ -76,30 +76,30 @@ async function raceSystem(
   let round = 0;
   for (const rounds of bench.stints((diskUsageFactor * mib) / 1024)) {
     await using system = await start(bench, { folder: `${bench.folder}/reference-${round}`, closedFiles: 'stored' });
-    const theirs = { system, writing: await system.mount('writing'), reading: await system.mount('reading') };
+    const theirs = { system, writeMount: await system.mount('writing'), readMount: await system.mount('reading') };
     await withOwnCluster(bench, {}, async (cluster) => {
       await cluster.warmUp();
       for (const end = round + rounds; round < end; round += 1)
         for (const [number, set] of sets.entries())
-          await raceSet(bench, { set, name: `set-${number}-${round}`, cluster, theirs });
+          await compareDataSet(bench, { set, name: `set-${number}-${round}`, cluster, theirs });
     });
   }
   return sets.flatMap(({ put, get }) => [put.result(), get.result()]);
 }
 
-interface Contest {
+interface DataSetRun {
   readonly set: DataSet;
   readonly name: string;
   readonly cluster: OwnCluster;
   readonly theirs: ReferenceMounts;
 }
 
-async function raceSet(bench: Bench, { set, name, cluster, theirs }: Contest): Promise<void> {
+async function compareDataSet(bench: Bench, { set, name, cluster, theirs }: DataSetRun): Promise<void> {
   const [source, target] = [`${bench.folder}/source`, `${bench.folder}/target`];
   await set.write(source);
   const copy = (from: string, to: string): Promise<string> =>
     bench.clients.run({ name: 'cp', program: 'cp', args: ['-r', from, to] });
-  const turn = (groups: Turn['groups'], work: () => Promise<unknown>, check?: () => Promise<void>): Turn => ({
+  const trial = (groups: Trial['groups'], work: () => Promise<unknown>, check?: () => Promise<void>): Trial => ({
     groups,
     work: async () => void (await work()),
     ...(check === undefined ? {} : { check }),
@@ -109,27 +109,27 @@ async function raceSet(bench: Bench, { set, name, cluster, theirs }: Contest): P
     await rm(target, { recursive: true });
   };
   await set.put.round({
-    ours: turn(
+    ours: trial(
       () => cluster.groups,
       () => cluster.command('put', '-q', '-r', source, `/${name}`),
     ),
-    reference: turn(
+    reference: trial(
       () => theirs.system.groups,
       async () => {
-        await copy(source, `${theirs.writing}/${name}`);
+        await copy(source, `${theirs.writeMount}/${name}`);
         await theirs.system.sync?.();
       },
     ),
   });
   await set.get.round({
-    ours: turn(
+    ours: trial(
       () => cluster.groups,
       () => cluster.command('get', '-q', '-r', `/${name}`, target),
       check,
     ),
-    reference: turn(
+    reference: trial(
       () => theirs.system.groups,
-      () => copy(`${theirs.reading}/${name}`, target),
+      () => copy(`${theirs.readMount}/${name}`, target),
       check,
     ),
   });

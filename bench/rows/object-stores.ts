@@ -40,7 +40,7 @@ export const objectStores: Row = {
   packages: [],
   async run(bench) {
     const workloads = workloadsOf(bench);
-    const enter = (store: ObjectStore): Entrant => ({
+    const toEntrant = (store: ObjectStore): Entrant => ({
       store,
       contenders: new Map(
         workloads.map((work) => [
@@ -49,13 +49,13 @@ export const objectStores: Row = {
         ]),
       ),
     });
-    const [ours, others] = [enter(ourStore), otherStores.map(enter)];
+    const [ours, others] = [toEntrant(ourStore), otherStores.map(toEntrant)];
     const all = [ours, ...others];
     for (let round = 0; round < bench.sizes.rounds; round += 1) {
       const first = round % all.length;
       for (const entrant of [...all.slice(first), ...all.slice(0, first)].filter(({ problem }) => !problem)) {
         bench.say(`round ${round + 1}: ${entrant.store.name}`);
-        await play(entrant, bench).catch((error: unknown) => {
+        await runWorkloads(entrant, bench).catch((error: unknown) => {
           if (entrant === ours || bench.signal.aborted) throw error;
           entrant.problem = problemOf(error);
         });
@@ -71,12 +71,12 @@ export const frozenSeeder: Row = {
   packages: [],
   async run(bench) {
     const load = { objects: Math.ceil(bench.sizes.files / 4), bytes: 4 * KiB, clients: 32 };
-    const turns = (['GET', 'PUT'] as const).map((verb) => ({
+    const trials = (['GET', 'PUT'] as const).map((verb) => ({
       verb,
       contender: new Contender('offshore', { amount: 1 }, bench),
     }));
     for (let round = 0; round < bench.sizes.rounds; round += 1) {
-      for (const { verb, contender } of turns) {
+      for (const { verb, contender } of trials) {
         await withOwnCluster(bench, { s3: 1 }, async ({ live, groups }) => {
           using client = new S3Load({ url: live.url('s3-1'), ...(await addS3Key(live)) }, bench.signal);
           await client.untilReady();
@@ -88,11 +88,11 @@ export const frozenSeeder: Row = {
             const times = (await client.run(verb, load)).toSorted((left, right) => left - right);
             return times[Math.floor(times.length * 0.99)] ?? 0;
           };
-          await contender.take({ groups: () => groups, work });
+          await contender.measure({ groups: () => groups, work });
         });
       }
     }
-    return turns.map(({ verb, contender }) => ({
+    return trials.map(({ verb, contender }) => ({
       name: `${verb} 4 KiB, ${load.clients} clients, 99th percentile`,
       unit: 'ms',
       better: 'less',
@@ -103,11 +103,11 @@ export const frozenSeeder: Row = {
 };
 
 function workloadsOf({ sizes: { files } }: Bench): readonly Workload[] {
-  const workloads = (about: string, load: Load, verbs: readonly Verb[]): readonly Workload[] =>
+  const workloads = (sizeLabel: string, load: Load, verbs: readonly Verb[]): readonly Workload[] =>
     verbs.map((verb) => ({
       ...load,
       verb,
-      name: `${verb} ${verb === 'list' ? '100 keys' : about}, ${load.clients} at once`,
+      name: `${verb} ${verb === 'list' ? '100 keys' : sizeLabel}, ${load.clients} at once`,
     }));
   const share = (part: number): number => Math.ceil(files / part);
   return [
@@ -117,7 +117,7 @@ function workloadsOf({ sizes: { files } }: Bench): readonly Workload[] {
   ];
 }
 
-async function play({ store, contenders }: Entrant, bench: Bench): Promise<void> {
+async function runWorkloads({ store, contenders }: Entrant, bench: Bench): Promise<void> {
   const [first] = contenders.keys();
   const serving = store.serve(bench, async (endpoint, groups) => {
     using client = new S3Load(endpoint, bench.signal);
@@ -125,7 +125,7 @@ async function play({ store, contenders }: Entrant, bench: Bench): Promise<void>
     for (const verb of ['PUT', 'GET', 'DELETE'] as const) await client.run(verb, first as Load);
     for (const [work, contender] of contenders) {
       if (work.verb === 'GET' && work.bytes <= limits.bundledBytesMax) await untilEvicted(bench);
-      await contender.take({ groups, work: async () => void (await client.run(work.verb, work)) });
+      await contender.measure({ groups, work: async () => void (await client.run(work.verb, work)) });
     }
   });
   await serving.finally(() => rm(`${bench.folder}/store`, { recursive: true, force: true }));
@@ -140,14 +140,20 @@ function compare(
   work: Workload,
   { ours, other }: { readonly ours: Entrant; readonly other: Entrant },
 ): readonly Result[] {
-  const [mine, its] = [ours.contenders.get(work), other.contenders.get(work)];
-  if (mine === undefined || its === undefined) return [];
-  const about = {
-    name: `${work.name}, beside ${its.name}`,
+  const [ourContender, otherContender] = [ours.contenders.get(work), other.contenders.get(work)];
+  if (ourContender === undefined || otherContender === undefined) return [];
+  const common = {
+    name: `${work.name}, beside ${otherContender.name}`,
     unit: 'operations/s',
     better: 'more',
-    ours: mine.side(),
+    ours: ourContender.side(),
   } as const;
-  if (other.problem !== undefined) return [{ ...about, missing: { name: its.name, ...other.problem } }];
-  return [{ ...about, reference: its.side(), ratio: summarize(quotients(mine.figures, its.figures)).median }];
+  if (other.problem !== undefined) return [{ ...common, missing: { name: otherContender.name, ...other.problem } }];
+  return [
+    {
+      ...common,
+      reference: otherContender.side(),
+      ratio: summarize(quotients(ourContender.samples, otherContender.samples)).median,
+    },
+  ];
 }

@@ -19,7 +19,7 @@ export interface Disk {
   unmount(): Promise<void>;
 }
 
-type Use = (disk: Disk) => Promise<void>;
+type DiskCallback = (disk: Disk) => Promise<void>;
 
 export interface Peer {
   readonly name: string;
@@ -30,20 +30,20 @@ export interface Peer {
 }
 
 export const peers: readonly Peer[] = [
-  { name: 'bindfs', aim: 1.5, packages: bindfsPackages, start: (...how) => Bindfs.start(...how) },
-  { name: 'MooseFS', aim: 1, packages: moosefsPackages, start: (...how) => Moosefs.start(...how) },
-  { name: 'GlusterFS', aim: 1, packages: glusterfsPackages, start: (...how) => Glusterfs.start(...how) },
+  { name: 'bindfs', aim: 1.5, packages: bindfsPackages, start: (...args) => Bindfs.start(...args) },
+  { name: 'MooseFS', aim: 1, packages: moosefsPackages, start: (...args) => Moosefs.start(...args) },
+  { name: 'GlusterFS', aim: 1, packages: glusterfsPackages, start: (...args) => Glusterfs.start(...args) },
 ];
 
-export async function onOwnCluster(bench: Bench, use: Use, options: ClusterOptions = {}): Promise<void> {
+export async function onOwnCluster(bench: Bench, use: DiskCallback, options: ClusterOptions = {}): Promise<void> {
   await withOwnCluster(bench, options, async (cluster) => {
     await cluster.warmUp();
     await use(cluster);
   });
 }
 
-export async function onLocalDisk(bench: Bench, use: Use): Promise<void> {
-  await inFolder(`${bench.folder}/local`, async (folder) => {
+export async function onLocalDisk(bench: Bench, use: DiskCallback): Promise<void> {
+  await withCleanup(`${bench.folder}/local`, async (folder) => {
     await mkdir(folder);
     await use({ groups: new Map(), mount: async () => folder, unmount: async () => undefined });
   });
@@ -52,16 +52,16 @@ export async function onLocalDisk(bench: Bench, use: Use): Promise<void> {
 export async function onPeer(
   bench: Bench,
   { peer, closedFiles }: { readonly peer: Peer } & Pick<ReferenceOptions, 'closedFiles'>,
-  use: Use,
+  use: DiskCallback,
 ): Promise<void> {
   bench.install(peer.packages);
-  await inFolder(`${bench.folder}/peer`, async (folder) => {
+  await withCleanup(`${bench.folder}/peer`, async (folder) => {
     await using system = await peer.start(bench, { folder, closedFiles });
     await use(system);
   });
 }
 
-async function inFolder(folder: string, use: (folder: string) => Promise<void>): Promise<void> {
+async function withCleanup(folder: string, use: (folder: string) => Promise<void>): Promise<void> {
   try {
     await use(folder);
   } finally {

@@ -7,7 +7,7 @@ import { addS3Key } from '../../test/s3/s3-user.ts';
 import type { Bench } from '../harness/bench.ts';
 import { withOwnCluster } from '../harness/own-cluster.ts';
 import { Race } from '../harness/race.ts';
-import type { Turn } from '../harness/contender.ts';
+import type { Trial } from '../harness/contender.ts';
 import { mustBeEqual, writeRandomTree } from '../harness/random-tree.ts';
 import { nginxPackages } from '../references/nginx.ts';
 import { NginxTrio } from '../references/nginx-trio.ts';
@@ -23,9 +23,9 @@ export const s3: Row = {
   async run(bench: Bench) {
     const { mib, files, rounds } = bench.sizes;
     const bytes = mib * 1024 * 1024;
-    const [putting, getting] = ['nginx DAV × 3, sync -f', 'nginx sendfile'];
-    const large = (name: string, reference: string, more = {}): Race =>
-      new Race({ name: `S3 ${name}`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference, ...more }, bench);
+    const [putReference, getReference] = ['nginx DAV × 3, sync -f', 'nginx sendfile'];
+    const large = (name: string, reference: string, overrides = {}): Race =>
+      new Race({ name: `S3 ${name}`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference, ...overrides }, bench);
     const small = (verb: string, reference: string): Race =>
       new Race(
         {
@@ -38,18 +38,19 @@ export const s3: Row = {
         bench,
       );
     const races = {
-      put: large(`PUT ${mib} MiB`, putting),
+      put: large(`PUT ${mib} MiB`, putReference),
       fast: large(`PUT ${mib} MiB, etag fast`, 'offshore put', { aim: 0.6 }),
-      get: large(`GET ${mib} MiB`, getting, { aim: 0.5 }),
-      putSmall: small('PUT', putting),
-      getSmall: small('GET', getting),
+      get: large(`GET ${mib} MiB`, getReference, { aim: 0.5 }),
+      putSmall: small('PUT', putReference),
+      getSmall: small('GET', getReference),
     };
     const [source, target] = [`${bench.folder}/source`, `${bench.folder}/target`];
     await using trio = await NginxTrio.start(bench);
     await withOwnCluster(bench, { s3: 1 }, async (cluster) => {
       const { id, secret } = await addS3Key(cluster.live);
       const signing = `aws-sigv4 = "aws:amz:us-east-1:s3"\nuser = "${id}:${secret}"\nheader = "x-amz-content-sha256: UNSIGNED-PAYLOAD"\n`;
-      for (const words of ['add md5', 'add fast', 'etag fast fast']) await cluster.command('s3', ...words.split(' '));
+      for (const command of ['add md5', 'add fast', 'etag fast fast'])
+        await cluster.command('s3', ...command.split(' '));
       await cluster.warmUp();
       let lists = 0;
       /** Uploads or downloads every file of the source directory, with `url` as the prefix. */
@@ -80,16 +81,19 @@ export const s3: Row = {
       };
       const check = (): Promise<void> =>
         mustBeEqual(bench, { source, copy: target }).then(() => rm(target, { recursive: true }));
-      const ours = (direction: 'up' | 'down', path: string): Turn => ({
+      const ours = (direction: 'up' | 'down', path: string): Trial => ({
         groups: () => cluster.groups,
         work: () => transfer(direction, `${cluster.live.url('s3-1')}/${path}`, signing),
       });
-      const upAndDown = async (up: Race, down: Race, name: string): Promise<void> => {
-        const toAll = async (): Promise<void> => {
+      const uploadAndDownload = async (up: Race, down: Race, name: string): Promise<void> => {
+        const uploadToAll = async (): Promise<void> => {
           await Promise.all(trio.urls.map((url) => transfer('up', url)));
           await bench.clients.run({ name: 'sync', program: 'sync', args: ['-f', bench.folder] });
         };
-        await up.round({ ours: ours('up', `md5/${name}`), reference: { groups: () => trio.groups, work: toAll } });
+        await up.round({
+          ours: ours('up', `md5/${name}`),
+          reference: { groups: () => trio.groups, work: uploadToAll },
+        });
         await down.round({
           ours: { ...ours('down', `md5/${name}`), check },
           reference: { groups: () => trio.groups, work: () => transfer('down', trio.urls[0] ?? ''), check },
@@ -98,10 +102,10 @@ export const s3: Row = {
       };
       for (let round = 0; round < rounds; round += 1) {
         await writeRandomTree(source, { files, bytes: smallBytes });
-        await upAndDown(races.putSmall, races.getSmall, `small-${round}`);
+        await uploadAndDownload(races.putSmall, races.getSmall, `small-${round}`);
         for (const name of await readdir(source)) await rm(`${source}/${name}`, { recursive: true });
         await writeRandomFile(`${source}/file`, bytes);
-        await upAndDown(races.put, races.get, `large-${round}`);
+        await uploadAndDownload(races.put, races.get, `large-${round}`);
         // Generate new content, because the same bytes would be deduplicated.
         for (const path of [`${source}/file`, target]) await writeRandomFile(path, bytes);
         const put = async (): Promise<void> => void (await cluster.command('put', '-q', target, `/large-${round}`));

@@ -44,7 +44,7 @@ export const threeLinks: Row = {
       await command('put', '-q', '--durability', '3', `${folder}/source`, '/file');
       for (const branch of branches) branch.limitSending(8 * linkMBPerSecond);
       for (let round = 0; round < bench.sizes.rounds; round += 1) {
-        await download.take({
+        await download.measure({
           groups: () => new Map(services.map(({ name, group }) => [name, group])),
           work: async () => void (await command('get', '-q', '/file', `${folder}/target`)),
           check: () => checkFetched(`${folder}/target`, hash),

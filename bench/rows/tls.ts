@@ -4,7 +4,7 @@
 import { rm } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
 import type { Bench } from '../harness/bench.ts';
-import type { Turn } from '../harness/contender.ts';
+import type { Trial } from '../harness/contender.ts';
 import { checkFetched } from '../harness/fetched-file.ts';
 import { type OwnCluster, withOwnCluster } from '../harness/own-cluster.ts';
 import { Race } from '../harness/race.ts';
@@ -41,24 +41,27 @@ export const tls: Row = {
       withOwnCluster(bench, { basePort: bench.basePort + 10 }, async (local) => {
         await secured.command('config', 'set', 'chunks', 'tls');
         for (const cluster of [secured, local]) await cluster.warmUp();
-        const both = (turn: (cluster: OwnCluster) => Turn) => ({ ours: turn(secured), reference: turn(local) });
-        const running =
+        const both = (trialFor: (cluster: OwnCluster) => Trial) => ({
+          ours: trialFor(secured),
+          reference: trialFor(local),
+        });
+        const commandTrial =
           (...args: readonly string[]) =>
-          (cluster: OwnCluster): Turn => ({
+          (cluster: OwnCluster): Trial => ({
             groups: () => cluster.groups,
             work: async () => void (await cluster.command(...args)),
           });
         for (let round = 0; round < rounds; round += 1) {
           const hash = await writeRandomFile(file, bytes);
           await writeRandomTree(source, { files, bytes: smallBytes });
-          await races[0].round(both(running('put', '-q', file, `/large-${round}`)));
+          await races[0].round(both(commandTrial('put', '-q', file, `/large-${round}`)));
           await races[1].round(
             both((cluster) => ({
-              ...running('get', '-q', `/large-${round}`, target)(cluster),
+              ...commandTrial('get', '-q', `/large-${round}`, target)(cluster),
               check: () => checkFetched(target, hash),
             })),
           );
-          await races[2].round(both(running('put', '-q', '-r', source, `/tree-${round}`)));
+          await races[2].round(both(commandTrial('put', '-q', '-r', source, `/tree-${round}`)));
           await races[3].round(
             both((cluster) =>
               fetching(

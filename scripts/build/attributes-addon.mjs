@@ -17,7 +17,5 @@ export function copyAttributesAddon(outDir) {
     platform !== 'linux' ? '' : process.report.getReport().header.glibcVersionRuntime === undefined ? '-musl' : '-gnu';
   const system = `${platform}-${arch}${library}`;
   const source = join(root, `${attributesPackage}-${system}/xattr.${system}.node`);
-  return existsSync(source)
-    ? { [system.replace('-gnu', '')]: copyAddon(outDir, { kind: 'attributes', source }) }
-    : {};
+  return existsSync(source) ? { [system.replace('-gnu', '')]: copyAddon(outDir, { kind: 'attributes', source }) } : {};
 }

@@ -24,7 +24,9 @@ const isInstalled = (program) => spawnSync('sh', ['-c', `PATH="$PATH:/sbin"; com
 
 function missingPackages() {
   return Object.entries(programs)
-    .flatMap(([program, packages]) => (isInstalled(program) || isInstalled(alternatives[program] ?? program) ? [] : packages))
+    .flatMap(([program, packages]) =>
+      isInstalled(program) || isInstalled(alternatives[program] ?? program) ? [] : packages,
+    )
     .join(' ');
 }
 

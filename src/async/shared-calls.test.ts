@@ -17,7 +17,7 @@ function setUp(options = {}) {
       calls.push({ items, signal, fail: reject, end: () => resolve(items.map((item) => item.toUpperCase())) }),
     );
   const shared = new SharedCalls<string, string>(
-    { gathering: 'linger', itemsMax: 100, bytesMax: 1000, bytesOf: (item) => item.length, ...options },
+    { batching: 'linger', itemsMax: 100, bytesMax: 1000, bytesOf: (item) => item.length, ...options },
     { clock, call },
   );
   const groups = () => calls.map(({ items }) => items.join(' '));

@@ -16,7 +16,7 @@ import { Canceller } from './canceller.ts';
 export type BatchingMode = 'after-turn' | 'linger';
 
 export interface SharedCallsOptions<Item> {
-  readonly gathering: BatchingMode;
+  readonly batching: BatchingMode;
   readonly itemsMax: number;
   /** A larger item is sent alone. */
   readonly bytesMax: number;
@@ -39,7 +39,7 @@ interface PendingRequest<Item, Result> {
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
   stopListening: () => void;
-  flight: InFlightCall | undefined;
+  inFlight: InFlightCall | undefined;
 }
 
 export class SharedCalls<Item, Result> {
@@ -48,7 +48,7 @@ export class SharedCalls<Item, Result> {
   /** An array: a Set that is filled and emptied keeps its old entries alive until a full garbage collection. */
   #waiting: PendingRequest<Item, Result>[] = [];
   /** The call that the next one waits for. */
-  #current: { readonly flight: InFlightCall; readonly sinceMs: number } | undefined;
+  #current: { readonly inFlight: InFlightCall; readonly sinceMs: number } | undefined;
   #expected = noneExpected;
   #lastArrivalMs = 0;
   /** The last call had one request, and no other arrived meanwhile. */
@@ -66,7 +66,7 @@ export class SharedCalls<Item, Result> {
       if (signal.aborted) return reject(toAbortError(signal));
       if (this.#waiting.length >= limits.sharedWaitersMax)
         return reject(new OffshoreError('overloaded', { waiting: this.#waiting.length }));
-      const request: PendingRequest<Item, Result> = { item, resolve, reject, stopListening: noop, flight: undefined };
+      const request: PendingRequest<Item, Result> = { item, resolve, reject, stopListening: noop, inFlight: undefined };
       request.stopListening = onAbort(signal, () => this.#cancel(request, signal));
       const isFirst = this.#waiting.push(request) === 1 && this.#current === undefined;
       if (isFirst && this.#isLone) return this.#begin();
@@ -77,10 +77,10 @@ export class SharedCalls<Item, Result> {
 
   #cancel(request: PendingRequest<Item, Result>, signal: AbortSignal): void {
     request.reject(toAbortError(signal));
-    const { flight } = request;
-    if (flight === undefined) return void this.#waiting.splice(this.#waiting.indexOf(request), 1);
-    flight.requesters -= 1;
-    if (flight.requesters === 0) flight.canceller.abort(notNeeded);
+    const { inFlight } = request;
+    if (inFlight === undefined) return void this.#waiting.splice(this.#waiting.indexOf(request), 1);
+    inFlight.requesters -= 1;
+    if (inFlight.requesters === 0) inFlight.canceller.abort(notNeeded);
   }
 
   #schedule(): void {
@@ -111,48 +111,48 @@ export class SharedCalls<Item, Result> {
   #begin(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
-    const flight: InFlightCall = { canceller: new Canceller(), requesters: 0 };
-    const group = this.#takeBatch(flight);
+    const inFlight: InFlightCall = { canceller: new Canceller(), requesters: 0 };
+    const group = this.#takeBatch(inFlight);
     if (group.length === 0) return;
     // Requests that did not fit need not wait for this call.
-    this.#current = this.#waiting.length > 0 ? undefined : { flight, sinceMs: this.#deps.clock.monotonicMs() };
+    this.#current = this.#waiting.length > 0 ? undefined : { inFlight, sinceMs: this.#deps.clock.monotonicMs() };
     this.#expected = noneExpected;
     this.#isLone = false;
-    void this.#send(group, flight);
+    void this.#send(group, inFlight);
     this.#schedule();
   }
 
-  #takeBatch(flight: InFlightCall): readonly PendingRequest<Item, Result>[] {
+  #takeBatch(inFlight: InFlightCall): readonly PendingRequest<Item, Result>[] {
     const { itemsMax, bytesMax, bytesOf } = this.#options;
     const group: PendingRequest<Item, Result>[] = [];
     let bytes = 0;
     for (const request of this.#waiting) {
       bytes += bytesOf(request.item);
       if (group.length >= itemsMax || (bytes > bytesMax && group.length > 0)) break;
-      request.flight = flight;
-      flight.requesters = group.push(request);
+      request.inFlight = inFlight;
+      inFlight.requesters = group.push(request);
     }
     this.#waiting = this.#waiting.slice(group.length);
     return group;
   }
 
-  async #send(group: readonly PendingRequest<Item, Result>[], flight: InFlightCall): Promise<void> {
+  async #send(group: readonly PendingRequest<Item, Result>[], inFlight: InFlightCall): Promise<void> {
     const { call, clock } = this.#deps;
     try {
       const results = await call(
         group.map(({ item }) => item),
-        flight.canceller.signal,
+        inFlight.canceller.signal,
       );
       for (const [at, { resolve }] of group.entries()) resolve(mustExist(results[at], 'every item has a result'));
     } catch (error) {
       for (const { reject } of group) reject(error);
     }
     for (const { stopListening } of group) stopListening();
-    if (this.#current?.flight !== flight) return;
+    if (this.#current?.inFlight !== inFlight) return;
     this.#current = undefined;
     const requests = group.length + this.#waiting.length;
     this.#isLone = requests === 1;
-    if (this.#options.gathering === 'linger' && requests > 1) {
+    if (this.#options.batching === 'linger' && requests > 1) {
       this.#lastArrivalMs = clock.monotonicMs();
       this.#expected = { requests, untilMs: this.#lastArrivalMs + limits.sharedLingerMsMax };
     }

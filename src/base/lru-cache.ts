@@ -8,20 +8,20 @@ export interface LruOptions<Value> {
   readonly onEvict?: (value: Value) => void;
 }
 
-interface Link<Key, Value> {
+interface LruNode<Key, Value> {
   readonly key: Key;
   readonly value: Value;
   readonly weight: number;
-  older: Link<Key, Value> | undefined;
-  newer: Link<Key, Value> | undefined;
+  older: LruNode<Key, Value> | undefined;
+  newer: LruNode<Key, Value> | undefined;
 }
 
 export class LruCache<Key, Value> {
   readonly #weightMax: number;
   readonly #options: LruOptions<Value>;
-  readonly #links = new Map<Key, Link<Key, Value>>();
-  #oldest: Link<Key, Value> | undefined;
-  #newest: Link<Key, Value> | undefined;
+  readonly #links = new Map<Key, LruNode<Key, Value>>();
+  #oldest: LruNode<Key, Value> | undefined;
+  #newest: LruNode<Key, Value> | undefined;
   #weight = 0;
 
   constructor(weightMax: number, options: LruOptions<Value> = {}) {
@@ -80,7 +80,7 @@ export class LruCache<Key, Value> {
     return entries;
   }
 
-  #append(link: Link<Key, Value>): void {
+  #append(link: LruNode<Key, Value>): void {
     link.older = this.#newest;
     link.newer = undefined;
     if (this.#newest === undefined) this.#oldest = link;
@@ -89,7 +89,7 @@ export class LruCache<Key, Value> {
     this.#weight += link.weight;
   }
 
-  #unlink({ older, newer, weight }: Link<Key, Value>): void {
+  #unlink({ older, newer, weight }: LruNode<Key, Value>): void {
     if (older === undefined) this.#oldest = newer;
     else older.newer = newer;
     if (newer === undefined) this.#newest = older;

@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { savedForms } from '../../test/support/saved-forms.ts';
+import { textEncodings } from '../../test/support/text-encodings.ts';
 import { decodeTextFile } from './text-file.ts';
 
 test('text decodes the same from every encoding and line ending', () => {
   for (const text of ['ab\n', 'Müller 😀\n\n写真 2024.jpg\n']) {
-    for (const [form, save] of Object.entries(savedForms)) {
+    for (const [form, save] of Object.entries(textEncodings)) {
       assert.is(decodeTextFile(save(text))?.replace(/[ \t]+$/gm, ''), text, form);
     }
   }

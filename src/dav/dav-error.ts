@@ -10,12 +10,12 @@ export const xmlType = { 'content-type': 'application/xml; charset=utf-8' };
 export class DavError extends Error {
   readonly status: number;
   /** `condition`: the name of a precondition of RFC 4918, section 16. `href`: the resource that it names. */
-  readonly more: { readonly condition?: string; readonly href?: string; readonly headers?: HttpReply['headers'] };
+  readonly details: { readonly condition?: string; readonly href?: string; readonly headers?: HttpReply['headers'] };
 
-  constructor(status: number, message: string, more: DavError['more'] = {}) {
+  constructor(status: number, message: string, details: DavError['details'] = {}) {
     super(message);
     this.status = status;
-    this.more = more;
+    this.details = details;
   }
 }
 
@@ -29,18 +29,18 @@ const statuses: Partial<Record<ErrorCodeName, number>> = {
 };
 
 export function davErrorResponse(error: DavError | OffshoreError): HttpReply {
-  const { status, message, more } =
+  const { status, message, details } =
     error instanceof DavError ? error : new DavError(statuses[error.code] ?? error.row.status, withHint(error));
-  const href = more.href === undefined ? '' : `<D:href>${escapeXml(more.href)}</D:href>`;
+  const href = details.href === undefined ? '' : `<D:href>${escapeXml(details.href)}</D:href>`;
   const condition =
-    more.condition === undefined
+    details.condition === undefined
       ? ''
       : href === ''
-        ? `<D:${more.condition}/>`
-        : `<D:${more.condition}>${href}</D:${more.condition}>`;
+        ? `<D:${details.condition}/>`
+        : `<D:${details.condition}>${href}</D:${details.condition}>`;
   return {
     status,
-    headers: { ...xmlType, ...more.headers },
+    headers: { ...xmlType, ...details.headers },
     body: `${xmlDeclaration}<D:error xmlns:D="DAV:">${condition}<message xmlns="urn:offshore">${escapeXml(message)}</message></D:error>\n`,
   };
 }

@@ -78,7 +78,7 @@ const davProperty = (name: string): DavElement => ({ space: davNamespace, name, 
 const isSame = (left: DavElement, right: DavElement): boolean => left.space === right.space && left.name === right.name;
 const nameOnly = ({ space, name }: DavElement): string => writeXml({ space, name, children: [] });
 const isChecksums = ({ space, name }: DavElement): boolean => space === ownCloudNamespace && name === 'checksums';
-const isTime = ({ space, name }: DavElement): boolean =>
+const isMtimeProperty = ({ space, name }: DavElement): boolean =>
   name === 'Win32LastModifiedTime' || (space === davNamespace && name === 'lastmodified');
 const deadPropertiesOf = (node: NodeInfo): readonly DavElement[] =>
   parseElements(attributeText(node, deadAttribute), limits.davXmlDepthMax);
@@ -167,7 +167,9 @@ export async function proppatch(call: DavCall): Promise<HttpReply> {
       outcome.code === 'permission-denied' &&
       operations[Number(outcome.details['refused'])]?.kind === 'set-attributes';
     if (!isTimeRefused) mustSucceed(outcome);
-    const propstats = isTimeRefused ? failurePropstats(plan.properties, isTime, '403 Forbidden') : plan.propstats;
+    const propstats = isTimeRefused
+      ? failurePropstats(plan.properties, isMtimeProperty, '403 Forbidden')
+      : plan.propstats;
     return {
       status: 207,
       headers: xmlType,
@@ -213,10 +215,10 @@ export function planProperties(
   const before = node === undefined ? [] : deadPropertiesOf(node);
   let [dead, mtimeMs]: [readonly DavElement[], number | undefined] = [before, undefined];
   for (const { how, property } of changes) {
-    if (isTime(property) && how === 'set') {
+    if (isMtimeProperty(property) && how === 'set') {
       mtimeMs = parseMtime(textContent(property), request.atMs);
       if (mtimeMs === undefined)
-        return { operations: [], properties, propstats: failurePropstats(properties, isTime, '409 Conflict') };
+        return { operations: [], properties, propstats: failurePropstats(properties, isMtimeProperty, '409 Conflict') };
     } else if (!isLive(property))
       dead = [...dead.filter((each) => !isSame(each, property)), ...(how === 'set' ? [property] : [])];
   }

@@ -27,7 +27,7 @@ export interface ClientChanges {
 interface RequestGroup {
   readonly kind: RequestGroupKind;
   readonly id: string;
-  readonly beganMs: number;
+  readonly startedMs: number;
   readonly lastMs: number;
 }
 
@@ -68,17 +68,17 @@ export class RecentChanges {
     };
   }
 
-  #operationId(recent: ClientActivity, kind: RequestGroupKind, path: string): string {
+  #operationId(activity: ClientActivity, kind: RequestGroupKind, path: string): string {
     const { rng } = this.#deps;
     if (isOsMetadataFile(baseName(path))) return randomId(rng);
-    const { group: last, usedMs: nowMs } = recent;
+    const { group: last, usedMs: nowMs } = activity;
     const continues =
       kind !== 'separate' &&
       last?.kind === kind &&
       nowMs - last.lastMs < limits.davOperationGapMs &&
-      nowMs - last.beganMs < limits.davOperationMsMax;
-    recent.group = { ...(continues ? last : { kind, id: randomId(rng), beganMs: nowMs }), lastMs: nowMs };
-    return recent.group.id;
+      nowMs - last.startedMs < limits.davOperationMsMax;
+    activity.group = { ...(continues ? last : { kind, id: randomId(rng), startedMs: nowMs }), lastMs: nowMs };
+    return activity.group.id;
   }
 
   #touch(client: string): ClientActivity {
@@ -87,17 +87,15 @@ export class RecentChanges {
       if (usedMs - each.usedMs < limits.davSaveMsMax) break;
       this.#byClient.delete(name);
     }
-    const recent = this.#byClient.get(client) ?? { events: [], usedMs };
-    recent.usedMs = usedMs;
+    const activity = this.#byClient.get(client) ?? { events: [], usedMs };
+    activity.usedMs = usedMs;
     this.#byClient.delete(client);
-    this.#byClient.set(client, recent);
-    return recent;
+    this.#byClient.set(client, activity);
+    return activity;
   }
 }
 
-function addEvent(recent: ClientActivity, path: string, removedFile: OwnedNode | undefined): void {
-  const others = recent.events.filter((event) => event.path !== path);
-  recent.events = [...others, { path, removedFile, atMs: recent.usedMs }].slice(
-    -limits.davRecentChangesMax,
-  );
+function addEvent(activity: ClientActivity, path: string, removedFile: OwnedNode | undefined): void {
+  const others = activity.events.filter((event) => event.path !== path);
+  activity.events = [...others, { path, removedFile, atMs: activity.usedMs }].slice(-limits.davRecentChangesMax);
 }

@@ -126,8 +126,8 @@ function acceptedBy(share: UploadShare): AcceptedUploads {
 
 function lineOf(result: FormFileResult): UploadResultLine {
   if (result.kind === 'stored') return result;
-  const why = result.error.code === 'exists' ? 'A file with this name already exists' : result.error.message;
-  return { kind: 'refused', name: result.name, why };
+  const reason = result.error.code === 'exists' ? 'A file with this name already exists' : result.error.message;
+  return { kind: 'refused', name: result.name, reason };
 }
 
 function recordOf(result: FormFileResult): object {

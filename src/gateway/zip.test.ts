@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { crc32, inflateRawSync } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { zipOfFlatFolder } from '../../test/support/flat-zip.ts';
+import { zipOfFlatDirectory } from '../../test/support/flat-zip.ts';
 
 interface Unpacked {
   readonly name: string;
@@ -55,7 +55,7 @@ test('a streaming reader unpacks files with sizes around a block boundary, and t
     name: `f${size}`,
     bytes: randomBytes(size),
   }));
-  const { zip, length } = await zipOfFlatFolder(files);
+  const { zip, length } = await zipOfFlatDirectory(files);
   assert.is(zip.length, length);
   assert.ok(unpack(zip).every(({ bytes }, at) => files[at]?.bytes.equals(bytes)));
   assert.is(unpack(zip).length, files.length);
@@ -63,7 +63,7 @@ test('a streaming reader unpacks files with sizes around a block boundary, and t
 
 test('the local header holds the time in UTC, even before 1970 and after 2038', async () => {
   const seconds = [1_700_000_000, -86_400, 4_000_000_000];
-  const { zip } = await zipOfFlatFolder(seconds.map((each) => ({ name: String(each), mtimeMs: 1000 * each })));
+  const { zip } = await zipOfFlatDirectory(seconds.map((each) => ({ name: String(each), mtimeMs: 1000 * each })));
   const [inRange, ...outOfRange] = unpack(zip).map(({ extra }) => extra);
   assert.is(inRange?.get(0x5455)?.readInt32LE(1), 1_700_000_000);
   assert.equal(
@@ -74,7 +74,7 @@ test('the local header holds the time in UTC, even before 1970 and after 2038', 
 
 test('replacing a backslash in a name never causes a collision with another entry', async () => {
   const names = ['a\\b.txt', 'a_b.txt', 'c\\_d', 'c_\\d'];
-  const { zip } = await zipOfFlatFolder(names.map((name) => ({ name, bytes: Buffer.from(name) })));
+  const { zip } = await zipOfFlatDirectory(names.map((name) => ({ name, bytes: Buffer.from(name) })));
   assert.equal(
     unpack(zip).map(({ name, bytes }) => [name, bytes.toString()]),
     [

@@ -43,11 +43,11 @@ export async function* pacedRead(
     const from = at;
     try {
       for await (const part of file.read({ start: at, end: stop }, options)) {
-        const beganMs = clock.monotonicMs();
+        const startedMs = clock.monotonicMs();
         yield part;
         at += part.length;
         const isSlow =
-          clock.monotonicMs() - beganMs >
+          clock.monotonicMs() - startedMs >
           (limits.httpSlowChunkMs * Math.max(part.length, stepBytes)) / limits.chunkBytesMax;
         quickBytes = isSlow ? 0 : quickBytes + part.length;
         if (isSlow) break;

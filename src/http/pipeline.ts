@@ -47,7 +47,7 @@ export class HttpPipeline {
 
   /** Rejects only for a bug. */
   async serve(transport: HttpTransport, service: HttpService): Promise<void> {
-    const beganMs = this.#deps.clock.monotonicMs();
+    const startedMs = this.#deps.clock.monotonicMs();
     const releases: (() => void)[] = [];
     let isFinished = false;
     // Work that the client has abandoned can still acquire a resource after the response has ended.
@@ -64,7 +64,7 @@ export class HttpPipeline {
       isFinished = true;
       for (const release of releases) release();
     }
-    this.#record(transport, exchange, this.#deps.clock.monotonicMs() - beganMs);
+    this.#record(transport, exchange, this.#deps.clock.monotonicMs() - startedMs);
   }
 
   #open(transport: HttpTransport, service: HttpService, atEnd: HttpRequest['atEnd']): HttpExchange {

@@ -22,11 +22,11 @@ class Machine {
     this.lease = new CachedLock(
       '/f',
       {
-        needed: () => this.needed,
-        begin: record('begin'),
+        neededMode: () => this.needed,
+        onAcquired: record('begin'),
         publish: record('publish'),
-        lose: () => this.events.push('lose'),
-        ended: () => undefined,
+        onLost: () => this.events.push('lose'),
+        onReleased: () => undefined,
       },
       { locks: remote.locks, clock: world.clock, warn: () => undefined },
     );
@@ -40,7 +40,7 @@ class Machine {
 
   unlock(): void {
     this.needed = undefined;
-    this.lease.free('later');
+    this.lease.onUnlock('later');
   }
 }
 

@@ -22,15 +22,15 @@ export interface CachedLockDeps {
 /** How local programs use the lock. */
 export interface LockCallbacks {
   /** The strongest mode that a local program currently holds. */
-  needed(): LockMode | undefined;
+  neededMode(): LockMode | undefined;
   /** Called on acquisition: other machines may have held the lock, so cached data may be stale. */
-  begin(signal: AbortSignal): Promise<void>;
+  onAcquired(signal: AbortSignal): Promise<void>;
   /** Called before release: other machines must see local writes. */
   publish(): Promise<void>;
   /** Called when renewal has failed: another machine may already hold the lock. */
-  lose(): void;
+  onLost(): void;
   /** Called when the lock has been fully released. */
-  ended(): void;
+  onReleased(): void;
 }
 
 export class CachedLock {
@@ -65,7 +65,7 @@ export class CachedLock {
   /** Whether local programs may lock the file in this mode without a request to the cluster. */
   covers(mode: LockMode): boolean {
     // While another mount waits, a program may only join a lock that a local program still holds.
-    const isYielding = this.#shouldYield && this.#callbacks.needed() === undefined;
+    const isYielding = this.#shouldYield && this.#callbacks.neededMode() === undefined;
     return !isYielding && this.#held !== undefined && covers(this.#held.mode, mode);
   }
 
@@ -88,10 +88,11 @@ export class CachedLock {
       for (let freeMs = 0; ; freeMs += limits.mountLockPollMs) {
         const { isFree, isFirst } = await this.#readLockState(ticket, mode, signal);
         if (!isFree) freeMs = 0;
-        const mayAcquire = isFirst || this.#callbacks.needed() !== undefined || freeMs >= limits.mountLockCourtesyMs;
+        const mayAcquire =
+          isFirst || this.#callbacks.neededMode() !== undefined || freeMs >= limits.mountLockCourtesyMs;
         if (isFree && mayAcquire && (await this.#tryAcquire(mode, signal))) return;
         // Two mounts that both upgrade a shared lock would deadlock, so the later one backs off.
-        const wouldDeadlock = !isFree && !isFirst && this.#callbacks.needed() !== undefined;
+        const wouldDeadlock = !isFree && !isFirst && this.#callbacks.neededMode() !== undefined;
         const shouldFail = wouldDeadlock || clock.monotonicMs() >= startedMs + timeoutMs;
         if (conflict === 'refuse' && shouldFail) {
           this.#refusedMs = clock.monotonicMs();
@@ -107,7 +108,7 @@ export class CachedLock {
   }
 
   /** Called when a program unlocks. With `now`, the lock is not cached for the next program. */
-  free(when: 'later' | 'now'): void {
+  onUnlock(when: 'later' | 'now'): void {
     if (this.#held === undefined) return;
     this.#usedMs = this.#deps.clock.monotonicMs();
     if (when === 'now') this.#shouldYield = true;
@@ -167,7 +168,7 @@ export class CachedLock {
   async #acquireNew(mode: LockMode, signal: AbortSignal): Promise<void> {
     const lock = await this.#deps.locks.take(this.#name, { mode, waitMs: 0, signal });
     try {
-      await this.#callbacks.begin(signal);
+      await this.#callbacks.onAcquired(signal);
     } catch (error) {
       await lock.release();
       throw error;
@@ -177,11 +178,11 @@ export class CachedLock {
     this.#shouldYield = false;
     onAbort(lock.lost, () => {
       if (this.#held?.lock === lock) this.#held = undefined;
-      this.#callbacks.lose();
+      this.#callbacks.onLost();
     });
     // Let local programs make progress before checking for waiters.
     this.#polledMs = this.#deps.clock.monotonicMs();
-    this.free('later');
+    this.onUnlock('later');
   }
 
   /**
@@ -192,7 +193,7 @@ export class CachedLock {
     return this.#mutex
       .run(this.#lifetime.signal, async () => {
         const held = this.#held;
-        const needed = this.#callbacks.needed();
+        const needed = this.#callbacks.neededMode();
         if (held === undefined || (needed !== undefined && covers(needed, held.mode))) return true;
         // From here on, programs that lock the file must acquire the cluster lock again.
         this.#held = needed === undefined ? undefined : { lock: held.lock, mode: needed };
@@ -208,7 +209,7 @@ export class CachedLock {
         this.#yieldedMs = this.#deps.clock.monotonicMs();
         if (needed === undefined) await held.lock.release();
         else await held.lock.change(needed, this.#lifetime.signal);
-        if (this.#held === undefined) this.#callbacks.ended();
+        if (this.#held === undefined) this.#callbacks.onReleased();
         return true;
       })
       .catch((error: unknown) => {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { AskedRemote, mkdir } from '../../test/mount-files/held-world.ts';
+import { RecordingRemote, mkdir } from '../../test/mount-files/lease-fixture.ts';
 import { readAll } from '../../test/support/fake-client.ts';
 import { fakeDevice } from '../../test/support/fake-device.ts';
 import { ManualClock, settle } from '../../test/support/manual-clock.ts';
@@ -37,7 +37,7 @@ const hex = (parts: Parts) => Buffer.concat(parts).toString('hex');
 
 /** A mount with a lease on /w, and the empty file /w/f. */
 async function mountedFile(mode = 0o644, cacheMs = 0) {
-  const remote = new AskedRemote();
+  const remote = new RecordingRemote();
   await remote.run([mkdir('/w')], { signal });
   const table = new NodeTable(await remote.stat('/', 'never', signal));
   const clock = new ManualClock({ wallMs: 1 });
@@ -65,7 +65,7 @@ async function mountedFile(mode = 0o644, cacheMs = 0) {
     folder,
     node,
     tryFastPath,
-    lease: mustExist(remote.trees.held.get('/w'), 'it has a lease'),
+    lease: mustExist(remote.trees.leased.get('/w'), 'it has a lease'),
   };
 }
 
@@ -155,7 +155,7 @@ test('no call is served from a lease while the trackers are unreachable, or afte
   const calls: KernelCall[] = [{ kind: 'get-attributes' }, { kind: 'open', open: toWrite, privileges: 'kept' }];
   const handled = () => calls.map((call) => tryFastPath(call) !== undefined);
   assert.equal(handled(), [true, true]);
-  const reconnect = lease.silence();
+  const reconnect = lease.disconnect();
   assert.equal(handled(), [false, false]);
   reconnect();
   assert.equal(handled(), [true, true]);
@@ -171,7 +171,7 @@ test('the kernel may cache a negative lookup only while the lease is held, and n
     const response = tryFastPath({ kind: 'lookup', name: 'g' });
     assert.equal(response, cacheMs === 0 ? 'ENOENT' : [absentAnswer(limits.mountAbsentMs)]);
     assert.is(lease.keptMs, cacheMs === 0 ? 0 : 2 * limits.mountAbsentMs);
-    lease.silence();
+    lease.disconnect();
     assert.is(tryFastPath({ kind: 'lookup', name: 'g' }), undefined);
   }
 });
@@ -179,7 +179,7 @@ test('the kernel may cache a negative lookup only while the lease is held, and n
 test('a fast-path creation reaches the cluster, and needs a free name and a valid lease', async () => {
   const { remote, context, tryFastPath, lease } = await mountedFile();
   assert.is(tryFastPath({ ...createFile, name: 'f' }), undefined);
-  const reconnect = lease.silence();
+  const reconnect = lease.disconnect();
   assert.is(tryFastPath(createFile), undefined);
   reconnect();
   assert.ok(tryFastPath(createFile));
@@ -215,7 +215,7 @@ type Mounted = Awaited<ReturnType<typeof mountedFile>>;
 const obstacles: Record<string, (mounted: Mounted) => unknown> = {
   'the file is open': ({ files, node }) => files.open(node, toWrite, signal),
   'the file has a second name': ({ names, node, folder }) => names.link(node, { parent: folder, name: 'g' }),
-  'the trackers are silent': ({ lease }) => lease.silence(),
+  'the trackers are silent': ({ lease }) => lease.disconnect(),
   'the lease is lost': ({ lease }) => lease.lose(),
 };
 for (const [name, arrange] of Object.entries(obstacles)) {
@@ -261,7 +261,7 @@ test('a fast-path flush publishes what was written so far, and only while the le
   assert.ok(tryFastPath(writeOf(handle, 0, Uint8Array.of(2))));
   await context.held?.flush();
   assert.is(hex([await readAll(remote, '/w/f')]), '01');
-  lease.silence();
+  lease.disconnect();
   assert.is(tryFastPath(flush), undefined);
   assert.ok(files.fileOf(handle).isAhead);
 });

@@ -24,7 +24,7 @@ interface LockedFile {
   lost: RangeLocks;
   /** Processes that have not yet received an error for their lost writes. */
   readonly unnotified: Set<number>;
-  readonly lease: CachedLock;
+  readonly clusterLock: CachedLock;
   readonly waiters: Set<LockWaiter>;
   /**
    * The nodes through which the file was locked since the cluster granted the lock. There are several if its content
@@ -63,9 +63,9 @@ export class LockCalls {
   async test(node: number, request: LockRequest, signal: AbortSignal): Promise<LockRequest | undefined> {
     return this.#withFile(node, async (file) => {
       const [first] = file.locks.conflicts(request);
-      if (first !== undefined || file.lease.covers('shared')) return first;
+      if (first !== undefined || file.clusterLock.covers('shared')) return first;
       try {
-        await file.lease.acquire('shared', 'refuse', signal);
+        await file.clusterLock.acquire('shared', 'refuse', signal);
         return undefined;
       } catch (error) {
         if (error instanceof ErrnoError && error.errno === 'EAGAIN')
@@ -120,7 +120,7 @@ export class LockCalls {
 
   /** Releases all cluster locks, so that other mounts need not wait for them to expire. */
   async close(): Promise<void> {
-    await Promise.all([...this.#files.values()].map(({ lease }) => lease.close()));
+    await Promise.all([...this.#files.values()].map(({ clusterLock }) => clusterLock.close()));
   }
 
   async #acquire(file: LockedFile, { lock, conflict }: SetLock, signal: AbortSignal): Promise<void> {
@@ -128,14 +128,14 @@ export class LockCalls {
       mustNotBeAborted(signal);
       const blockers = file.locks.conflicts(lock);
       // Nothing may be awaited between the check and taking the lock.
-      if (blockers.length === 0 && file.lease.covers(lock.mode)) {
+      if (blockers.length === 0 && file.clusterLock.covers(lock.mode)) {
         file.processes.add(lock.process);
         return file.locks.set(lock);
       }
       // flock(2) releases the old lock before it waits for the new one.
       if (lock.family === 'flock') this.#clear(file, (locks) => locks.clear(lock));
       if (blockers.length === 0) {
-        await file.lease.acquire(lock.mode, conflict, signal);
+        await file.clusterLock.acquire(lock.mode, conflict, signal);
         continue;
       }
       if (conflict === 'refuse') throw new ErrnoError('EAGAIN');
@@ -168,7 +168,7 @@ export class LockCalls {
   #onLocksChanged(file: LockedFile): void {
     for (const waiter of [...file.waiters]) waiter.wake();
     const unneeded = [...this.#files.values()].filter(({ locks }) => locks.mode === undefined);
-    file.lease.free(unneeded.length > limits.mountLocksIdleMax ? 'now' : 'later');
+    file.clusterLock.onUnlock(unneeded.length > limits.mountLocksIdleMax ? 'now' : 'later');
     this.#maybeEvict(file);
   }
 
@@ -195,19 +195,19 @@ export class LockCalls {
     const { remote, clock, warn } = this.#context.deps;
     // Drop the entries that were kept only to remember a recent refusal.
     for (const other of this.#files.values()) this.#maybeEvict(other);
-    const lease = new CachedLock(
+    const clusterLock = new CachedLock(
       `${mountLockFolder}/${ino}`,
       {
-        needed: () => file.locks.mode,
-        begin: (signal) => this.#coherence.catchUp(file.nodes, signal),
+        neededMode: () => file.locks.mode,
+        onAcquired: (signal) => this.#coherence.catchUp(file.nodes, signal),
         publish: async () => {
           await this.#coherence.publish(file.nodes, file.processes);
           // The next holder waits only for changes that the cluster knows of.
           await this.#context.held?.flush();
           file.processes.clear();
         },
-        lose: () => this.#onLockLost(file),
-        ended: () => this.#maybeEvict(file),
+        onLost: () => this.#onLockLost(file),
+        onReleased: () => this.#maybeEvict(file),
       },
       { locks: remote.locks, clock, warn },
     );
@@ -216,7 +216,7 @@ export class LockCalls {
       locks: new RangeLocks(),
       lost: new RangeLocks(),
       unnotified: new Set(),
-      lease,
+      clusterLock,
       waiters: new Set(),
       nodes: new Set(),
       processes: new Set(),
@@ -246,7 +246,7 @@ export class LockCalls {
 
   #maybeEvict(file: LockedFile): void {
     const isLocked = file.locks.mode !== undefined || file.lost.mode !== undefined;
-    if (!isLocked && file.callers === 0 && file.unnotified.size === 0 && file.lease.isUnused)
+    if (!isLocked && file.callers === 0 && file.unnotified.size === 0 && file.clusterLock.isUnused)
       this.#files.delete(file.ino);
   }
 

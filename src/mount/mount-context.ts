@@ -197,7 +197,7 @@ export class MountContext {
       const node = this.table.ofIno(ino);
       return node === undefined ? undefined : this.table.pathOf(node);
     };
-    return new LeasedFiles({ user: this.own?.user, remote, leases, contents, clock, warn, pathOf, onCommitted: (changes, index) => this.#told(changes, index), lost: (paths, inos) => this.#lose(paths, inos) });
+    return new LeasedFiles({ user: this.own?.user, remote, leases, contents, clock, warn, pathOf, onCommitted: (changes, index) => this.#told(changes, index), onLost: (paths, inos) => this.#lose(paths, inos) });
   }
 
   #told(changes: readonly CommittedChange[], index: LogIndex): void {

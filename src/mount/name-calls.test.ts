@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mkdir, publish } from '../../test/mount-files/held-world.ts';
+import { mkdir, publish } from '../../test/mount-files/lease-fixture.ts';
 import { ManualClock, settle } from '../../test/support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../../test/support/memory-remote-files.ts';
 import { OffshoreError } from '../base/errors.ts';
@@ -69,7 +69,7 @@ test('after a lease is lost with unflushed changes, a file reverts to its state 
   const node = context.table.get(file) as KernelNode;
   await attributes.set(node, { mode: 0o600, privileges: 'kept' }, { thread: 1 });
   assert.is((await names.attributes(node, signal)).info.mode, 0o600);
-  remote.trees.held.get('/w')?.lose();
+  remote.trees.leased.get('/w')?.lose();
   await settle();
   assert.is((await names.attributes(node, signal)).info.mode, 0o644);
 });

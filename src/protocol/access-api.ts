@@ -15,7 +15,7 @@ import {
 import { inviteeRoles, keyIdPattern } from '../model/access-strings.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
-import { baseUrl, clusterAge, flag, hex, logIndex, newName, path, text, wallMs, whole } from './schema/values.ts';
+import { baseUrl, clusterAge, flag, hex, logIndex, validNodeName, path, text, wallMs, whole } from './schema/values.ts';
 
 const userName = v.pipe(v.string(), v.regex(userNamePattern, userNameRule));
 /** The leader stores it in lower case. */
@@ -28,7 +28,7 @@ const durationUpTo = (msMax: number) => v.pipe(whole, v.minValue(1), v.maxValue(
 const accessState = v.picklist(['open', 'closed']);
 const chunkTransport = v.picklist(['tls', 'local']);
 const nodeRole = v.picklist(nodeRoles);
-const guestRole = v.picklist(inviteeRoles);
+const inviteeRole = v.picklist(inviteeRoles);
 const grantedRights = v.pipe(v.array(v.picklist(rights)), v.minLength(1), v.maxLength(rights.length));
 const linkId = hex(16);
 
@@ -164,12 +164,12 @@ export const noteUseRequest = v.variant('kind', [
 ]);
 
 export const inviteRequest = v.object({
-  role: guestRole,
-  name: newName,
+  role: inviteeRole,
+  name: validNodeName,
   lastsMs: durationUpTo(limits.invitationMsMax),
 });
 export type InviteRequest = {
-  readonly role: TypeOf<typeof guestRole>;
+  readonly role: TypeOf<typeof inviteeRole>;
   readonly name: string;
   readonly lastsMs: number;
 };
@@ -178,11 +178,11 @@ export const inviteAnswer = v.object({ invitation: v.string(), endsMs: wallMs })
 export type InviteAnswer = TypeOf<typeof inviteAnswer>;
 
 export const invitationsAnswer = v.object({
-  invitations: v.array(v.object({ role: guestRole, name: v.string(), endsMs: wallMs })),
+  invitations: v.array(v.object({ role: inviteeRole, name: v.string(), endsMs: wallMs })),
 });
 export type InvitationsAnswer = TypeOf<typeof invitationsAnswer>;
 
-export const withdrawRequest = v.object({ name: newName });
+export const withdrawRequest = v.object({ name: validNodeName });
 
 /** The response is the same as for a new key. */
 export const loginRequest = v.object({
@@ -197,7 +197,7 @@ export type LoginRequest = TypeOf<typeof loginRequest>;
 /** The node's key is taken from its TLS connection. A tracker that holds the secret needs no token. */
 export const joinRequest = v.object({
   role: nodeRole,
-  name: newName,
+  name: validNodeName,
   incarnation: v.pipe(v.string(), v.regex(/^(?:[0-9a-f]{32})?$/)),
   url: baseUrl,
   token: v.exactOptional(hex(64)),
@@ -210,7 +210,7 @@ export type JoinAnswer = TypeOf<typeof joinAnswer>;
 export const nodesAnswer = v.object({ nodes: v.array(trustedNode) });
 export type NodesAnswer = TypeOf<typeof nodesAnswer>;
 
-export const removeNodeRequest = v.object({ name: newName, role: v.exactOptional(nodeRole) });
+export const removeNodeRequest = v.object({ name: validNodeName, role: v.exactOptional(nodeRole) });
 
 /**
  * `known`: the version of the caller's node list. `certified`: the number of the secret under which its certificate was

@@ -16,14 +16,14 @@ import {
   incarnation,
   jobId,
   logIndex,
-  newName,
+  validNodeName,
   seederId,
   whole,
   zoneName,
 } from './schema/values.ts';
 
 export const registerRequest = v.object({
-  name: newName,
+  name: validNodeName,
   incarnation,
   url: baseUrl,
   zone: zoneName,

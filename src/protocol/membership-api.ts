@@ -4,17 +4,17 @@
 import * as v from 'valibot';
 import type { NodeId } from '../base/ids.ts';
 import { typedAs, type TypeOf } from './schema/typed.ts';
-import { baseUrl, finite, logIndex, newName, nodeId, nodeName, whole } from './schema/values.ts';
+import { baseUrl, finite, logIndex, validNodeName, nodeId, nodeName, whole } from './schema/values.ts';
 
 const memberId = typedAs<NodeId>(v.pipe(whole, v.minValue(1)));
 
 export const changeRequest = v.object({
   change: v.variant('kind', [
     /** An empty tracker that waits at `url` becomes a learner, catches up, and votes. */
-    v.object({ kind: v.literal('add'), name: newName, url: baseUrl }),
+    v.object({ kind: v.literal('add'), name: validNodeName, url: baseUrl }),
     v.object({ kind: v.literal('remove'), id: memberId }),
     /** An empty tracker of the same name takes the place of member `old`, in one joint change. */
-    v.object({ kind: v.literal('replace'), old: memberId, name: newName, url: baseUrl }),
+    v.object({ kind: v.literal('replace'), old: memberId, name: validNodeName, url: baseUrl }),
   ]),
   /** `plan` changes nothing: it answers what would be, or refuses as `run` would. */
   mode: v.picklist(['run', 'plan']),

@@ -165,9 +165,9 @@ function applyPolicy(
   const requester = { user: ticket?.user.name, origin: http.origin, address: http.address };
   const context = { ...contextOf(request, requester, action), 's3:VersionId': version };
   const effectOf = (candidate: Action): Effect | undefined => evaluate(statements, { action: candidate, key, context });
-  const bypasses = request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
+  const bypassesGovernance = request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
   const needed = [action, ...impliedActions];
-  const denied = [...needed, ...(bypasses ? (['BypassGovernanceRetention'] as const) : [])].find(
+  const denied = [...needed, ...(bypassesGovernance ? (['BypassGovernanceRetention'] as const) : [])].find(
     (each) => effectOf(each) === 'Deny',
   );
   if (denied !== undefined) throw new S3Error('AccessDenied', `The bucket policy denies s3:${denied}`);
@@ -264,12 +264,12 @@ export class AuthorizedRequest {
   mustVersion(need: 'r' | 'w', state = this.state): ObjectVersion {
     const id = this.#authorization.query.version;
     const version = id === undefined ? (state.current ?? state.older[0]) : findVersion(state, id);
-    const isMarked = version !== undefined && isDeleteMarker(version.name);
-    if (version === undefined || isMarked || (id === undefined && version !== state.current)) {
+    const isMarker = version !== undefined && isDeleteMarker(version.name);
+    if (version === undefined || isMarker || (id === undefined && version !== state.current)) {
       const { listsByPolicy, byPolicy } = this.#authorization;
       if (listsByPolicy === undefined ? byPolicy || !this.hasAccess('list') : listsByPolicy === 'Deny')
         throw new S3Error('AccessDenied');
-      if (!isMarked)
+      if (!isMarker)
         throw new S3Error(id === undefined ? 'NoSuchKey' : 'NoSuchVersion', undefined, {
           'x-amz-delete-marker': 'false',
         });

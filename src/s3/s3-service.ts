@@ -118,8 +118,8 @@ export class S3Service implements HttpService {
   async #cors({ bucket, method, headers }: S3Request, signal: AbortSignal): Promise<ReturnType<typeof corsHeaders>> {
     if (!isBucketName(bucket)) return undefined;
     // Errors about the bucket are left for the operation to report.
-    const place = await this.#shared.cluster.bucket(bucket, signal).catch(() => undefined);
-    return place && corsHeaders(bucketRecordOf(place.bucket).cors, method, headers);
+    const lookup = await this.#shared.cluster.bucket(bucket, signal).catch(() => undefined);
+    return lookup && corsHeaders(bucketRecordOf(lookup.bucket).cors, method, headers);
   }
 }
 

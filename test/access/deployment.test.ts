@@ -16,7 +16,7 @@ import { LiveCluster, type Ran, startOffshore } from '../cluster/live-cluster.ts
 import { freeBasePort, freePorts } from '../support/free-ports.ts';
 import { missingForMount } from '../support/mounted-cluster.ts';
 import { skip, skipIf } from '../support/skip.ts';
-import { Person } from './people.ts';
+import { ShellUser } from './shell-user.ts';
 
 let cluster: LiveCluster;
 
@@ -147,7 +147,7 @@ test('service add accepts an invitation quoted in an email, and its unit can wri
 test('a detached mount authenticates with the key in OFFSHORE_KEY or OFFSHORE_KEY_FILE', async () => {
   skipIf(missingForMount());
   await cluster.must(['user', 'add', 'alice']);
-  const key = (await (await Person.add(cluster, 'bob')).must(['key', 'add'])).stdout;
+  const key = (await (await ShellUser.add(cluster, 'bob')).must(['key', 'add'])).stdout;
   const [mnt, file] = [cluster.path('mnt'), cluster.path('bob.key')];
   mkdirSync(mnt);
   writeFileSync(file, key, { mode: 0o600 });
@@ -170,9 +170,9 @@ test('nodes replace certificates that lack key identifiers, and a tracker keeps 
   await cluster.cluster('stop', ...nodes);
   for (const node of nodes) {
     const { certificate, ...rest } = stored(node);
-    const own = new X509Certificate(certificate.pem).raw;
-    own.fill(0, own.indexOf('551d0e', 0, 'hex') + 7, own.indexOf('551d0e', 0, 'hex') + 27);
-    const pem = certificate.pem.replace(/^.*?-----END CERTIFICATE-----\n/s, toPem(own));
+    const leafBytes = new X509Certificate(certificate.pem).raw;
+    leafBytes.fill(0, leafBytes.indexOf('551d0e', 0, 'hex') + 7, leafBytes.indexOf('551d0e', 0, 'hex') + 27);
+    const pem = certificate.pem.replace(/^.*?-----END CERTIFICATE-----\n/s, toPem(leafBytes));
     assert.not.ok(hasKeyIds(pem));
     writeFileSync(`${cluster.dir}/${node}/trust.json`, JSON.stringify({ ...rest, certificate: { number: 2, pem } }));
   }
@@ -226,10 +226,10 @@ test('a local cluster runs on ::1, and a subcommand warns about flags that it ig
   if (!(await isPortFree(0, '::1'))) skip('kernel feature', 'there is no IPv6 loopback address');
   const [port, dir] = [await freeBasePort(), ['--dir', cluster.path('six')]];
   const env = { OFFSHORE_TRACKER: `http://[::1]:${port + 1}` };
-  const shape = ['--trackers=1', '--seeders=1', '--gateways=1', '--capacity=256M', `--base-port=${port}`];
+  const clusterFlags = ['--trackers=1', '--seeders=1', '--gateways=1', '--capacity=256M', `--base-port=${port}`];
   try {
     assert.is(
-      (await cluster.must(['cluster', 'up', '--detach', '--address', '::1', ...shape, ...dir])).stdout,
+      (await cluster.must(['cluster', 'up', '--detach', '--address', '::1', ...clusterFlags, ...dir])).stdout,
       `OFFSHORE_TRACKER=${env.OFFSHORE_TRACKER}\n`,
     );
     const text = 'y'.repeat(100_000);

@@ -5,16 +5,16 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
-import { Person, rootOf } from './people.ts';
+import { ShellUser, rootOf } from './shell-user.ts';
 
 let cluster: LiveCluster;
-let root: Person;
-let bob: Person;
+let root: ShellUser;
+let bob: ShellUser;
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '256M' });
   root = rootOf(cluster);
-  bob = await Person.add(cluster, 'bob', '--group', 'staff');
+  bob = await ShellUser.add(cluster, 'bob', '--group', 'staff');
 });
 
 test.after(() => cluster?.down());
@@ -59,7 +59,7 @@ test('mkdir and touch inherit the group permissions of a team directory', async 
 
 test('key remove lists the keys that were created with the revoked key', async () => {
   const { id, key } = JSON.parse(await bob.script('key add laptop --json')) as { id: string; key: string };
-  await new Person(cluster, 'laptop', { OFFSHORE_KEY: key }).must(['key', 'add', 'planted']);
+  await new ShellUser(cluster, 'laptop', { OFFSHORE_KEY: key }).must(['key', 'add', 'planted']);
   assert.match((await bob.must(['key', 'remove', id])).stderr, 'the key "planted" for bob, which is still valid');
 });
 
@@ -73,8 +73,8 @@ test('new users and groups skip ids that own restored files, and a user adopts a
   );
   await root.must(['user', 'add', 'eve']);
   await root.must(['user', 'add', 'cy']);
-  const known = await uids();
-  assert.equal([known.get('cy'), known.get('dee'), known.get('eve')], [20_002, 20_003, 20_006]);
+  const uidsByName = await uids();
+  assert.equal([uidsByName.get('cy'), uidsByName.get('dee'), uidsByName.get('eve')], [20_002, 20_003, 20_006]);
   assert.is(await root.script("stat -c '%G' /old"), '20004\n');
 });
 
@@ -87,13 +87,13 @@ test('user add warns about a home that another user created, and changes neither
 });
 
 test('other subcommands reject the options of add, and change nothing', async () => {
-  for (const words of ['user groups bob --group family', 'key ls --expires 1d'])
-    assert.match((await root.run(words.split(' '))).stderr, 'apply only to');
+  for (const command of ['user groups bob --group family', 'key ls --expires 1d'])
+    assert.match((await root.run(command.split(' '))).stderr, 'apply only to');
   assert.match(await root.script('user ls'), /^bob .* staff$/m);
 });
 
 test('user and group names are converted to lower case, in the shell and in the API', async () => {
-  assert.is(await (await Person.add(cluster, 'Anna', '--group', 'Staff')).script('whoami'), 'anna\n');
+  assert.is(await (await ShellUser.add(cluster, 'Anna', '--group', 'Staff')).script('whoami'), 'anna\n');
   const client = processClient(cluster.trackerUrls);
   const { signal } = new AbortController();
   await client.files.access.changeUser({ kind: 'add', name: 'Hugo', groups: ['Staff'] }, signal);

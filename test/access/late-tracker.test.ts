@@ -4,7 +4,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from '../cluster/live-cluster.ts';
-import { Person } from './people.ts';
+import { ShellUser } from './shell-user.ts';
 
 test('a key created before a rotation works with a tracker that joined after it', async () => {
   await withCluster({ trackers: 1, seeders: 0 }, async (cluster) => {
@@ -18,8 +18,8 @@ test('a key created before a rotation works with a tracker that joined after it'
     // This read blocks until the new tracker has applied the log.
     await cluster.must(['ls', '/'], { env: { OFFSHORE_TRACKER: url } });
 
-    const program = new Person(cluster, 'program', { OFFSHORE_KEY: key, OFFSHORE_TRACKER: url });
-    const { stdout } = await program.must(['ls', '/']);
+    const client = new ShellUser(cluster, 'program', { OFFSHORE_KEY: key, OFFSHORE_TRACKER: url });
+    const { stdout } = await client.must(['ls', '/']);
 
     assert.match(stdout, 'before');
   });

@@ -8,28 +8,28 @@ import * as assert from 'uvu/assert';
 import { pathTo } from '../../src/protocol/routes.ts';
 import { LiveCluster, type Ran, startOffshore } from '../cluster/live-cluster.ts';
 import { freePorts } from '../support/free-ports.ts';
-import { Person, rootOf } from './people.ts';
+import { ShellUser, rootOf } from './shell-user.ts';
 import { sendRequest } from './raw-requests.ts';
 
 let cluster: LiveCluster;
-let alice: Person;
+let alice: ShellUser;
 const large = randomBytes(100_000).toString('hex');
-let written = 0;
+let writeCount = 0;
 
 test.before(async () => {
   cluster = await LiveCluster.up({ gateways: 1, capacity: '256M' });
   await cluster.must(['config', 'set', 'chunks', 'tls']);
-  alice = await Person.add(cluster, 'alice');
+  alice = await ShellUser.add(cluster, 'alice');
   await alice.must(['put', '-', '/home/alice/first'], { stdin: large });
 });
 
 test.after(() => cluster?.down());
 
-async function assertReadWrite(person = alice): Promise<void> {
-  written += 1;
-  const path = `/home/alice/${written}`;
-  await person.must(['put', '-', path], { stdin: `${written}${large}` });
-  assert.is((await person.must(['cat', '/home/alice/first', path])).stdout, `${large}${written}${large}`);
+async function assertReadWrite(user = alice): Promise<void> {
+  writeCount += 1;
+  const path = `/home/alice/${writeCount}`;
+  await user.must(['put', '-', path], { stdin: `${writeCount}${large}` });
+  assert.is((await user.must(['cat', '/home/alice/first', path])).stdout, `${large}${writeCount}${large}`);
 }
 
 async function controlNodes(verb: 'kill' | 'stop' | 'start', ...nodes: readonly string[]): Promise<void> {
@@ -56,7 +56,7 @@ test('a node joins with only an invitation, and cannot rejoin after it was remov
   await cluster.must(['config', 'set', 'balance', 'off']);
   const { stdout: invitation } = await cluster.must(['invite', 'seeder', 'attic']);
   const port = await freePorts(2);
-  const machine = new Person(cluster, 'attic');
+  const machine = new ShellUser(cluster, 'attic');
   const join = (data: string, at: number) =>
     startOffshore(['join', '--data', cluster.path(data), `--listen=127.0.0.1:${at}`, '--capacity=256M'], {
       stdin: invitation,
@@ -97,8 +97,8 @@ test('nodes and users keep working after a rotation, including a tracker and a s
   await assertReadWrite();
   await controlNodes('start', 'tracker-1', 'seeder-1');
   assert.equal(readdirSync(`${cluster.dir}/tracker-3/secrets`), ['2']);
-  assert.is((await new Person(cluster, 'old').run(['login'], { stdin: old })).code, 6);
-  await new Person(cluster, 'new').must(['login'], { stdin: next });
+  assert.is((await new ShellUser(cluster, 'old').run(['login'], { stdin: old })).code, 6);
+  await new ShellUser(cluster, 'new').must(['login'], { stdin: next });
   await cluster.must(['secret', 'check'], { stdin: next });
   assert.not.match((await cluster.run(['status'])).stdout, 'SECRET');
 });
@@ -142,9 +142,9 @@ test('a cluster starts after ten years offline', async () => {
   writeFileSync(clock, `const { now } = Date;\nDate.now = () => now() + ${10 * 365.25 * 86_400_000};\n`);
   const env = { NODE_OPTIONS: `--require=${clock}` };
   await cluster.must(['cluster', 'up', '--detach', '--dir', cluster.dir], { env });
-  const later = new Person(cluster, 'alice', env);
+  const later = new ShellUser(cluster, 'alice', env);
   await assertReadWrite(later);
-  const year = Number((await later.must(['stat', '-c', '%y', `/home/alice/${written}`])).stdout.slice(0, 4));
+  const year = Number((await later.must(['stat', '-c', '%y', `/home/alice/${writeCount}`])).stdout.slice(0, 4));
   assert.ok(year >= new Date().getFullYear() + 9, String(year));
   assert.is(await (await fetch((await later.script('share /home/alice/first')).trim())).text(), large);
 });

@@ -16,7 +16,7 @@ import { curve, issueCertificate, serverName, toPem } from '../../src/security/c
 import { toBearer } from '../../src/security/key-pair.ts';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
 
-export interface Credentials {
+export interface RawCredentials {
   readonly protocol?: 'http';
   readonly certificate?: OwnCertificate;
   readonly headers?: Readonly<Record<string, string>>;
@@ -39,7 +39,7 @@ export interface RawResponse {
 
 export function sendRequest(
   url: string,
-  credentials: Credentials,
+  credentials: RawCredentials,
   raw: RawRequest,
   tlsAgent: Agent | false = false,
 ): Promise<RawResponse> {
@@ -80,12 +80,12 @@ export function sendRequest(
   });
 }
 
-export function post(url: string, credentials: Credentials, path: string, body: unknown): Promise<RawResponse> {
+export function post(url: string, credentials: RawCredentials, path: string, body: unknown): Promise<RawResponse> {
   const headers = { [headerNames.contentType]: 'application/json' };
   return sendRequest(url, credentials, { method: 'POST', path, headers, body: JSON.stringify(body) });
 }
 
-export function withKey(key: KeyPair): Credentials {
+export function withKey(key: KeyPair): RawCredentials {
   return { headers: { [headerNames.key]: toBearer(key) } };
 }
 
@@ -112,7 +112,10 @@ export function forgeCertificate(
 }
 
 /** Requests the caller's tickets from the leader, and returns them by node name. */
-export async function ticketsOf(leader: string, credentials: Credentials): Promise<ReadonlyMap<string, Credentials>> {
+export async function ticketsOf(
+  leader: string,
+  credentials: RawCredentials,
+): Promise<ReadonlyMap<string, RawCredentials>> {
   const { status, text } = await post(leader, credentials, pathTo('pass'), { known: 0 });
   if (status !== 200) throw new Error(`no ticket (${status}): ${text}`);
   const { trust, ticket, proofs } = JSON.parse(text) as PassAnswer;

@@ -9,7 +9,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
 import { type Party, pathTo, type Role, type Route, type RouteName, routes } from '../../src/protocol/routes.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
-import { Person, rootOf } from './people.ts';
+import { ShellUser, rootOf } from './shell-user.ts';
 import {
   sendRequest,
   certificateOf,
@@ -17,7 +17,7 @@ import {
   post,
   type RawResponse,
   type RawRequest,
-  type Credentials,
+  type RawCredentials,
   ticketsOf,
   withKey,
 } from './raw-requests.ts';
@@ -62,7 +62,7 @@ type CallerName = keyof typeof callers;
 
 let cluster: LiveCluster;
 let other: LiveCluster;
-let credentials: Record<CallerName, (role: Role) => Credentials>;
+let credentials: Record<CallerName, (role: Role) => RawCredentials>;
 let token = '';
 /**
  * Saves thousands of TLS handshakes. Callers share connections unless their certificates differ, so this also checks
@@ -71,7 +71,7 @@ let token = '';
 const agent = new Agent({ keepAlive: true, maxCachedSessions: 0 });
 
 const nodeOf = (role: Role): string => `${role}-1`;
-const always = (credential: Credentials) => () => credential;
+const always = (credential: RawCredentials) => () => credential;
 
 async function createLink(): Promise<void> {
   const request = { share: { kind: 'read', path: '/file' }, lastsMs: 3_600_000 };
@@ -81,7 +81,7 @@ async function createLink(): Promise<void> {
 }
 
 /** Authenticates as a client does: with its credentials at trackers, and with tickets at other nodes. */
-async function asClient(atTracker: () => Credentials): Promise<(role: Role) => Credentials> {
+async function asClient(atTracker: () => RawCredentials): Promise<(role: Role) => RawCredentials> {
   const tickets = await ticketsOf(cluster.url('tracker-1'), atTracker());
   return (role) => (role === 'tracker' ? atTracker() : (tickets.get(nodeOf(role)) ?? {}));
 }
@@ -96,43 +96,47 @@ test.before(async () => {
   // Without a restart, the nodes can take half a minute to receive the setting.
   for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'gateway-1', 's3-1', 'seeder-1');
   const [alice, bob, olga, disabled] = await Promise.all([
-    Person.add(cluster, 'alice'),
-    Person.add(cluster, 'bob'),
-    Person.add(cluster, 'olga', '--group', 'operators'),
-    Person.add(cluster, 'gone'),
+    ShellUser.add(cluster, 'alice'),
+    ShellUser.add(cluster, 'bob'),
+    ShellUser.add(cluster, 'olga', '--group', 'operators'),
+    ShellUser.add(cluster, 'gone'),
   ]);
-  const keyOf = ({ env }: Person) => mustExist(keyString.parse(env['OFFSHORE_KEY'] ?? ''), 'key add prints a key');
-  const [revoked, scoped] = [keyOf(await root.program()), keyOf(await root.program('--path', '/folder'))];
+  const keyOf = ({ env }: ShellUser) => mustExist(keyString.parse(env['OFFSHORE_KEY'] ?? ''), 'key add prints a key');
+  const [revoked, scoped] = [keyOf(await root.withNewKey()), keyOf(await root.withNewKey('--path', '/folder'))];
   const metrics = (await root.script(`key remove ${revoked.id}\nuser off gone\nkey add --rights metrics`)).trim();
   await createLink();
-  const of = (node: string) => certificateOf(cluster, node);
-  const [tracker, seeder, gateway] = [of('tracker-1'), of('seeder-2'), of('gateway-1')];
+  const nodeCertificate = (node: string) => certificateOf(cluster, node);
+  const [tracker, seeder, gateway] = [
+    nodeCertificate('tracker-1'),
+    nodeCertificate('seeder-2'),
+    nodeCertificate('gateway-1'),
+  ];
   const link = () => ({ headers: { [headerNames.link]: token } });
-  const client = (person: Person) => asClient(always(withKey(person.credential)));
+  const client = (user: ShellUser) => asClient(always(withKey(user.credential)));
   const misdirected = await ticketsOf(cluster.url('tracker-1'), withKey(root.credential));
-  const othersRoot = withKey(rootOf(other).credential);
-  const othersTicket = mustExist((await ticketsOf(other.url('tracker-1'), othersRoot)).get('seeder-1'), 'a ticket');
+  const foreignRoot = withKey(rootOf(other).credential);
+  const foreignTicket = mustExist((await ticketsOf(other.url('tracker-1'), foreignRoot)).get('seeder-1'), 'a ticket');
   const asRoot = await client(root);
   const s3Key = await addS3Key(cluster, '--user', 'alice');
   const proof = (secret: string): string =>
     new S3Secrets({ secrets: undefined }).proofFor(s3Key.id, secret, Date.now());
-  const byS3 = (credential: string, certificate = of('s3-1')): Credentials => ({
+  const viaS3 = (credential: string, certificate = nodeCertificate('s3-1')): RawCredentials => ({
     certificate,
     headers: { [headerNames.s3]: credential },
   });
-  const atTrackers = (credential: Credentials) => (role: Role) => (role === 'tracker' ? credential : {});
+  const atTrackers = (credential: RawCredentials) => (role: Role) => (role === 'tracker' ? credential : {});
   const bucket = (await cluster.must(['stat', '-c', '%i', '/s3/bucket'])).stdout.trim();
   credentials = {
-    'an S3 role': always({ certificate: of('s3-1') }),
-    'an S3 role for a user': await asClient(always(byS3(`caller 0 ${proof(s3Key.secret)}`))),
-    'an S3 role with a wrong proof': atTrackers(byS3(`caller 0 ${proof('wrong')}`)),
-    'an S3 role for a bucket that is not public': atTrackers(byS3(`owner ${bucket} -`)),
-    'an S3 proof presented by a gateway': atTrackers(byS3(`caller 0 ${proof(s3Key.secret)}`, gateway)),
+    'an S3 role': always({ certificate: nodeCertificate('s3-1') }),
+    'an S3 role for a user': await asClient(always(viaS3(`caller 0 ${proof(s3Key.secret)}`))),
+    'an S3 role with a wrong proof': atTrackers(viaS3(`caller 0 ${proof('wrong')}`)),
+    'an S3 role for a bucket that is not public': atTrackers(viaS3(`owner ${bucket} -`)),
+    'an S3 proof presented by a gateway': atTrackers(viaS3(`caller 0 ${proof(s3Key.secret)}`, gateway)),
     'no credential': always({ protocol: 'http' }),
     'no credential, over TLS': always({}),
     "root's key over HTTP": (role) => ({ ...asRoot(role), protocol: 'http' }),
     "root's id with a wrong secret": always(withKey({ id: root.credential.id, secret: alice.credential.secret })),
-    "another cluster's root": (role) => (role === 'tracker' ? othersRoot : othersTicket),
+    "another cluster's root": (role) => (role === 'tracker' ? foreignRoot : foreignTicket),
     "another cluster's tracker": always({ certificate: certificateOf(other, 'tracker-1') }),
     'a revoked key': always(withKey(revoked)),
     'a disabled user': always(withKey(disabled.credential)),
@@ -212,7 +216,7 @@ async function sendAsEveryCaller(name: RouteName, role: Role): Promise<ReadonlyM
 }
 
 /** Returns one line for each unexpected response, so that a failure lists all affected callers. */
-async function wrongResponses(name: RouteName, route: Route, role: Role): Promise<string[]> {
+async function unexpectedResponses(name: RouteName, route: Route, role: Role): Promise<string[]> {
   const responses = await sendAsEveryCaller(name, role);
   return (Object.entries(callers) as [CallerName, readonly Party[]][]).flatMap(([caller, parties]) => {
     // Only trackers distinguish S3 users. Other nodes treat their tickets as link tickets.
@@ -231,9 +235,9 @@ async function wrongResponses(name: RouteName, route: Route, role: Role): Promis
 
 for (const [name, route] of Object.entries(routes) as [RouteName, Route][]) {
   test(`${name} allows only ${route.who.join(', ')}`, async () => {
-    const wrong: string[] = [];
-    for (const role of route.roles) wrong.push(...(await wrongResponses(name, route, role)));
-    assert.equal(wrong, []);
+    const unexpected: string[] = [];
+    for (const role of route.roles) unexpected.push(...(await unexpectedResponses(name, route, role)));
+    assert.equal(unexpected, []);
   });
 }
 

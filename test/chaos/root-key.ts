@@ -13,7 +13,7 @@ const startupMsMax = 120_000;
  * Saves the new key where the clients of this process look for keys. Returns the tracker URLs for which it is saved,
  * both proxied and direct.
  */
-export async function keepRootKey(cluster: ChaosCluster, secret: ClusterSecret): Promise<readonly string[]> {
+export async function saveRootKey(cluster: ChaosCluster, secret: ClusterSecret): Promise<readonly string[]> {
   const trackers = cluster.places.flatMap(({ url, directUrl }) => [url, directUrl]);
   const credential = { ...secret.firstKey(), authority: secret.authority, trackers };
   const client = processClient(cluster.urls, { credential, timeoutMs: startupMsMax });

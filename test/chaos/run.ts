@@ -20,7 +20,7 @@ import { Storm } from './storm.ts';
 import { Watch } from './watch.ts';
 import type { Send } from '../../src/protocol/send.ts';
 import { ClusterSecret } from '../../src/security/cluster-secret.ts';
-import { keepRootKey } from './root-key.ts';
+import { saveRootKey } from './root-key.ts';
 
 const groupsAtOnce = 2;
 const clientsPerGroup = 5;
@@ -42,7 +42,7 @@ export async function runChaos(options: ChaosOptions, deps: ChaosRunDeps): Promi
   const send: Send = (message, signal) => sockets(message, signal);
   using judge = new Judge({ onFailure });
   await using cluster = await ChaosCluster.start({ trackers: options.trackers, dir, secret }, { send, wrong, onFailure });
-  if (secret !== undefined) sockets = processSend(await keepRootKey(cluster, secret));
+  if (secret !== undefined) sockets = processSend(await saveRootKey(cluster, secret));
 
   const watch = new Watch({ send });
   const [writer, administrator] = [processClient(cluster.urls), processClient(cluster.urls)];

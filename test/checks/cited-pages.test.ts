@@ -37,7 +37,7 @@ test('a comment may cite pages, headings, rows, decisions and rules that exist',
 });
 
 test('a broken reference in a comment is reported with its line number', () => {
-  const wrong = {
+  const brokenReferences = {
     '// docs/raft.md': 'src/raft/node.ts:1: cites docs/raft.md, which does not exist',
     '\n/** See docs/ARCHITECTURE.md,\n * "Removal". */':
       'src/raft/node.ts:2: cites "Removal", which is not a heading in docs/ARCHITECTURE.md',
@@ -46,7 +46,7 @@ test('a broken reference in a comment is reported with its line number', () => {
     '// That is fenced (S5).': 'cites S5, which is not defined in docs/ARCHITECTURE.md',
     '// docs/decisions/0008': 'cites decision 0008, which does not exist',
   };
-  for (const [comment, problem] of Object.entries(wrong)) {
+  for (const [comment, problem] of Object.entries(brokenReferences)) {
     assert.is(inSource(comment).length, 1, comment);
     assert.ok(inSource(comment)[0]?.includes(problem), `${comment}: ${inSource(comment)[0]}`);
   }

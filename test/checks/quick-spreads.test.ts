@@ -9,11 +9,11 @@ const { withQuickSpreads } = await import(resolve('scripts/build/quick-spreads.m
 
 test('an object literal that starts with a spread keeps its fields and their order', async () => {
   const code = `(a)=>({...a,c:{...a.b,e:3},a:4})`;
-  const quick = await withQuickSpreads(code);
-  assert.is(quick, `(a)=>({...void 0,...a,c:{...void 0,...a.b,e:3},a:4})`);
-  const given = JSON.parse('{"a":1,"b":{"d":2},"__proto__":{"f":5}}');
+  const rewritten = await withQuickSpreads(code);
+  assert.is(rewritten, `(a)=>({...void 0,...a,c:{...void 0,...a.b,e:3},a:4})`);
+  const input = JSON.parse('{"a":1,"b":{"d":2},"__proto__":{"f":5}}');
   assert.is(
-    JSON.stringify(runInThisContext(quick)(given)),
+    JSON.stringify(runInThisContext(rewritten)(input)),
     '{"a":4,"b":{"d":2},"__proto__":{"f":5},"c":{"d":2,"e":3}}',
   );
 });

@@ -17,8 +17,8 @@ const program = {
   'src/step.ts': "export interface Step {\n  readonly kind: 'one';\n}\n",
 };
 
-const check = (more: Readonly<Record<string, string>>, allowlist: readonly string[] = []): string[] =>
-  unusedIn(new Map(Object.entries({ ...program, ...more })), { roots: ['src/main.ts'], allowlist });
+const check = (extraFiles: Readonly<Record<string, string>>, allowlist: readonly string[] = []): string[] =>
+  unusedIn(new Map(Object.entries({ ...program, ...extraFiles })), { roots: ['src/main.ts'], allowlist });
 
 test('values and types that are reachable from the entry point count as used', () => {
   assert.equal(check({}), []);

@@ -7,17 +7,17 @@ import type { ChunkId, LogIndex } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import { contentIdOf } from '../../src/model/manifest.ts';
 import type { Operation } from '../../src/model/operation.ts';
-import { all, refused } from '../contract/file-outcomes.ts';
+import { collect, assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes, readAll, type FakeWorld } from '../support/fake-client.ts';
 import { nodeSha256 } from '../support/fake-tracker.ts';
 import { MemoryBlockCache } from '../support/memory-block-cache.ts';
 
-const get = 'GET /v1/chunks';
+const chunkRoute = 'GET /v1/chunks';
 const size = 3000;
 const bytes = patternBytes(10 * size);
 const chunkBytes = limits.chunkBytesDefault;
 
-function nameOf(part: Uint8Array): ChunkId {
+function chunkIdOf(part: Uint8Array): ChunkId {
   return createHash('sha256').update(part).digest('hex') as ChunkId;
 }
 
@@ -26,27 +26,28 @@ function partOf(number: number): Uint8Array {
 }
 
 /** Files /0 to /9 share a chunk. */
-async function worldWithBundle(each = size): Promise<FakeWorld> {
-  const bytes = patternBytes(10 * each);
-  const partOf = (number: number): Uint8Array => bytes.slice(number * each, (number + 1) * each);
+async function worldWithBundle(fileBytes = size): Promise<FakeWorld> {
+  const bytes = patternBytes(10 * fileBytes);
+  const partOf = (number: number): Uint8Array => bytes.slice(number * fileBytes, (number + 1) * fileBytes);
   const world = fakeWorld();
   // The first upload creates the layout of the storage class.
   await world.drive(world.files.upload(fileOf(patternBytes(5000)), '/first', { signal: world.signal }));
   const stamp = world.cluster.tracker.namespace.index as LogIndex;
-  for (const seeder of world.cluster.seeders.values()) seeder.store('copies=3', { chunk: nameOf(bytes), bytes }, stamp);
+  for (const seeder of world.cluster.seeders.values())
+    seeder.store('copies=3', { chunk: chunkIdOf(bytes), bytes }, stamp);
   const operations = Array.from({ length: 10 }, (_, i): Operation => {
-    const entries = [{ kind: 'chunk', chunk: nameOf(partOf(i)), bytes: each } as const];
-    const contentId = contentIdOf({ bytes: each, chunkBytes, entries }, nodeSha256);
-    const bundle = { chunk: nameOf(bytes), bytes: bytes.length };
+    const entries = [{ kind: 'chunk', chunk: chunkIdOf(partOf(i)), bytes: fileBytes } as const];
+    const contentId = contentIdOf({ bytes: fileBytes, chunkBytes, entries }, nodeSha256);
+    const bundle = { chunk: chunkIdOf(bytes), bytes: bytes.length };
     const content = {
       kind: 'bundled',
-      bytes: each,
+      bytes: fileBytes,
       chunkBytes,
       storageClass: 'copies=3',
       contentId,
       stamp,
       bundle,
-      offset: i * each,
+      offset: i * fileBytes,
     } as const;
     return { kind: 'publish', path: `/${i}`, parents: 'must-exist', attributes: {}, content };
   });
@@ -56,15 +57,20 @@ async function worldWithBundle(each = size): Promise<FakeWorld> {
 
 test('a bundled file takes one request, and a later range read takes none', async () => {
   const { drive, files, cluster, signal } = await worldWithBundle();
-  const before = cluster.count(get);
+  const before = cluster.count(chunkRoute);
   const file = await drive(files.open('/3', signal));
-  assert.equal(Buffer.concat(await drive(all(file.read({ start: 0, end: size }, { signal })))), Buffer.from(partOf(3)));
   assert.equal(
-    Buffer.concat(await drive(all(file.read({ start: 10, end: 20 }, { signal })))),
+    Buffer.concat(await drive(collect(file.read({ start: 0, end: size }, { signal })))),
+    Buffer.from(partOf(3)),
+  );
+  assert.equal(
+    Buffer.concat(await drive(collect(file.read({ start: 10, end: 20 }, { signal })))),
     Buffer.from(partOf(3).slice(10, 20)),
   );
-  assert.is(cluster.count(get), before + 1);
-  assert.equal(await drive(all(file.entries(signal))), [{ kind: 'chunk', chunk: nameOf(partOf(3)), bytes: size }]);
+  assert.is(cluster.count(chunkRoute), before + 1);
+  assert.equal(await drive(collect(file.entries(signal))), [
+    { kind: 'chunk', chunk: chunkIdOf(partOf(3)), bytes: size },
+  ]);
 });
 
 test('a cached bundled file is read without a seeder', async () => {
@@ -72,7 +78,7 @@ test('a cached bundled file is read without a seeder', async () => {
   const cache = new MemoryBlockCache();
   const read = async (): Promise<Buffer> => {
     const file = await drive(files.open('/3', signal));
-    return Buffer.concat(await drive(all(file.read({ start: 5, end: size }, { signal, fetch: 'blocks', cache }))));
+    return Buffer.concat(await drive(collect(file.read({ start: 5, end: size }, { signal, fetch: 'blocks', cache }))));
   };
   assert.equal(await read(), Buffer.from(partOf(3).slice(5)));
   for (const seeder of cluster.seeders.values()) seeder.dropAll();
@@ -85,7 +91,7 @@ test('wrong bytes are retried on another seeder, and the read fails as corrupt i
   for (const seeder of others) seeder.lies = true;
   assert.equal(Buffer.from(await world.drive(readAll(world.files, '/5'))), Buffer.from(partOf(5)));
   if (first !== undefined) first.lies = true;
-  await world.drive(refused(readAll(world.files, '/6'), 'chunk-corrupt'));
+  await world.drive(assertRejects(readAll(world.files, '/6'), 'chunk-corrupt'));
 });
 
 test('several files of one bundle are fetched with one request', async () => {
@@ -93,13 +99,13 @@ test('several files of one bundle are fetched with one request', async () => {
   const listed = await drive(
     Promise.all([2, 3, 4, 7].map(async (i) => ({ path: `/${i}`, node: await files.stat(`/${i}`, 'never', signal) }))),
   );
-  const before = cluster.count(get);
+  const before = cluster.count(chunkRoute);
   const found = await drive(files.readMany(listed, signal));
   assert.equal(
-    [...found].map(([path, part]) => [path, nameOf(part)]).sort(),
-    [2, 3, 4, 7].map((i) => [`/${i}`, nameOf(partOf(i))]),
+    [...found].map(([path, part]) => [path, chunkIdOf(part)]).sort(),
+    [2, 3, 4, 7].map((i) => [`/${i}`, chunkIdOf(partOf(i))]),
   );
-  assert.is(cluster.count(get), before + 1);
+  assert.is(cluster.count(chunkRoute), before + 1);
 });
 
 test('files that are far apart in a bundle are fetched with separate requests', async () => {
@@ -108,9 +114,9 @@ test('files that are far apart in a bundle are fetched with separate requests', 
   const listed = await drive(
     Promise.all(paths.map(async (path) => ({ path, node: await files.stat(path, 'never', signal) }))),
   );
-  const before = cluster.count(get);
+  const before = cluster.count(chunkRoute);
   assert.equal([...(await drive(files.readMany(listed, signal))).keys()].sort(), paths);
-  assert.is(cluster.count(get), before + 2);
+  assert.is(cluster.count(chunkRoute), before + 2);
 });
 
 test('a bundled file can be edited, compared and located', async () => {
@@ -125,8 +131,11 @@ test('a bundled file can be edited, compared and located', async () => {
   assert.is(await drive(file.complete(fileOf(partOf(2)), write, { signal })), size);
   assert.is(await drive(file.complete(fileOf(partOf(3)), write, { signal })), 0);
   assert.equal(written, [size]);
-  const [place, ...more] = await drive(all(files.places('/2', signal)));
-  assert.equal([place?.chunk, place?.bytes, place?.seeders.length, more.length], [nameOf(bytes), size, 3, 0]);
+  const [location, ...more] = await drive(collect(files.places('/2', signal)));
+  assert.equal(
+    [location?.chunk, location?.bytes, location?.seeders.length, more.length],
+    [chunkIdOf(bytes), size, 3, 0],
+  );
 });
 
 test.run();

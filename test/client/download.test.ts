@@ -5,7 +5,7 @@ import type { ChunkId } from '../../src/base/ids.ts';
 import { isOffshoreError, OffshoreError } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
 import { toProblemAnswer } from '../../src/protocol/problem.ts';
-import { all, refused } from '../contract/file-outcomes.ts';
+import { collect, assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes, readAll, type FakeWorld } from '../support/fake-client.ts';
 import { routeOf, urlOf } from '../support/fake-cluster.ts';
 import type { FakeSeeder } from '../support/fake-seeder.ts';
@@ -83,7 +83,7 @@ test('a seeder that does not listen delays no reader, and an ending client only 
 test('wrong bytes from every copy are corruption, never data', async () => {
   const world = await worldWithFile();
   for (const seeder of world.cluster.seeders.values()) seeder.lies = true;
-  await world.drive(refused(readAll(world.files, '/f'), 'chunk-corrupt'));
+  await world.drive(assertRejects(readAll(world.files, '/f'), 'chunk-corrupt'));
 });
 
 test('one living seeder is enough to read', async () => {
@@ -137,7 +137,7 @@ test('chunks are found while no tracker answers', async () => {
   const file = await world.drive(world.files.open('/f', world.signal));
   for (const name of ['tracker-1', 'tracker-2', 'tracker-3']) world.cluster.kill(name);
   world.cluster.kill('seeder-2');
-  const parts = await world.drive(all(file.read({ start: 0, end: bytes.length }, { signal: world.signal })));
+  const parts = await world.drive(collect(file.read({ start: 0, end: bytes.length }, { signal: world.signal })));
   assert.equal(Buffer.concat(parts), Buffer.from(bytes));
 });
 
@@ -148,11 +148,11 @@ test('an open file stays on its version, and says `changed` when that is gone', 
   await drive(files.upload(fileOf(long), '/long', { signal }));
   const file = await drive(files.open('/long', signal));
   await drive(files.upload(fileOf(patternBytes(10)), '/long', { signal }));
-  await drive(refused(all(file.read({ start: long.length - 10, end: long.length }, { signal })), 'changed'));
+  await drive(assertRejects(collect(file.read({ start: long.length - 10, end: long.length }, { signal })), 'changed'));
   const removed = await drive(files.open('/f', signal));
   await drive(files.run([{ kind: 'remove', path: '/f', what: 'file' }], { signal }));
   for (const seeder of world.cluster.seeders.values()) seeder.dropAll();
-  await drive(refused(all(removed.read({ start: 0, end: 10 }, { signal })), 'changed'));
+  await drive(assertRejects(collect(removed.read({ start: 0, end: 10 }, { signal })), 'changed'));
 });
 
 test('who reads the past is told when that is over, not that the file changed', async () => {
@@ -161,7 +161,7 @@ test('who reads the past is told when that is over, not that the file changed', 
   const file = await drive(another({ at: version }).open('/f', signal));
   for (const seeder of cluster.seeders.values()) seeder.dropAll();
   cluster.intercept((message) => (routeOf(message) === 'GET /v1/manifest' ? Promise.resolve(toProblemAnswer(new OffshoreError('pruned'))) : undefined));
-  await drive(refused(all(file.read({ start: 0, end: 10 }, { signal })), 'pruned'));
+  await drive(assertRejects(collect(file.read({ start: 0, end: 10 }, { signal })), 'pruned'));
 });
 
 test('reading ahead is bounded', async () => {
@@ -175,7 +175,7 @@ test('reading ahead is bounded', async () => {
     return deliver().finally(() => { open -= 1; });
   });
   const file = await world.drive(world.files.open('/f', world.signal));
-  await world.drive(all(file.read({ start: 0, end: bytes.length }, { signal: world.signal, chunksInFlight: 3 })));
+  await world.drive(collect(file.read({ start: 0, end: bytes.length }, { signal: world.signal, chunksInFlight: 3 })));
   assert.is(mostOpen, 3);
 });
 
@@ -196,16 +196,16 @@ test('an aborted read ends at once', async () => {
   const controller = new AbortController();
   const file = await world.drive(world.files.open('/f', world.signal));
   for (const name of ['seeder-1', 'seeder-2', 'seeder-3']) world.cluster.hang(name);
-  const read = all(file.read({ start: 0, end: bytes.length }, { signal: controller.signal }));
+  const read = collect(file.read({ start: 0, end: bytes.length }, { signal: controller.signal }));
   world.clock.schedule(100, () => controller.abort());
-  await world.drive(refused(read, 'aborted'));
+  await world.drive(assertRejects(read, 'aborted'));
   assert.ok(world.clock.monotonicMs() < 5000);
 });
 
 test('small ranges of one chunk fetch it once', async () => {
   const world = await worldWithFile();
   const file = await world.drive(world.files.open('/f', world.signal));
-  for (let at = 0; at < 2000; at += 100) await world.drive(all(file.read({ start: at, end: at + 100 }, { signal: world.signal })));
+  for (let at = 0; at < 2000; at += 100) await world.drive(collect(file.read({ start: at, end: at + 100 }, { signal: world.signal })));
   assert.is(world.cluster.count(get), 1);
 });
 
@@ -224,7 +224,7 @@ test('places says which seeders have each chunk', async () => {
   const world = await worldWithFile();
   world.cluster.seeder('seeder-2').drop(chunkOf(1));
   world.cluster.kill('seeder-3');
-  const places = await world.drive(all(world.files.places('/f', world.signal)));
+  const places = await world.drive(collect(world.files.places('/f', world.signal)));
   assert.is(places.length, Math.ceil(bytes.length / chunkBytes));
   assert.equal(places[0]?.seeders, ['seeder-1', 'seeder-2']);
   assert.equal(places[1]?.seeders, ['seeder-1']);

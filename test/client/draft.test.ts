@@ -8,7 +8,7 @@ import { isOffshoreError } from '../../src/base/errors.ts';
 import type { ChunkId } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import type { FileDraft, RemoteFiles } from '../../src/client/remote-files.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes, readAll } from '../support/fake-client.ts';
 import { edited } from '../support/memory-remote-files.ts';
 import { runs, sequence } from '../support/properties.ts';
@@ -97,11 +97,11 @@ test('a draft whose chunk was collected is refused at every publish, not only at
     const draft = await draftOf(world.files, '/f');
     const bytes = patternBytes(2048, 7);
     await draft.write(0, bytes);
-    await refused(draft.publish('/f', { signal, expect: { kind: 'absent' } }), 'exists');
+    await assertRejects(draft.publish('/f', { signal, expect: { kind: 'absent' } }), 'exists');
     const chunk = createHash('sha256').update(bytes).digest('hex') as ChunkId;
     world.cluster.tracker.condemn(chunk);
     for (const seeder of world.cluster.seeders.values()) seeder.drop(chunk);
-    for (const _ of [1, 2]) await refused(draft.publish('/f', { signal }), 'chunk-unreachable');
+    for (const _ of [1, 2]) await assertRejects(draft.publish('/f', { signal }), 'chunk-unreachable');
     draft.drop();
     assert.is((await readAll(world.files, '/f')).length, 1);
   })());
@@ -190,7 +190,7 @@ test('a draft refuses what no manifest can name at once, and stays as it was', a
   await world.drive((async () => {
     await world.files.upload(fileOf(patternBytes(3000)), '/f', { signal });
     const draft = await draftOf(world.files, '/f');
-    for (const refusing of [draft.resize(2 ** 62), draft.resize(bytesMax + 1), draft.write(bytesMax, Uint8Array.of(1))]) await refused(refusing, 'file-too-large');
+    for (const refusing of [draft.resize(2 ** 62), draft.resize(bytesMax + 1), draft.write(bytesMax, Uint8Array.of(1))]) await assertRejects(refusing, 'file-too-large');
     assert.is(draft.bytes, 3000);
     await draft.resize(bytesMax);
     assert.is(draft.bytes, bytesMax);

@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import type { FileEdit, RemoteFiles } from '../../src/client/remote-files.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes, readAll, streamOf } from '../support/fake-client.ts';
 import { edited } from '../support/memory-remote-files.ts';
 import { runs, sequence } from '../support/properties.ts';
@@ -90,7 +90,7 @@ test('a file grows by a hole of any length without a byte sent, and refuses more
     assert.is((await world.files.stat('/f', 'never', signal)).bytes, 2048 * limits.pageEntriesMax * 100 + 5);
     // All pages but the last are the same page.
     assert.is(world.cluster.tracker.ran.filter((operation) => operation.kind === 'stage').length, 2);
-    await refused(world.files.edit('/f', { kind: 'resize', to: 2048 * limits.pageEntriesMax * limits.uploadPagesMax + 1 }, { signal }), 'file-too-large');
+    await assertRejects(world.files.edit('/f', { kind: 'resize', to: 2048 * limits.pageEntriesMax * limits.uploadPagesMax + 1 }, { signal }), 'file-too-large');
   })());
   await world.files.close();
 });
@@ -114,8 +114,8 @@ test('an edit of a version that is named fails when the file has another one', a
     const { version } = await world.files.stat('/f', 'never', signal);
     const edit: FileEdit = { kind: 'write', at: 5, source: fileOf(patternBytes(3)) };
     await world.files.edit('/f', edit, { signal, expect: { kind: 'version', version } });
-    await refused(world.files.edit('/f', edit, { signal, expect: { kind: 'version', version } }), 'precondition-failed');
-    await refused(world.files.edit('/f', edit, { signal, expect: { kind: 'absent' } }), 'exists');
+    await assertRejects(world.files.edit('/f', edit, { signal, expect: { kind: 'version', version } }), 'precondition-failed');
+    await assertRejects(world.files.edit('/f', edit, { signal, expect: { kind: 'absent' } }), 'exists');
   })());
   await world.files.close();
 });

@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Receipt, TreeFile } from '../../src/client/remote-files.ts';
-import { all, refused } from '../contract/file-outcomes.ts';
+import { collect, assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes, readAll, type FakeWorld } from '../support/fake-client.ts';
 
 const chunkBytes = 90_000;
@@ -65,7 +65,7 @@ test('a file is only written when one more shard than needed is durable', async 
   cluster.kill('seeder-1');
   assert.is((await upload(world)).lossesSurvived, 1);
   cluster.kill('seeder-2');
-  await world.drive(refused(world.files.upload(fileOf(patternBytes(80_000, 5)), '/g', { signal: world.signal }), 'too-few-copies'));
+  await world.drive(assertRejects(world.files.upload(fileOf(patternBytes(80_000, 5)), '/g', { signal: world.signal }), 'too-few-copies'));
 });
 
 test('wrong data of one seeder is noticed and read elsewhere, that of all is corruption', async () => {
@@ -74,7 +74,7 @@ test('wrong data of one seeder is noticed and read elsewhere, that of all is cor
   world.cluster.seeder('seeder-2').lies = true;
   await readsBack(world);
   for (const seeder of world.cluster.seeders.values()) seeder.lies = true;
-  await world.drive(refused(readAll(world.another(), '/f'), 'chunk-corrupt'));
+  await world.drive(assertRejects(readAll(world.another(), '/f'), 'chunk-corrupt'));
 });
 
 test('a seeder that left a list still gives the shard of its old place', async () => {
@@ -96,7 +96,7 @@ test('small files of one chunk come in parts, and with one read of the chunk whe
     for (const [i, content] of contents.entries()) yield { path: `/${i}`, source: fileOf(content), attributes: {} };
   }
   const { cluster, clock, drive } = world;
-  assert.ok((await drive(all(world.files.uploadTree(files(), { signal: world.signal })))).every(({ ok }) => ok));
+  assert.ok((await drive(collect(world.files.uploadTree(files(), { signal: world.signal })))).every(({ ok }) => ok));
   const readEach = async (): Promise<{ readonly requests: number; readonly tookMs: number }> => {
     const reader = world.another();
     const [before, startMs] = [cluster.count(get), clock.monotonicMs()];
@@ -119,7 +119,7 @@ test('small chunks are whole on M + 1 seeders, alone and in packs', async () => 
   async function* files(): AsyncGenerator<TreeFile> {
     for (const [i, content] of contents.entries()) yield { path: `/${i}`, source: fileOf(content), attributes: {} };
   }
-  const outcomes = await world.drive(all(world.files.uploadTree(files(), { signal: world.signal })));
+  const outcomes = await world.drive(collect(world.files.uploadTree(files(), { signal: world.signal })));
   assert.equal(outcomes.map((outcome) => (outcome.ok ? outcome.receipt.copies : 0)).sort(), [3, 3, 3, 3, 3, 5, 5, 5, 5]);
   world.cluster.kill('seeder-1');
   world.cluster.kill('seeder-4');

@@ -6,7 +6,7 @@ import { OffshoreError } from '../../src/base/errors.ts';
 import { encodeJson } from '../../src/protocol/json-body.ts';
 import { parseJson } from '../../src/protocol/problem.ts';
 import type { SessionAnswer } from '../../src/protocol/batch-api.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes } from '../support/fake-client.ts';
 import { routeOf } from '../support/fake-cluster.ts';
 
@@ -114,7 +114,7 @@ test('a session that expired while an answer was lost leaves the outcome unknown
       throw new OffshoreError('unreachable', { node: message.to });
     });
   });
-  await drive(refused(files.run([makeDirectory('/b')], { signal }), 'outcome-unknown'));
+  await drive(assertRejects(files.run([makeDirectory('/b')], { signal }), 'outcome-unknown'));
   assert.is(cluster.tracker.ran.length, 2);
 });
 
@@ -122,7 +122,7 @@ test('a mutation whose every answer is lost says that its outcome is unknown', a
   const { cluster, another, drive, signal } = fakeWorld();
   const files = another({ timeoutMs: 2000 });
   cluster.loseAnswers(batch, 1000);
-  await drive(refused(files.run([makeDirectory('/b')], { signal }), 'outcome-unknown'));
+  await drive(assertRejects(files.run([makeDirectory('/b')], { signal }), 'outcome-unknown'));
   assert.is(cluster.tracker.ran.length, 1);
 });
 
@@ -130,7 +130,7 @@ test('a mutation that reached nobody is no mystery', async () => {
   const { cluster, another, drive, signal } = fakeWorld();
   const files = another({ timeoutMs: 3000 });
   cluster.elect(undefined);
-  await drive(refused(files.run([makeDirectory('/b')], { signal }), 'no-leader'));
+  await drive(assertRejects(files.run([makeDirectory('/b')], { signal }), 'no-leader'));
 });
 
 test('operations beyond the bounds of a batch are split and keep their order', async () => {

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { limits, minute } from '../../src/base/limits.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld } from '../support/fake-client.ts';
 
 const { signal } = new AbortController();
@@ -15,7 +15,7 @@ test('a lock is waited for, taken when it is free, and refused when waiting is o
   const other = world.another();
   await world.drive((async () => {
     const first = await world.files.locks.take('/l', alone);
-    await refused(other.locks.take('/l', alone), 'locked');
+    await assertRejects(other.locks.take('/l', alone), 'locked');
     const waiting = other.locks.take('/l', { ...alone, waitMs: minute });
     await first.release();
     const second = await waiting;
@@ -71,7 +71,7 @@ test('a lock whose lease ended before anybody was told of it is not taken', asyn
   const endMs = clock.monotonicMs() + limits.lockLeaseMs;
   cluster.intercept((message, deliver) => (message.path !== '/v1/batch' || clock.monotonicMs() > endMs ? undefined : deliver().then(() => { throw new OffshoreError('unreachable'); })));
   clock.schedule(limits.lockLeaseMs, () => cluster.tracker.namespace.locks.set('/l', [{ owner: 'somebody else', mode: 'exclusive' }]));
-  await world.drive(refused(world.files.locks.take('/l', alone), 'locked'));
+  await world.drive(assertRejects(world.files.locks.take('/l', alone), 'locked'));
 });
 
 test.run();

@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import type { Operation } from '../../src/model/operation.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { type FakeWorld, fakeWorld, fileOf, patternBytes } from '../support/fake-client.ts';
 
 const { signal } = new AbortController();
@@ -13,9 +13,9 @@ const extended = [
   { name: 'user.a', value: 'AAAA' },
   { name: 'user.b', value: 'BBBB' },
 ];
-const together: Operation = { kind: 'together', operations: [{ kind: 'remove', path: '/f', what: 'file' }] };
+const transaction: Operation = { kind: 'together', operations: [{ kind: 'remove', path: '/f', what: 'file' }] };
 
-async function olderWorld(use: (world: FakeWorld) => Promise<void>): Promise<void> {
+async function withLevel1Cluster(use: (world: FakeWorld) => Promise<void>): Promise<void> {
   const world = fakeWorld();
   world.cluster.tracker.level = 1;
   await world.drive(use(world));
@@ -23,39 +23,42 @@ async function olderWorld(use: (world: FakeWorld) => Promise<void>): Promise<voi
 }
 
 test('operations that need a higher level are rejected locally, and succeed soon after the level is raised', async () => {
-  await olderWorld(async ({ files, cluster, clock }) => {
+  await withLevel1Cluster(async ({ files, cluster, clock }) => {
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
-    const ran = cluster.tracker.ran.length;
+    const operationsBefore = cluster.tracker.ran.length;
     const options = { signal, follow: 'none' } as const;
-    await refused(files.run([together], { signal }), 'version-unsupported');
-    await refused(files.upload(fileOf(patternBytes(5)), '/f', options), 'version-unsupported');
-    await refused(files.edit('/f', { kind: 'resize', to: 1 }, options), 'version-unsupported');
-    await refused(files.stat('/f', 'none', signal), 'version-unsupported');
-    await refused(files.open('/f', signal, 'none'), 'version-unsupported');
-    await refused(files.list('/', signal, undefined, 'none')[Symbol.asyncIterator]().next(), 'version-unsupported');
-    assert.is(cluster.tracker.ran.length, ran);
+    await assertRejects(files.run([transaction], { signal }), 'version-unsupported');
+    await assertRejects(files.upload(fileOf(patternBytes(5)), '/f', options), 'version-unsupported');
+    await assertRejects(files.edit('/f', { kind: 'resize', to: 1 }, options), 'version-unsupported');
+    await assertRejects(files.stat('/f', 'none', signal), 'version-unsupported');
+    await assertRejects(files.open('/f', signal, 'none'), 'version-unsupported');
+    await assertRejects(
+      files.list('/', signal, undefined, 'none')[Symbol.asyncIterator]().next(),
+      'version-unsupported',
+    );
+    assert.is(cluster.tracker.ran.length, operationsBefore);
 
     cluster.tracker.level = 2;
     await clock.advance(limits.levelBelievedMs);
-    assert.is((await files.run([together], { signal }))[0]?.ok, true);
+    assert.is((await files.run([transaction], { signal }))[0]?.ok, true);
   });
 });
 
 test('extended attributes are set after the publish, and only if it succeeds', async () => {
-  await olderWorld(async ({ files, cluster }) => {
+  await withLevel1Cluster(async ({ files, cluster }) => {
     for (const bytes of [0, 10, 30_000]) {
       await files.upload(fileOf(patternBytes(bytes)), `/f${bytes}`, { signal, extended });
       assert.equal((await files.stat(`/f${bytes}`, 'never', signal)).extended, extended);
     }
     const options = { signal, extended: [{ name: 'user.c', value: 'CCCC' }], expect: { kind: 'absent' } } as const;
-    await refused(files.upload(fileOf(patternBytes(5)), '/f10', options), 'exists');
+    await assertRejects(files.upload(fileOf(patternBytes(5)), '/f10', options), 'exists');
     assert.equal((await files.stat('/f10', 'never', signal)).extended, extended);
     assert.ok(cluster.tracker.ran.every((each) => each.kind !== 'publish' || each.extended === undefined));
   });
 });
 
 test('a draft is published with its attributes in one batch', async () => {
-  await olderWorld(async ({ files, cluster }) => {
+  await withLevel1Cluster(async ({ files, cluster }) => {
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
     const { ino } = await files.stat('/f', 'never', signal);
     const draft = await files.draft('/f', { ino, from: { kind: 'present' } }, signal);

@@ -4,20 +4,20 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes } from '../support/fake-client.ts';
 
 test('without seeders, the first upload fails after a short wait and the next fails immediately', async () => {
   const { files, clock, drive, signal } = fakeWorld({ cluster: { seeders: 0 } });
-  const began = clock.monotonicMs();
-  const mustRefuse = (path: string): Promise<void> =>
-    drive(refused(files.upload(fileOf(patternBytes(20_000)), path, { signal }), 'no-seeder'));
+  const startedMs = clock.monotonicMs();
+  const assertUploadFails = (path: string): Promise<void> =>
+    drive(assertRejects(files.upload(fileOf(patternBytes(20_000)), path, { signal }), 'no-seeder'));
 
-  await mustRefuse('/a');
-  const tookMs = clock.monotonicMs() - began;
-  assert.ok(tookMs >= limits.gatherSeedersMs && tookMs < limits.gatherSeedersMs + 2000, `${tookMs} ms`);
-  await mustRefuse('/b');
-  assert.ok(clock.monotonicMs() - began - tookMs < 500);
+  await assertUploadFails('/a');
+  const elapsedMs = clock.monotonicMs() - startedMs;
+  assert.ok(elapsedMs >= limits.gatherSeedersMs && elapsedMs < limits.gatherSeedersMs + 2000, `${elapsedMs} ms`);
+  await assertUploadFails('/b');
+  assert.ok(clock.monotonicMs() - startedMs - elapsedMs < 500);
 });
 
 test('when all trackers are down, the error does not blame the last tracker tried', async () => {

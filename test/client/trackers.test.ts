@@ -5,7 +5,7 @@ import { limits } from '../../src/base/limits.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
 import { toProblemAnswer } from '../../src/protocol/problem.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes } from '../support/fake-client.ts';
 import { routeOf, urlOf } from '../support/fake-cluster.ts';
 
@@ -94,13 +94,13 @@ test('without any tracker a read ends at its deadline with the reason', async ()
   const files = another({ timeoutMs: 3000 });
   for (const name of ['tracker-1', 'tracker-2', 'tracker-3']) cluster.kill(name);
   const startedMs = clock.monotonicMs();
-  await drive(refused(files.stat('/', 'never', signal), 'unreachable'));
+  await drive(assertRejects(files.stat('/', 'never', signal), 'unreachable'));
   assert.ok(clock.monotonicMs() - startedMs <= 3100);
 });
 
 test('a refusal of the namespace is final at once', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
-  await drive(refused(files.stat('/no', 'never', signal), 'not-found'));
+  await drive(assertRejects(files.stat('/no', 'never', signal), 'not-found'));
   assert.is(cluster.seen.length, 1);
 });
 
@@ -108,14 +108,14 @@ test('a node of another cluster is refused', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
   await drive(files.stat('/', 'never', signal));
   cluster.intercept((_message, deliver) => deliver().then((answer) => ({ ...answer, headers: { ...answer.headers, [headerNames.cluster]: 'd'.repeat(64) } })));
-  await drive(refused(files.stat('/', 'never', signal), 'wrong-cluster'));
+  await drive(assertRejects(files.stat('/', 'never', signal), 'wrong-cluster'));
 });
 
 test('an answer that is not what the protocol says is never taken for one', async () => {
   const { cluster, another, drive, signal } = fakeWorld();
   const files = another({ timeoutMs: 1000 });
   cluster.intercept((message) => (routeOf(message) === 'GET /v1/node' ? Promise.resolve({ status: 200, headers: {}, body: [new TextEncoder().encode('{"index":1}')] }) : undefined));
-  await drive(refused(files.stat('/', 'never', signal), 'bad-answer'));
+  await drive(assertRejects(files.stat('/', 'never', signal), 'bad-answer'));
 });
 
 test('the first write to a storage class opens it, at trackers of the first release too', async () => {
@@ -152,7 +152,7 @@ test('a closed client stops what is under way', async () => {
   for (const name of ['tracker-1', 'tracker-2', 'tracker-3']) cluster.hang(name);
   const asked = files.stat('/', 'never', signal);
   await files.close();
-  await drive(refused(asked, 'aborted'));
+  await drive(assertRejects(asked, 'aborted'));
 });
 
 test.run();

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import type { ListedFile, TreeFile } from '../../src/client/remote-files.ts';
-import { all, refused } from '../contract/file-outcomes.ts';
+import { collect, assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes, readAll } from '../support/fake-client.ts';
 import { routeOf } from '../support/fake-cluster.ts';
 
@@ -18,7 +18,7 @@ test('hundreds of small files take few packs and few batches', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
   await drive(files.run([makeRoot], { signal }));
   const batches = cluster.tracker.batches;
-  const outcomes = await drive(all(files.uploadTree(tree(Array.from({ length: limits.treeGroupFilesMax }, () => 1500)), { signal })));
+  const outcomes = await drive(collect(files.uploadTree(tree(Array.from({ length: limits.treeGroupFilesMax }, () => 1500)), { signal })));
   assert.is(outcomes.filter((outcome) => outcome.ok).length, limits.treeGroupFilesMax);
   assert.is(cluster.count(pack), 1);
   assert.is(cluster.count('POST /v1/chunks/touch'), 3);
@@ -29,7 +29,7 @@ test('hundreds of small files take few packs and few batches', async () => {
 test('equal chunks inside a group travel once', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
   await drive(files.run([makeRoot], { signal }));
-  await drive(all(files.uploadTree(tree(Array.from({ length: 100 }, () => 1500), () => 7), { signal })));
+  await drive(collect(files.uploadTree(tree(Array.from({ length: 100 }, () => 1500), () => 7), { signal })));
   assert.is(cluster.count(pack), 1);
   assert.is([...cluster.seeders.values()].reduce((sum, seeder) => sum + seeder.putBytes, 0), 1500);
 });
@@ -37,7 +37,7 @@ test('equal chunks inside a group travel once', async () => {
 test('inline files of a group need no seeder', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
   await drive(files.run([makeRoot], { signal }));
-  await drive(all(files.uploadTree(tree([0, 10, 1000]), { signal })));
+  await drive(collect(files.uploadTree(tree([0, 10, 1000]), { signal })));
   assert.is(cluster.count(pack) + cluster.count('POST /v1/chunks/touch'), 0);
 });
 
@@ -45,7 +45,7 @@ test('extended attributes of the options are those of every file, long or short,
   const { files, drive, signal } = fakeWorld();
   await drive(files.run([makeRoot], { signal }));
   const extended = [{ name: 'user.a', value: 'AAAA' }];
-  await drive(all(files.uploadTree(tree([10, 1500, 50_000]), { signal, extended })));
+  await drive(collect(files.uploadTree(tree([10, 1500, 50_000]), { signal, extended })));
   for (const i of [0, 1, 2]) assert.equal((await drive(files.stat(`/t/f${i}`, 'never', signal))).extended, extended, `f${i}`);
 });
 
@@ -60,7 +60,7 @@ test('a group outlives a dead coordinator, a changed layout and `reupload`', asy
     return undefined;
   });
   const sizes = Array.from({ length: 60 }, () => 1500);
-  const outcomes = await drive(all(files.uploadTree(tree(sizes), { signal })));
+  const outcomes = await drive(collect(files.uploadTree(tree(sizes), { signal })));
   assert.equal(outcomes.filter((outcome) => !outcome.ok), []);
   cluster.kill('seeder-1');
   for (const [i, size] of sizes.entries()) {
@@ -72,7 +72,7 @@ test('a coordinator that hangs does not hold up the group for long', async () =>
   const { files, cluster, clock, drive, signal } = fakeWorld();
   await drive(files.run([makeRoot], { signal }));
   cluster.hang('seeder-2');
-  const outcomes = await drive(all(files.uploadTree(tree(Array.from({ length: 60 }, () => 1500)), { signal })));
+  const outcomes = await drive(collect(files.uploadTree(tree(Array.from({ length: 60 }, () => 1500)), { signal })));
   assert.ok(outcomes.every((outcome) => outcome.ok));
   assert.ok(clock.monotonicMs() < 20_000, `${clock.monotonicMs()} ms`);
 });
@@ -82,7 +82,7 @@ test('too few seeders fail the files that need them and no others', async () => 
   await drive(files.run([makeRoot], { signal }));
   cluster.kill('seeder-1');
   cluster.kill('seeder-2');
-  const outcomes = await drive(all(files.uploadTree(tree([10, 1500, 5000]), { signal })));
+  const outcomes = await drive(collect(files.uploadTree(tree([10, 1500, 5000]), { signal })));
   assert.equal(outcomes.map(({ path, ok }) => [path, ok]).sort(), [['/t/f0', true], ['/t/f1', false], ['/t/f2', false]]);
 });
 
@@ -110,7 +110,7 @@ test('a list of files that breaks ends the tree after what it gave', async () =>
     yield* tree([10]);
     throw new Error('walk failed');
   }
-  const error: unknown = await drive(all(files.uploadTree(broken(), { signal })).catch((failure: unknown) => failure));
+  const error: unknown = await drive(collect(files.uploadTree(broken(), { signal })).catch((failure: unknown) => failure));
   assert.ok(error instanceof Error && error.message === 'walk failed');
 });
 
@@ -120,7 +120,7 @@ test('an aborted tree says so', async () => {
   const controller = new AbortController();
   for (const name of ['seeder-1', 'seeder-2', 'seeder-3']) cluster.hang(name);
   clock.schedule(100, () => controller.abort());
-  await drive(refused(all(files.uploadTree(tree([5000, 1500]), { signal: controller.signal })), 'aborted'));
+  await drive(assertRejects(collect(files.uploadTree(tree([5000, 1500]), { signal: controller.signal })), 'aborted'));
 });
 
 test('many small files are read in few requests, and what is not right is left out', async () => {

@@ -8,7 +8,7 @@ import type { TreeLeaseHandle } from '../../src/client/tree-leases.ts';
 import type { GroupedOperation } from '../../src/model/operation.ts';
 import { leasedInos } from '../../src/model/tree-lease.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { type FakeWorld, fakeWorld, patternBytes, readAll } from '../support/fake-client.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 
@@ -23,7 +23,7 @@ async function worldWithTree(options: Parameters<typeof fakeWorld>[0] = {}): Pro
   return world;
 }
 
-async function take(world: FakeWorld, path = '/t'): Promise<TreeLeaseHandle> {
+async function takeLease(world: FakeWorld, path = '/t'): Promise<TreeLeaseHandle> {
   const tree = await world.drive(world.files.trees.take(path, signal));
   if (tree === undefined) throw new Error(`no lease on ${path}`);
   return tree;
@@ -31,7 +31,7 @@ async function take(world: FakeWorld, path = '/t'): Promise<TreeLeaseHandle> {
 
 /** Advances the clock in small steps, so that requests make progress in between. */
 async function advance(world: FakeWorld, ms: number): Promise<void> {
-  for (let passed = 0; passed < ms; passed += 50) await world.clock.advance(50);
+  for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += 50) await world.clock.advance(50);
 }
 
 function makeDirectory(path: string): GroupedOperation {
@@ -44,18 +44,18 @@ function transactionCount(world: FakeWorld): number {
 
 test('a client sends its holder id from its first lease on, and takes no lease below format level 3', async () => {
   const world = await worldWithTree();
-  const named = new Set<string | undefined>();
+  const holderIds = new Set<string | undefined>();
   world.cluster.intercept(({ headers }) => {
-    named.add(headers[headerNames.holder]);
+    holderIds.add(headers[headerNames.holder]);
     return undefined;
   });
   await world.drive(world.files.stat('/t', 'never', signal));
-  assert.equal([...named], [undefined]);
-  const tree = await take(world);
+  assert.equal([...holderIds], [undefined]);
+  const tree = await takeLease(world);
   assert.is(tree.top, (await world.drive(world.files.stat('/t', 'never', signal))).ino);
-  await take(world, '/u');
-  assert.is(named.size, 2);
-  assert.match([...named][1] ?? '', /^[0-9a-f]{32}$/);
+  await takeLease(world, '/u');
+  assert.is(holderIds.size, 2);
+  assert.match([...holderIds][1] ?? '', /^[0-9a-f]{32}$/);
   await world.drive(world.files.close());
 
   const older = fakeWorld();
@@ -65,7 +65,7 @@ test('a client sends its holder id from its first lease on, and takes no lease b
 
 test('a disconnected holder pauses before its lease can expire, and resumes if it still has the lease', async () => {
   const world = await worldWithTree();
-  const tree = await take(world);
+  const tree = await takeLease(world);
   await advance(world, 3 * limits.treeLeaseMs);
   assert.is(tree.isSilent, false);
   for (const name of trackers) world.cluster.hang(name);
@@ -89,21 +89,24 @@ test('a disconnected holder pauses before its lease can expire, and resumes if i
 
 test('a holder whose lease expired while it was disconnected gets `lease-lost`', async () => {
   const world = await worldWithTree();
-  const tree = await take(world);
+  const tree = await takeLease(world);
   for (const name of trackers) world.cluster.hang(name);
   await advance(world, limits.treeLeaseMs);
-  const waiting = Promise.all([refused(tree.heard(signal), 'lease-lost'), refused(tree.nextIno(signal), 'lease-lost')]);
+  const waiting = Promise.all([
+    assertRejects(tree.heard(signal), 'lease-lost'),
+    assertRejects(tree.nextIno(signal), 'lease-lost'),
+  ]);
   world.cluster.tracker.namespace.leases.clear();
   for (const name of trackers) world.cluster.revive(name);
   await world.drive(waiting);
   assert.is(tree.lost.aborted, true);
-  await refused(tree.heard(signal), 'lease-lost');
-  await refused(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal), 'lease-lost');
+  await assertRejects(tree.heard(signal), 'lease-lost');
+  await assertRejects(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal), 'lease-lost');
 });
 
 test('after the machine wakes from sleep, a holder pauses until it has reached the trackers', async () => {
   const world = await worldWithTree();
-  const tree = await take(world);
+  const tree = await takeLease(world);
   world.clock.jumpWall(limits.treeLeaseMs);
   assert.is(tree.isSilent, true);
   await world.drive(tree.heard(signal));
@@ -113,20 +116,20 @@ test('after the machine wakes from sleep, a holder pauses until it has reached t
 test("operations blocked by another client's lease do not block renewals or flushes", async () => {
   const world = await worldWithTree({ timeoutMs: 10 * limits.treeLeaseMs });
   const other = world.another();
-  const [tree, theirs] = [await take(world), await world.drive(other.trees.take('/u', signal))];
+  const [tree, otherLease] = [await takeLease(world), await world.drive(other.trees.take('/u', signal))];
   const waiting = Array.from({ length: limits.sessionSequencesMax }, (_, i) =>
     world.files.run([makeDirectory(`/u/${i}`)], { signal }),
   );
   await advance(world, 2 * limits.treeLeaseMs);
   assert.is(tree.isSilent, false);
   await world.drive(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal));
-  await world.drive(Promise.all([theirs?.release(), ...waiting]));
+  await world.drive(Promise.all([otherLease?.release(), ...waiting]));
 });
 
 test('a read by another client recalls the lease and waits for the flush', async () => {
   const world = await worldWithTree();
   const other = world.another();
-  const tree = await take(world);
+  const tree = await takeLease(world);
   const ino = await world.drive(tree.nextIno(signal));
   const reading = other.stat('/t/a', 'never', signal);
   await advance(world, 1000);
@@ -136,15 +139,15 @@ test('a read by another client recalls the lease and waits for the flush', async
   const found = await world.drive(reading);
   assert.equal([found.ino, found.version, found.mtimeMs], [ino, version, 77]);
   assert.is(tree.lost.aborted, false);
-  const mine = await world.drive(other.trees.take('/t', signal));
-  assert.ok(mine !== undefined);
+  const nextLease = await world.drive(other.trees.take('/t', signal));
+  assert.ok(nextLease !== undefined);
   assert.is(await world.drive(world.files.trees.take('/t', signal)), undefined, 'another client holds the lease');
   await world.drive(Promise.all([world.files.close(), other.close()]));
 });
 
 test('a flush is applied exactly once, despite lost responses and an outage longer than the request timeout', async () => {
   const world = await worldWithTree({ timeoutMs: 1000 });
-  const tree = await take(world);
+  const tree = await takeLease(world);
   world.cluster.loseAnswers('POST /v1/batch', 2);
   await world.drive(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal));
   assert.is(transactionCount(world), 1);
@@ -158,7 +161,7 @@ test('a flush is applied exactly once, despite lost responses and an outage long
   await world.drive(flushing);
   assert.equal([transactionCount(world), tree.lost.aborted], [2, false]);
   await world.drive(
-    refused(
+    assertRejects(
       tree.tell(
         [makeDirectory('/t/c'), makeDirectory('/t/a')],
         [1, 2].map((ms) => ({ wallMs: ms as WallMillis })),
@@ -167,20 +170,20 @@ test('a flush is applied exactly once, despite lost responses and an outage long
       'exists',
     ),
   );
-  await world.drive(refused(world.files.stat('/t/c', 'never', signal), 'not-found'));
+  await world.drive(assertRejects(world.files.stat('/t/c', 'never', signal), 'not-found'));
 });
 
 test('a flush that starts during an outage gets a definite result afterwards', async () => {
-  for (const isLate of [false, true]) {
+  for (const isExpired of [false, true]) {
     const world = await worldWithTree();
-    const tree = await take(world);
+    const tree = await takeLease(world);
     for (const name of trackers) world.cluster.hang(name);
     const flushing = tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal);
     flushing.catch(() => undefined);
     await advance(world, limits.treeLeaseMs);
-    if (isLate) world.cluster.tracker.namespace.leases.clear();
+    if (isExpired) world.cluster.tracker.namespace.leases.clear();
     for (const name of trackers) world.cluster.revive(name);
-    if (isLate) await world.drive(refused(flushing, 'lease-lost'));
+    if (isExpired) await world.drive(assertRejects(flushing, 'lease-lost'));
     else assert.is(typeof (await world.drive(flushing)), 'number');
     await world.drive(tree.release());
     assert.equal([...world.cluster.tracker.namespace.leases], []);
@@ -189,7 +192,7 @@ test('a flush that starts during an outage gets a definite result afterwards', a
 
 test('taking a lease again does not block while its release waits for unreachable trackers', async () => {
   const world = await worldWithTree();
-  const tree = await take(world);
+  const tree = await takeLease(world);
   for (const name of trackers) world.cluster.hang(name);
   const released = tree.release();
   assert.is(await world.drive(world.files.trees.take('/t', signal)), undefined);
@@ -199,9 +202,9 @@ test('taking a lease again does not block while its release waits for unreachabl
 
 test('closing a client stops the retries of a flush', async () => {
   const world = await worldWithTree({ timeoutMs: 1000 });
-  const tree = await take(world);
+  const tree = await takeLease(world);
   for (const name of trackers) world.cluster.hang(name);
-  const flushing = refused(
+  const flushing = assertRejects(
     tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal),
     'outcome-unknown',
   );
@@ -213,7 +216,7 @@ test('closing a client stops the retries of a flush', async () => {
 test('a renewal does not reacquire an expired lease', async () => {
   const world = await worldWithTree();
   const { leases } = world.cluster.tracker.namespace;
-  const tree = await take(world);
+  const tree = await takeLease(world);
   world.cluster.intercept(({ path }) => (path.startsWith('/v1/lease') ? new Promise(() => undefined) : undefined));
   leases.clear();
   await advance(world, 2 * limits.treeRenewMs);
@@ -222,19 +225,19 @@ test('a renewal does not reacquire an expired lease', async () => {
 
 test('inode numbers increase, and are reserved before they are needed', async () => {
   const world = await worldWithTree();
-  const tree = await take(world);
+  const tree = await takeLease(world);
   let last = 0 as Ino;
   for (let round = 0; round < 6; round += 1) {
-    let turns = 0;
+    let eventLoopTurns = 0;
     setImmediate(() => {
-      turns += 1;
+      eventLoopTurns += 1;
     });
     for (let i = 0; i < leasedInos / 2 - 1000; i += 1) {
       const ino = await tree.nextIno(signal);
       assert.ok(ino > last);
       last = ino;
     }
-    assert.is(turns, 0, 'no allocation may wait for a response');
+    assert.is(eventLoopTurns, 0, 'no allocation may wait for a response');
     await advance(world, 1000);
   }
   await world.drive(tree.release());
@@ -242,14 +245,14 @@ test('inode numbers increase, and are reserved before they are needed', async ()
 
 test('a client cannot lease a tree twice, but can lease it again as soon as it has released it', async () => {
   const world = await worldWithTree();
-  const tree = await take(world);
-  await world.drive(refused(world.files.trees.take('/t', signal), 'busy'));
+  const tree = await takeLease(world);
+  await world.drive(assertRejects(world.files.trees.take('/t', signal), 'busy'));
   const released = tree.release();
-  const again = await take(world);
+  const again = await takeLease(world);
   await released;
   await advance(world, 2 * limits.treeRenewMs);
   assert.is(again.lost.aborted, false);
-  await world.drive(refused(world.files.trees.take('/nothing', signal), 'not-found'));
+  await world.drive(assertRejects(world.files.trees.take('/nothing', signal), 'not-found'));
   await world.drive(world.files.close());
   assert.is(world.cluster.tracker.namespace.leases.size, 0, 'closing a client must release its leases');
 });
@@ -284,9 +287,9 @@ test('the in-memory test double handles leases as the real client does', async (
     );
     assert.equal(Buffer.from(await world.drive(readAll(files, '/t/d/f'))), Buffer.from(bytes));
     const again = tree.tell([makeDirectory('/t/e'), makeDirectory('/t/d')], done, signal);
-    await world.drive(refused(again, 'exists'));
-    await world.drive(refused(files.stat('/t/e', 'never', signal), 'not-found'));
-    await world.drive(refused(tree.tell([makeDirectory('/elsewhere')], done.slice(1), signal), 'lease-lost'));
+    await world.drive(assertRejects(again, 'exists'));
+    await world.drive(assertRejects(files.stat('/t/e', 'never', signal), 'not-found'));
+    await world.drive(assertRejects(tree.tell([makeDirectory('/elsewhere')], done.slice(1), signal), 'lease-lost'));
     await world.drive(tree.release());
   }
 });

@@ -5,7 +5,7 @@ import type { ChunkId } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import type { ChunkMemory, FileSource, TransferProgress, UploadSource } from '../../src/client/remote-files.ts';
 import type { ManifestEntry } from '../../src/model/manifest.ts';
-import { refused } from '../contract/file-outcomes.ts';
+import { assertRejects } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes, readAll, streamOf } from '../support/fake-client.ts';
 import { routeOf, urlOf } from '../support/fake-cluster.ts';
 
@@ -141,15 +141,15 @@ test('a full seeder sends the client to the next coordinator', async () => {
 test('full seeders everywhere are no space left', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
   for (const seeder of cluster.seeders.values()) seeder.full = true;
-  await drive(refused(files.upload(fileOf(patternBytes(20_000)), '/f', { signal }), 'disk-full'));
-  await drive(refused(files.stat('/f', 'never', signal), 'not-found'));
+  await drive(assertRejects(files.upload(fileOf(patternBytes(20_000)), '/f', { signal }), 'disk-full'));
+  await drive(assertRejects(files.stat('/f', 'never', signal), 'not-found'));
 });
 
 test('one living seeder of three is too few', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
   cluster.kill('seeder-1');
   cluster.kill('seeder-2');
-  await drive(refused(files.upload(fileOf(patternBytes(20_000)), '/f', { signal }), 'too-few-copies'));
+  await drive(assertRejects(files.upload(fileOf(patternBytes(20_000)), '/f', { signal }), 'too-few-copies'));
 });
 
 test('a layout that changes in the middle of an upload costs a fresh stamp, not the upload', async () => {
@@ -188,7 +188,7 @@ test('a chunk that is condemned between touch and publish is stamped anew', asyn
 test('trackers that want the chunks again and again are believed a bounded number of times', async () => {
   const { files, cluster, drive, signal } = fakeWorld({ retries: 2 });
   cluster.tracker.reuploads = 1000;
-  await drive(refused(files.upload(fileOf(patternBytes(20_000)), '/f', { signal }), 'reupload'));
+  await drive(assertRejects(files.upload(fileOf(patternBytes(20_000)), '/f', { signal }), 'reupload'));
   assert.is(cluster.tracker.ran.filter((operation) => operation.kind === 'publish').length, 3);
 });
 
@@ -206,7 +206,7 @@ test('a stream whose chunks are gone cannot be sent again and says so', async ()
     if (routeOf(message) === 'POST /v1/batch') for (const seeder of cluster.seeders.values()) seeder.dropAll();
     return undefined;
   });
-  await drive(refused(files.upload(streamOf(patternBytes(20_000)), '/f', { signal }), 'reupload'));
+  await drive(assertRejects(files.upload(streamOf(patternBytes(20_000)), '/f', { signal }), 'reupload'));
 });
 
 test('a file whose chunks are gone is read and sent again', async () => {
@@ -267,7 +267,7 @@ test('an upload that is aborted publishes nothing and closes its upload session'
     if (chunksDone === limits.pageEntriesMax + 20) controller.abort();
   };
   const bytes = patternBytes(1100 * (limits.pageEntriesMax + 50));
-  await drive(refused(files.upload(fileOf(bytes), '/f', { signal: controller.signal, onProgress }), 'aborted'));
+  await drive(assertRejects(files.upload(fileOf(bytes), '/f', { signal: controller.signal, onProgress }), 'aborted'));
   const kinds = cluster.tracker.ran.map((operation) => operation.kind);
   assert.not(kinds.includes('publish'));
   assert.is(kinds.at(-1), 'close-upload');
@@ -298,8 +298,8 @@ test('a file that became shorter while it was read is `changed` and not publishe
   const { files, drive, signal } = fakeWorld();
   const bytes = patternBytes(10_000);
   const source: UploadSource = { kind: 'file', bytes: 20_000, read: async (offset, length) => bytes.slice(offset, offset + length) };
-  await drive(refused(files.upload(source, '/f', { signal }), 'changed'));
-  await drive(refused(files.stat('/f', 'never', signal), 'not-found'));
+  await drive(assertRejects(files.upload(source, '/f', { signal }), 'changed'));
+  await drive(assertRejects(files.stat('/f', 'never', signal), 'not-found'));
 });
 
 test('the class of a new file is that of its directory', async () => {
@@ -348,7 +348,7 @@ test('an upload that was broken off goes on where it was: what is durable is nei
     if (routeOf(message) === put && cluster.count(put) === 200) stop.abort();
     return undefined;
   });
-  await refused(drive(files.upload(remembering(bytes, memory).source, '/f', { signal: stop.signal })), 'aborted');
+  await assertRejects(drive(files.upload(remembering(bytes, memory).source, '/f', { signal: stop.signal })), 'aborted');
   const stored = memory.entries.size;
   assert.ok(stored > 180 && stored < 220, String(stored));
   const sentBefore = cluster.count(put);

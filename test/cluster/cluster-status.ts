@@ -3,7 +3,7 @@
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
 import { processClient } from '../support/process-client.ts';
 import { pause, type LiveCluster } from './live-cluster.ts';
-import { machineTime } from '../support/machine-time.ts';
+import { loadAdjustedClock } from '../support/load-adjusted-clock.ts';
 
 /** What `status --json` prints. */
 export async function statusOf(cluster: LiveCluster): Promise<ClusterStatus> {
@@ -19,7 +19,7 @@ export async function statusOf(cluster: LiveCluster): Promise<ClusterStatus> {
 export async function until(what: string, secondsMax: number, check: () => Promise<true | string>): Promise<void> {
   const startMs = Date.now();
   let last: true | string = '';
-  const passedMs = machineTime();
+  const passedMs = loadAdjustedClock();
   while (passedMs() < secondsMax * 1000) {
     last = await check();
     if (last === true) return void process.stderr.write(`${((Date.now() - startMs) / 1000).toFixed(1)} s: ${what}\n`);

@@ -13,12 +13,12 @@ export const names = ['pc1', 'pc2', 'pc3'] as const;
 type Name = (typeof names)[number];
 
 export class Machines {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #basePort: number;
   readonly #started: HandStarted[] = [];
 
-  private constructor(folder: string, basePort: number) {
-    this.#folder = folder;
+  private constructor(directory: string, basePort: number) {
+    this.#directory = directory;
     this.#basePort = basePort;
   }
 
@@ -28,12 +28,12 @@ export class Machines {
       await work(machines);
     } finally {
       for (const each of machines.#started) await each.end();
-      await removeTempFolder(machines.#folder);
+      await removeTempFolder(machines.#directory);
     }
   }
 
   dataOf(name: Name): string {
-    return `${this.#folder}/${name}`;
+    return `${this.#directory}/${name}`;
   }
 
   portOf(name: Name): number {
@@ -62,7 +62,7 @@ export class Machines {
 
   run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
     const trackers = names.map((name) => `http://127.0.0.1:${this.portOf(name)}`).join(',');
-    return startOffshore(args, { cwd: this.#folder, ...options, env: { OFFSHORE_TRACKER: trackers } }).done;
+    return startOffshore(args, { cwd: this.#directory, ...options, env: { OFFSHORE_TRACKER: trackers } }).done;
   }
 
   async status(): Promise<ClusterStatus> {

@@ -51,8 +51,8 @@ skipGroupIf(missingForMount(), () => {
       const value = new Uint8Array(8000).fill(7);
       await writeFile(`${mnt}/f`, 'x');
       for (const name of ['user.a', 'user.b']) await calls.setAttribute(`${mnt}/f`, name, value);
-      const refused: unknown = await calls.setAttribute(`${mnt}/f`, 'user.c', value).catch((error: unknown) => error);
-      assert.match(String(refused), 'No space left on device');
+      const failure: unknown = await calls.setAttribute(`${mnt}/f`, 'user.c', value).catch((error: unknown) => error);
+      assert.match(String(failure), 'No space left on device');
       await writeFile(`${mnt}/f`, 'written again');
       assert.equal(new Uint8Array((await calls.getAttribute(`${mnt}/f`, 'user.b')) ?? []), value);
       await bash('rm f', mnt);

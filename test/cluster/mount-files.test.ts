@@ -5,7 +5,7 @@ import { open } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { KiB, limits } from '../../src/base/limits.ts';
-import { playSeed } from '../mount-files/play-seed.ts';
+import { runSeed } from '../mount-files/run-seed.ts';
 import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { skipGroupIf } from '../support/skip.ts';
@@ -23,7 +23,7 @@ skipGroupIf(missingForMount(), () => {
     try {
       await mounted.whileMounted([], async (mnt) => {
         for (const seed of [1, 2])
-          await playSeed(seed, 60, { mounted: mnt, local: mounted.local, remote: client.files });
+          await runSeed(seed, 60, { mounted: mnt, local: mounted.local, remote: client.files });
       });
     } finally {
       await client.close();

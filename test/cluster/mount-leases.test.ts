@@ -5,7 +5,7 @@ import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
-import { bash, MountedCluster, type Serving, missingForMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, type RunningMount, missingForMount } from '../support/mounted-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { pause } from './live-cluster.ts';
 
@@ -45,34 +45,36 @@ skipGroupIf(missingForMount(), () => {
   test("two mounts that work in one directory see each other's changes immediately", async () => {
     const other = mounted.cluster.path('other');
     await mkdir(other);
-    const serving = await mounted.mount([], { directory: other });
+    const mountProcess = await mounted.mount([], { directory: other });
     try {
       await mounted.whileMounted([], async (mnt) => {
         for (let i = 0; i < 12; i += 1) {
-          const [here, there] = i % 2 === 0 ? [mnt, other] : [other, mnt];
-          await mkdir(`${here}/d${i}`);
-          await writeFile(`${here}/d${i}/f`, `text ${i}\n`);
-          assert.is(await readFile(`${there}/d${i}/f`, 'utf8'), `text ${i}\n`);
-          const { stdout, stderr } = await bash(`echo more >> d${i}/f; mv d${i} e${i}`, there);
+          const [firstMount, secondMount] = i % 2 === 0 ? [mnt, other] : [other, mnt];
+          await mkdir(`${firstMount}/d${i}`);
+          await writeFile(`${firstMount}/d${i}/f`, `text ${i}\n`);
+          assert.is(await readFile(`${secondMount}/d${i}/f`, 'utf8'), `text ${i}\n`);
+          const { stdout, stderr } = await bash(`echo more >> d${i}/f; mv d${i} e${i}`, secondMount);
           assert.is(stdout + stderr, '');
-          assert.is((await bash(`cat e${i}/f`, here)).stdout, `text ${i}\nmore\n`);
+          assert.is((await bash(`cat e${i}/f`, firstMount)).stdout, `text ${i}\nmore\n`);
         }
         const script = 'for i in $(seq 60); do mkdir -p "$0-$i"; echo $i > "$0-$i/f"; mv "$0-$i/f" "$0-$i/g"; done';
         await Promise.all([bash(`bash -c '${script}' one`, mnt), bash(`bash -c '${script}' two`, other)]);
-        const counted = "find . -name g -path './*-*' | wc -l; cat one-*/g two-*/g | sort -n | uniq -c | grep -c ' 2 '";
-        assert.is((await bash(counted, mnt)).stdout, '120\n60\n');
-        assert.is((await bash(counted, other)).stdout, '120\n60\n');
+        const countScript =
+          "find . -name g -path './*-*' | wc -l; cat one-*/g two-*/g | sort -n | uniq -c | grep -c ' 2 '";
+        assert.is((await bash(countScript, mnt)).stdout, '120\n60\n');
+        assert.is((await bash(countScript, other)).stdout, '120\n60\n');
       });
     } finally {
-      serving.child.kill('SIGTERM');
-      await serving.done;
+      mountProcess.child.kill('SIGTERM');
+      await mountProcess.done;
     }
   });
 
   test('after a large rm -r, one file, one directory or the whole tree can be restored from the trash', async () => {
     const { cluster, local } = mounted;
-    const make = 'for d in many/{0..7}/{0..7}; do mkdir -p $d; for f in {0..9}; do echo $d/$f > $d/$f; done; done';
-    await bash(make, local);
+    const createScript =
+      'for d in many/{0..7}/{0..7}; do mkdir -p $d; for f in {0..9}; do echo $d/$f > $d/$f; done; done';
+    await bash(createScript, local);
     await cluster.must(['put', '-qr', `${local}/many`, '/many']);
     await mounted.whileMounted([], async (mnt) => assert.is((await bash('rm -r many', mnt)).stderr, ''));
     await cluster.must(['trash', 'restore', '/many/7/3/5', '/one-file']);
@@ -104,7 +106,7 @@ skipGroupIf(missingForMount(), () => {
   });
 
   test('synced writes to a small and a large file survive when the mount is killed right after fsync', async () => {
-    const serving = await mounted.mount();
+    const mountProcess = await mounted.mount();
     const { mnt, cluster } = mounted;
     await mkdir(`${mnt}/synced`);
     const [small, large] = [await open(`${mnt}/synced/small`, 'w'), await open(`${mnt}/synced/large`, 'w')];
@@ -112,8 +114,8 @@ skipGroupIf(missingForMount(), () => {
     for (let i = 0; i < 10; i += 1) {
       for (const file of [large, small]) await file.write(String(i), i).then(() => file.sync());
     }
-    serving.child.kill('SIGKILL');
-    await serving.done;
+    mountProcess.child.kill('SIGKILL');
+    await mountProcess.done;
     await Promise.allSettled([small.close(), large.close()]);
     await cluster.run(['umount', '--lazy', mnt]);
     assert.is((await cluster.must(['cat', '/synced/small'])).stdout, '0123456789');
@@ -121,7 +123,7 @@ skipGroupIf(missingForMount(), () => {
   });
 
   test('when a mount is killed, all synced changes and a prefix of the later changes survive', async () => {
-    const serving: Serving = await mounted.mount();
+    const mountProcess: RunningMount = await mounted.mount();
     const { mnt, cluster } = mounted;
     await mkdir(`${mnt}/log`);
     let synced = -1;
@@ -136,8 +138,8 @@ skipGroupIf(missingForMount(), () => {
       }
       await file.close();
     }
-    serving.child.kill('SIGKILL');
-    await serving.done;
+    mountProcess.child.kill('SIGKILL');
+    await mountProcess.done;
     await cluster.run(['umount', '--lazy', mnt]);
     const names = (await cluster.must(['ls', '/log'])).stdout.split('\n').filter((name) => name !== '');
     assert.ok(
@@ -163,8 +165,12 @@ skipGroupIf(missingForMount(), () => {
   test('after rm -r on a mount, trash restore recovers one file and undo recovers the whole tree', async () => {
     await mounted.whileMounted([], async (mnt) => {
       const { cluster } = mounted;
-      const make = (top: string) => `mkdir -p ${top}/a ${top}/b; echo 1 > ${top}/a/f; echo 2 > ${top}/b/g; sync ${top}`;
-      await bash(`${make('undone')}; ${make('restored')}; rm -r restored; sync .; rm -r undone; sync .`, mnt);
+      const createScript = (root: string) =>
+        `mkdir -p ${root}/a ${root}/b; echo 1 > ${root}/a/f; echo 2 > ${root}/b/g; sync ${root}`;
+      await bash(
+        `${createScript('undone')}; ${createScript('restored')}; rm -r restored; sync .; rm -r undone; sync .`,
+        mnt,
+      );
       await cluster.must(['undo', '--yes']);
       await cluster.must(['trash', 'restore', '/restored/a/f']);
       assert.is((await bash('cat undone/a/f undone/b/g restored/a/f', mnt)).stdout, '1\n2\n1\n');
@@ -179,8 +185,8 @@ skipGroupIf(missingForMount(), () => {
       const file = `/proc/${process.pid}/fd/${directory.fd}/f`;
       assert.is((await bash(`stat -c %s ${file}`, mounted.local)).stdout, '2\n');
       await mounted.cluster.must(['rm', '-r', '/stood']);
-      const waiting = `for i in $(seq 300); do [ -e ${file} ] || exec echo gone; sleep 0.1; done`;
-      const { stdout } = await bash(waiting, mounted.local);
+      const waitScript = `for i in $(seq 300); do [ -e ${file} ] || exec echo gone; sleep 0.1; done`;
+      const { stdout } = await bash(waitScript, mounted.local);
       await directory.close();
       assert.is(stdout, 'gone\n');
     });
@@ -188,9 +194,9 @@ skipGroupIf(missingForMount(), () => {
 
   test('a failed lookup does not hide a name that the same mount or another client creates afterwards', async () => {
     await mounted.whileMounted([], async (mnt) => {
-      const make =
+      const createScript =
         'mkdir polled; cd polled; for n in $(seq 50); do [ -e f$n ] || : > f$n; [ -e d$n ] || mkdir d$n; done';
-      assert.is((await bash(`${make}; ls | wc -l`, mnt)).stdout, '100\n');
+      assert.is((await bash(`${createScript}; ls | wc -l`, mnt)).stdout, '100\n');
       const polling = bash('until [ -e polled/other ]; do :; done; echo found', mnt);
       await mounted.cluster.must(['mkdir', '/polled/other']);
       assert.is((await polling).stdout, 'found\n');
@@ -200,17 +206,17 @@ skipGroupIf(missingForMount(), () => {
   test('the mount falls back to threads when the Node.js event loop cannot poll the FUSE device', async () => {
     const preload = mounted.cluster.path('no-bindings.cjs');
     await writeFile(preload, 'delete process.binding;');
-    const serving = await mounted.mount([], { env: { NODE_OPTIONS: `--require ${preload}` } });
+    const mountProcess = await mounted.mount([], { env: { NODE_OPTIONS: `--require ${preload}` } });
     const { stdout } = await bash('seq 500000 > threads; sync threads; tail -1 threads', mounted.mnt);
     await mounted.cluster.must(['umount', mounted.mnt]);
-    assert.equal([stdout, (await serving.done).code], ['500000\n', 0]);
+    assert.equal([stdout, (await mountProcess.done).code], ['500000\n', 0]);
   });
 
   test('with -o sync, every change is committed before its call returns', async () => {
-    const serving = await mounted.mount(['-o', 'sync']);
+    const mountProcess = await mounted.mount(['-o', 'sync']);
     await bash('mkdir s; for i in 1 2 3; do echo $i > s/$i; done; mv s/3 s/4', mounted.mnt);
-    serving.child.kill('SIGKILL');
-    await serving.done;
+    mountProcess.child.kill('SIGKILL');
+    await mountProcess.done;
     await mounted.cluster.run(['umount', '--lazy', mounted.mnt]);
     assert.is((await mounted.cluster.must(['ls', '/s'])).stdout, '1\n2\n4\n');
   });

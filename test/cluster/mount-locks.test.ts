@@ -4,7 +4,7 @@
 import { mkdir } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bash, MountedCluster, type Serving, missingForMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, type RunningMount, missingForMount } from '../support/mounted-cluster.ts';
 import { requireProgram, skipGroupIf } from '../support/skip.ts';
 
 /** Repeatedly increments a counter in a file, taking an fcntl(2) lock each time. The file stays open throughout. */
@@ -54,31 +54,31 @@ rm f g`;
 skipGroupIf(missingForMount(), () => {
   let mounted: MountedCluster;
   let other: string;
-  let servings: readonly Serving[];
-  let doomed: Serving;
+  let mountProcesses: readonly RunningMount[];
+  let killedMount: RunningMount;
   let killedMs = 0;
 
   test.before(async () => {
     mounted = await MountedCluster.up();
-    [other, servings] = [mounted.cluster.path('other'), []];
+    [other, mountProcesses] = [mounted.cluster.path('other'), []];
     const third = mounted.cluster.path('third');
     await mkdir(other);
     await mkdir(third);
-    servings = await Promise.all([mounted.mount(), mounted.mount([], { directory: other })]);
+    mountProcesses = await Promise.all([mounted.mount(), mounted.mount([], { directory: other })]);
     // Kill this mount now and check its lock in the last test, because the lease takes half a minute to expire.
-    doomed = await mounted.mount([], { directory: third });
+    killedMount = await mounted.mount([], { directory: third });
     await bash(
       'touch held; (flock 9; echo has; exec sleep 20) 9< held > ../held.log 2>&1 & until grep -q has ../held.log; do sleep 0.1; done',
       third,
     );
-    doomed.child.kill('SIGKILL');
-    await doomed.done;
+    killedMount.child.kill('SIGKILL');
+    await killedMount.done;
     killedMs = Date.now();
     await mounted.cluster.run(['umount', '--lazy', third]);
   });
   test.after(async () => {
-    for (const { child } of servings) child.kill('SIGTERM');
-    await Promise.all(servings.map(({ done }) => done));
+    for (const { child } of mountProcesses) child.kill('SIGTERM');
+    await Promise.all(mountProcesses.map(({ done }) => done));
     await mounted.down();
   });
 

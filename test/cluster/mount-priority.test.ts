@@ -6,7 +6,7 @@ import { getPriority } from 'node:os';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
-import { type Missing, skipGroupIf } from '../support/skip.ts';
+import { type MissingRequirement, skipGroupIf } from '../support/skip.ts';
 
 let mounted: MountedCluster;
 
@@ -47,7 +47,7 @@ function autogroupOf(pid: number | undefined): number {
   return Number(readFileSync(`/proc/${pid}/autogroup`, 'latin1').split(' ').at(-1));
 }
 
-function missingForPriority(): Missing | undefined {
+function missingForPriority(): MissingRequirement | undefined {
   if (!existsSync('/proc/self/autogroup')) return { kind: 'kernel feature', reason: 'there are no autogroups' };
   const isAllowed = Number(spawnSync('nice', ['-n', '-39', 'nice']).stdout) === -20;
   return isAllowed ? undefined : { kind: 'privilege', reason: 'raising a priority needs CAP_SYS_NICE' };

@@ -88,12 +88,12 @@ skipGroupIf(missingForMount(), () => {
 
   test('blocks in the disk cache can be read without seeders, even after the mount was killed', async () => {
     const { cluster, mnt } = mounted;
-    const folder = cluster.path('kept');
-    const options = ['-o', `cache-dir=${folder},cache-size=200M`];
+    const cacheDir = cluster.path('kept');
+    const options = ['-o', `cache-dir=${cacheDir},cache-size=200M`];
     const killed = await mounted.mount(options);
     await readAtRandomOffsets(`${mnt}/image`, 50);
     // The cache is written in the background, so wait until it stops growing.
-    const countCachedFiles = async (): Promise<number> => (await readdir(folder, { recursive: true })).length;
+    const countCachedFiles = async (): Promise<number> => (await readdir(cacheDir, { recursive: true })).length;
     for (let before = -1, now = 0; before !== now; before = now, now = await countCachedFiles()) await pause(500);
     killed.child.kill('SIGKILL');
     await killed.done;
@@ -104,8 +104,8 @@ skipGroupIf(missingForMount(), () => {
 
   test('an unusable cache directory is rejected before anything is mounted', async () => {
     const { cluster, mnt } = mounted;
-    const mountError = async (folder: string, ...more: readonly string[]): Promise<string> => {
-      const { code, stderr } = await cluster.run(['mount', ...more, '-o', `cache-dir=${folder}`, mnt]);
+    const mountError = async (cacheDir: string, ...extraArgs: readonly string[]): Promise<string> => {
+      const { code, stderr } = await cluster.run(['mount', ...extraArgs, '-o', `cache-dir=${cacheDir}`, mnt]);
       assert.is.not(code, 0);
       assert.is((await bash(`grep -c ${mnt} /proc/mounts`, '/')).stdout, '0\n');
       return stderr;

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { mkdir, open, readFile, stat, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { machineTime } from '../support/machine-time.ts';
+import { loadAdjustedClock } from '../support/load-adjusted-clock.ts';
 import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { type LiveCluster, pause } from './live-cluster.ts';
@@ -79,7 +79,7 @@ skipGroupIf(missingForMount(), () => {
       for (const made of ['/beside', '/above/below']) {
         const before = await mtimeMs();
         await cluster.must(['mkdir', '-p', made]);
-        const passedMs = machineTime();
+        const passedMs = loadAdjustedClock();
         while (await mtimeMs() === before) {
           assert.ok(passedMs() < 5_000, `${made} is not seen`);
           await pause(20);

@@ -47,9 +47,9 @@ test('each role has its own port and metrics, and SIGTERM stops the roles in ord
     assert.ok(machine !== undefined);
 
     machine.kill('SIGTERM');
-    const end = await machine.ended;
+    const exit = await machine.ended;
 
-    assert.equal(end, { code: 0, signal: null }, JSON.stringify(machine.log().slice(-5)));
+    assert.equal(exit, { code: 0, signal: null }, JSON.stringify(machine.log().slice(-5)));
     assert.equal(rolesOf(machine, 'role.stopped'), ['gateway', 'seeder', 'tracker']);
     // The seeder entered maintenance while its tracker was still the leader. The tracker then transferred leadership.
     const after = await machines.status();

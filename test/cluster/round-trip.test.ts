@@ -4,7 +4,7 @@ import { lstat, mkdir, readdir, readFile, readlink, symlink, utimes, writeFile }
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { hashFile, LiveCluster, nodeNames, peakMemoryMiB, scaledBytes, writeRandomFile } from './live-cluster.ts';
 
 let cluster: LiveCluster;
@@ -36,7 +36,7 @@ test('a tree with odd names, empty files, empty folders and links comes back equ
 });
 
 test("put -r --durability waits for the copies of a user's bundled files on seeders, not on trackers, and locate points to explain", async () => {
-  const anna = await Person.add(cluster, 'anna');
+  const anna = await ShellUser.add(cluster, 'anna');
   await mkdir(cluster.path('small'));
   for (const name of ['a', 'b', 'c']) await writeRandomFile(cluster.path(`small/${name}`), 29_000);
   await anna.must(['put', '-r', '--durability', '3', cluster.path('small'), '/home/anna/safe']);

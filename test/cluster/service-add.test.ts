@@ -30,29 +30,33 @@ const tools = {
   chown: 'echo all checks passed >&2; exit 1',
 };
 
-function addService(folder: string, unreadable: string): Promise<Ran> {
-  mkdirSync(`${folder}/bin`);
+function addService(directory: string, unreadable: string): Promise<Ran> {
+  mkdirSync(`${directory}/bin`);
   for (const [name, line] of Object.entries(tools))
-    writeFileSync(`${folder}/bin/${name}`, `#!/bin/sh\n${line}\n`, { mode: 0o755 });
-  writeFileSync(`${folder}/preload.cjs`, asRootWithSystemd);
+    writeFileSync(`${directory}/bin/${name}`, `#!/bin/sh\n${line}\n`, { mode: 0o755 });
+  writeFileSync(`${directory}/preload.cjs`, asRootWithSystemd);
   const options = ['--listen=127.0.0.1:8443', '--data=data', '--certificate=cert.pem', '--certificate-key=key.pem'];
-  const env = { PATH: `${folder}/bin`, NODE_OPTIONS: '--require ./preload.cjs', UNREADABLE: `${folder}/${unreadable}` };
-  return startOffshore(['service', 'add', ...options], { cwd: folder, stdin: invitation, env }).done;
+  const env = {
+    PATH: `${directory}/bin`,
+    NODE_OPTIONS: '--require ./preload.cjs',
+    UNREADABLE: `${directory}/${unreadable}`,
+  };
+  return startOffshore(['service', 'add', ...options], { cwd: directory, stdin: invitation, env }).done;
 }
 
 for (const file of ['cert.pem', 'key.pem']) {
   test(`service add fails without writing anything when the service user cannot read ${file}`, () =>
-    withTempFolder(async (folder) => {
-      const { code, stderr } = await addService(folder, file);
-      assert.match(stderr, `The user offshore cannot read ${folder}/${file}\n  Give the user offshore read access`);
-      assert.equal([code, existsSync(`${folder}/data`)], [6, false]);
+    withTempFolder(async (directory) => {
+      const { code, stderr } = await addService(directory, file);
+      assert.match(stderr, `The user offshore cannot read ${directory}/${file}\n  Give the user offshore read access`);
+      assert.equal([code, existsSync(`${directory}/data`)], [6, false]);
     }));
 }
 
 test('service add continues when the service user can read the certificate and its key', () =>
-  withTempFolder(async (folder) => {
-    assert.match((await addService(folder, 'other.pem')).stderr, 'chown failed: all checks passed');
-    assert.ok(existsSync(`${folder}/data/invitation`));
+  withTempFolder(async (directory) => {
+    assert.match((await addService(directory, 'other.pem')).stderr, 'chown failed: all checks passed');
+    assert.ok(existsSync(`${directory}/data/invitation`));
   }));
 
 test.run();

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { KiB } from '../../src/base/limits.ts';
 import type { RemoteFiles, TreeFile } from '../../src/client/remote-files.ts';
 import { inMemory } from '../../src/client/write/joined-source.ts';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { readAll } from '../support/fake-client.ts';
 import { processClient } from '../support/process-client.ts';
 import { LiveCluster } from './live-cluster.ts';
@@ -17,8 +17,13 @@ const { signal } = new AbortController();
 let cluster: LiveCluster;
 
 /** Uploads `count` random files, and returns the content of each successful upload by path. */
-async function putTree(files: RemoteFiles, folder: string, count: number, bytes: number): Promise<Map<string, Buffer>> {
-  const all = new Map(Array.from({ length: count }, (_, i) => [`${folder}/${i}`, randomBytes(bytes)]));
+async function putTree(
+  files: RemoteFiles,
+  directory: string,
+  count: number,
+  bytes: number,
+): Promise<Map<string, Buffer>> {
+  const all = new Map(Array.from({ length: count }, (_, i) => [`${directory}/${i}`, randomBytes(bytes)]));
   async function* tree(): AsyncGenerator<TreeFile> {
     for (const [path, body] of all) yield { path, source: inMemory(body), attributes: {} };
   }
@@ -34,7 +39,7 @@ test.before(async () => {
 test.after(() => cluster?.down());
 
 test('explain, verify and fsck report to a user that a small file is stored on the seeders, and whether it is readable', async () => {
-  const anna = await Person.add(cluster, 'anna');
+  const anna = await ShellUser.add(cluster, 'anna');
   const client = processClient(cluster.trackerUrls, { credential: anna.credential });
   await putTree(client.files, '/home/anna/small', 3, 29_000).finally(() => client.close());
   const path = '/home/anna/small/0';

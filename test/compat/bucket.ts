@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
-import { addS3Key, type S3Key, S3User, textsIn } from '../s3/s3-user.ts';
+import { addS3Key, type S3Key, S3User, elementTexts } from '../s3/s3-user.ts';
 
 export async function fillBucket(
   cluster: LiveCluster,
@@ -42,12 +42,12 @@ export async function fillDenyingBucket(cluster: LiveCluster, key: S3Key): Promi
 export async function readBucket(cluster: LiveCluster, key: S3Key): Promise<readonly string[]> {
   const alice = new S3User(cluster.url('s3-1'), key);
   const { text } = await alice.must('GET', '/kept?versions');
-  const first = `/kept/a?versionId=${textsIn(text, 'VersionId')[1]}`;
+  const first = `/kept/a?versionId=${elementTexts(text, 'VersionId')[1]}`;
   return [
-    ...['Key', 'VersionId', 'IsLatest', 'ETag'].map((element) => textsIn(text, element).join()),
+    ...['Key', 'VersionId', 'IsLatest', 'ETag'].map((element) => elementTexts(text, element).join()),
     (await alice.must('GET', first)).text,
-    (await alice.ask('DELETE', first)).told,
-    textsIn((await alice.must('GET', '/kept/a?tagging')).text, 'Value').join(),
+    (await alice.request('DELETE', first)).statusAndCode,
+    elementTexts((await alice.must('GET', '/kept/a?tagging')).text, 'Value').join(),
     (await new S3User(alice.url).must('GET', '/kept/a//b')).text,
   ];
 }

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { fixturesFolder, partsOf, shape, unpack } from './fixture.ts';
-import { LastingHolder, type StoredLease } from './lasting-holder.ts';
+import { FixtureLeaseHolder, type StoredLease } from './fixture-lease-holder.ts';
 import { readBucket } from './bucket.ts';
 
 for (const version of readdirSync(fixturesFolder)) {
@@ -33,10 +33,10 @@ for (const version of readdirSync(fixturesFolder)) {
 /** The holder of the first lease comes back: it still has its tree. That of the second does not: others wait only so long. */
 async function mustGoOn(cluster: LiveCluster, leases: readonly StoredLease[]): Promise<void> {
   const [held, left] = leases as readonly [StoredLease, StoredLease];
-  const holder = new LastingHolder(cluster.trackerUrls);
+  const holder = new FixtureLeaseHolder(cluster.trackerUrls);
   await holder.renew(held);
-  await holder.tell({ ...held, next: (held.next + 1) as StoredLease['next'] }, 'later', Date.now());
-  await holder.drop(held);
+  await holder.flushNewFile({ ...held, next: (held.next + 1) as StoredLease['next'] }, 'later', Date.now());
+  await holder.release(held);
   holder.close();
   const { stdout } = await cluster.must(['ls', held.path, left.path]);
   assert.is(stdout, `${held.path}:\nbefore\nlater\n\n${left.path}:\nbefore\n`);

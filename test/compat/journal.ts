@@ -2,7 +2,7 @@
 
 import type { Ino, WallMillis } from '../../src/base/ids.ts';
 import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
-import type { LastingHolder } from './lasting-holder.ts';
+import type { FixtureLeaseHolder } from './fixture-lease-holder.ts';
 
 /** The expected content of each file after the journals are replayed. */
 export const journaled = {
@@ -13,10 +13,14 @@ export const journaled = {
 
 const write = (offset: number, text: string) => [{ kind: 'write', offset, bytes: Buffer.from(text) } as const];
 
-export async function leaveJournal(holder: LastingHolder): Promise<void> {
-  const lease = await holder.take('/journaled');
+export async function leaveJournal(holder: FixtureLeaseHolder): Promise<void> {
+  const lease = await holder.acquire('/journaled');
   const wallMs = Date.now() as WallMillis;
-  const file = { path: '/journaled/before', ino: lease.next, version: await holder.tell(lease, 'before', wallMs) };
+  const file = {
+    path: '/journaled/before',
+    ino: lease.next,
+    version: await holder.flushNewFile(lease, 'before', wallMs),
+  };
   await holder.journal(lease, {
     file,
     record: fileRecord.encode({ mtimeMs: wallMs, steps: write(7, 'and synced\n') }),
@@ -32,10 +36,14 @@ export async function leaveJournal(holder: LastingHolder): Promise<void> {
   await holder.journal(lease, { record });
 }
 
-export async function leaveWitnessed(holder: LastingHolder): Promise<void> {
-  const lease = await holder.take('/witnessed');
+export async function leaveWitnessedJournal(holder: FixtureLeaseHolder): Promise<void> {
+  const lease = await holder.acquire('/witnessed');
   const mtimeMs = Date.now() as WallMillis;
-  const file = { path: '/witnessed/before', ino: lease.next, version: await holder.tell(lease, 'before', mtimeMs) };
+  const file = {
+    path: '/witnessed/before',
+    ino: lease.next,
+    version: await holder.flushNewFile(lease, 'before', mtimeMs),
+  };
   const record = (offset: number, text: string) => fileRecord.encode({ mtimeMs, steps: write(offset, text) });
   await holder.witness(lease, file, [record(7, 'logged\n'), record(14, 'witnessed\n')]);
 }

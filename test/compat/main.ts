@@ -8,8 +8,8 @@ import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
-import { journaled, leaveJournal, leaveWitnessed } from './journal.ts';
-import { LastingHolder } from './lasting-holder.ts';
+import { journaled, leaveJournal, leaveWitnessedJournal } from './journal.ts';
+import { FixtureLeaseHolder } from './fixture-lease-holder.ts';
 import { fillBucket, fillDenyingBucket } from './bucket.ts';
 
 const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { version: string };
@@ -127,18 +127,18 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   if (done?.ok !== true) throw new Error(JSON.stringify(done));
   const s3 = await fillBucket(cluster);
   await fillDenyingBucket(cluster, s3.key);
-  const holder = new LastingHolder(cluster.trackerUrls);
-  const told = await holder.take('/told');
-  await holder.tell(told, 'told', Date.now());
-  await holder.drop(told);
+  const holder = new FixtureLeaseHolder(cluster.trackerUrls);
+  const told = await holder.acquire('/told');
+  await holder.flushNewFile(told, 'told', Date.now());
+  await holder.release(told);
   const { stdout } = await cluster.must(['shell', '--fail-fast', '-f', 'read.txt']);
   // One holder comes back, and one does not.
-  const leases = [await holder.take('/held'), await holder.take('/left')];
-  for (const lease of leases) await holder.tell(lease, 'before', Date.now());
+  const leases = [await holder.acquire('/held'), await holder.acquire('/left')];
+  for (const lease of leases) await holder.flushNewFile(lease, 'before', Date.now());
   await leaveJournal(holder);
   await cluster.must(['tracker', 'backup', 'state.backup']);
   // A backup would take these records into the log.
-  await leaveWitnessed(holder);
+  await leaveWitnessedJournal(holder);
   holder.close();
   await cluster.cluster('stop', 'seeder-1', 'tracker-1');
   // Fails when there is one: a version's disks are what they were.

@@ -4,7 +4,7 @@
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
 import * as assert from 'uvu/assert';
-import type { Person } from '../access/people.ts';
+import type { ShellUser } from '../access/shell-user.ts';
 import { pathOfProgram } from '../support/installed.ts';
 import { missingProgram } from '../support/skip.ts';
 
@@ -28,7 +28,7 @@ export function launch(): Promise<Browser> {
 export class BrowserTab {
   readonly page: Page;
   readonly base: string;
-  readonly #faults: string[] = [];
+  readonly #errors: string[] = [];
 
   static async open(browser: Browser, base: string, options: BrowserContextOptions = {}): Promise<BrowserTab> {
     const context = await browser.newContext({
@@ -40,7 +40,7 @@ export class BrowserTab {
     // The timeout can be generous, because the test runner kills a test that hangs.
     context.setDefaultTimeout(Number(process.env['OFFSHORE_TEST_WAIT_MS'] ?? 180_000));
     const tab = new BrowserTab(await context.newPage(), base);
-    await context.exposeFunction('noteViolation', (what: string) => tab.#faults.push(what));
+    await context.exposeFunction('noteViolation', (violation: string) => tab.#errors.push(violation));
     await context.addInitScript(
       "addEventListener('securitypolicyviolation', (event) => noteViolation(event.violatedDirective + ' ' + event.blockedURI + ' ' + event.sample))",
     );
@@ -50,14 +50,14 @@ export class BrowserTab {
   private constructor(page: Page, base: string) {
     this.page = page;
     this.base = base;
-    page.on('pageerror', (error) => this.#faults.push(error.stack ?? error.message));
+    page.on('pageerror', (error) => this.#errors.push(error.stack ?? error.message));
     page.on('dialog', (dialog) => {
-      if (dialog.type() !== 'beforeunload') this.#faults.push(`${dialog.type()}: ${dialog.message()}`);
+      if (dialog.type() !== 'beforeunload') this.#errors.push(`${dialog.type()}: ${dialog.message()}`);
       void dialog.accept();
     });
   }
 
-  async logIn(person: Person): Promise<this> {
+  async logIn(person: ShellUser): Promise<this> {
     await this.page.goto(`/${new URL((await person.must(['console'])).stdout.trim()).hash}`);
     await this.button(/^Log in as/).click();
     await this.page.getByRole('navigation', { name: 'Main' }).waitFor();
@@ -85,7 +85,7 @@ export class BrowserTab {
     }
   }
 
-  async keys(...keys: readonly string[]): Promise<void> {
+  async pressKeys(...keys: readonly string[]): Promise<void> {
     for (const key of keys) await this.page.keyboard.press(key);
   }
 
@@ -126,6 +126,6 @@ export class BrowserTab {
 
   async close(): Promise<void> {
     await this.page.context().close();
-    assert.equal(this.#faults, []);
+    assert.equal(this.#errors, []);
   }
 }

@@ -7,20 +7,20 @@ import * as assert from 'uvu/assert';
 import { calls } from '../../src/console/api/dispatch.ts';
 import type { FileChangeResult } from '../../src/console/api/file-calls.ts';
 import { binaryCalls } from '../../src/console/api/uploads.ts';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { DavUser, type Headers } from '../dav/dav-user.ts';
 
 let cluster: LiveCluster;
 let gateway: DavUser;
-let anna: Person;
-let bob: Person;
+let anna: ShellUser;
+let bob: ShellUser;
 const cookies = { anna: '', bob: '' };
 const id = 'ab'.repeat(16);
 
 /** Calls the API, and returns the items of the response or its error code. */
 async function post(cookie: string, name: string, body: unknown, headers: Headers = {}): Promise<unknown> {
-  const { text } = await gateway.ask(
+  const { text } = await gateway.request(
     'POST',
     `/api/${name}`,
     { cookie, origin: gateway.url, ...headers },
@@ -33,15 +33,18 @@ async function post(cookie: string, name: string, body: unknown, headers: Header
   return lines.at(-1).problem?.code ?? lines.slice(0, -1).map(({ item }) => item);
 }
 
-const loginCodeOf = async (person: Person): Promise<string> =>
-  new URL((await person.must(['console'])).stdout.trim()).hash.slice(1);
+const loginCodeOf = async (user: ShellUser): Promise<string> =>
+  new URL((await user.must(['console'])).stdout.trim()).hash.slice(1);
 const logIn = async (code: string): Promise<string> =>
-  String((await gateway.ask('POST', '/api/login', { origin: gateway.url }, code)).headers['set-cookie']);
+  String((await gateway.request('POST', '/api/login', { origin: gateway.url }, code)).headers['set-cookie']);
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M' });
   gateway = new DavUser(cluster.url('gateway-1'));
-  [anna, bob] = await Promise.all([Person.add(cluster, 'anna'), Person.add(cluster, 'bob', '--group', 'operators')]);
+  [anna, bob] = await Promise.all([
+    ShellUser.add(cluster, 'anna'),
+    ShellUser.add(cluster, 'bob', '--group', 'operators'),
+  ]);
   [cookies.anna, cookies.bob] = await Promise.all([loginCodeOf(anna).then(logIn), loginCodeOf(bob).then(logIn)]);
   await anna.script('cd /home/anna; echo a picture | put - a.jpg; echo "<script>" | put - a.html');
 });
@@ -79,7 +82,7 @@ test("an operator cannot access another user's files, thumbnails or upload piece
   const jpeg = Buffer.from([0xff, 0xd8, 0xff, 1]);
   await post(cookies.anna, `thumbnail?path=/home/anna/a.jpg&content=${content}`, jpeg);
   assert.equal(
-    (await gateway.gets(200, 'GET', '/files/home/anna/a.jpg?thumbnail', { cookie: cookies.anna })).bytes,
+    (await gateway.expectStatus(200, 'GET', '/files/home/anna/a.jpg?thumbnail', { cookie: cookies.anna })).bytes,
     jpeg,
   );
   await post(cookies.anna, 'pieces', { upload: id });
@@ -90,8 +93,8 @@ test("an operator cannot access another user's files, thumbnails or upload piece
     '/home/anna?zip',
     `/.offshore/uploads/~${id}/0`,
   ]) {
-    await gateway.gets(403, 'GET', `/files${path}`, { cookie: cookies.bob });
-    await gateway.gets(401, 'GET', `/files${path}`);
+    await gateway.expectStatus(403, 'GET', `/files${path}`, { cookie: cookies.bob });
+    await gateway.expectStatus(401, 'GET', `/files${path}`);
   }
   assert.is(
     await post(cookies.bob, 'publish', {
@@ -126,12 +129,15 @@ test('a thumbnail is readable only by users who can currently read its image', a
   const jpeg = Buffer.from([0xff, 0xd8, 0xff, 2]);
   await post(cookies.anna, `thumbnail?path=/pub/p.jpg&content=${content}`, jpeg);
   const stored = `/.offshore/thumbnails/${(await anna.script('stat -c %u /pub/p.jpg')).trim()}/${content}`;
-  assert.equal((await gateway.gets(200, 'GET', '/files/pub/p.jpg?thumbnail', { cookie: cookies.bob })).bytes, jpeg);
+  assert.equal(
+    (await gateway.expectStatus(200, 'GET', '/files/pub/p.jpg?thumbnail', { cookie: cookies.bob })).bytes,
+    jpeg,
+  );
   assert.is(await post(cookies.bob, 'copy', { pairs: [[stored, '/home/bob/kept']] }), 'permission-denied');
   await anna.must(['chmod', '600', '/pub/p.jpg']);
   for (const path of ['/pub/p.jpg?thumbnail', stored])
-    await gateway.gets(403, 'GET', `/files${path}`, { cookie: cookies.bob });
-  await gateway.gets(200, 'GET', `/files${stored}`, { cookie: cookies.anna });
+    await gateway.expectStatus(403, 'GET', `/files${path}`, { cookie: cookies.bob });
+  await gateway.expectStatus(200, 'GET', `/files${stored}`, { cookie: cookies.anna });
 });
 
 test('an upload neither writes to nor publishes from a staging directory that another user created', async () => {
@@ -161,7 +167,7 @@ test("a zip from the console or a link skips the user's own unreadable files, an
     'mkdir /home/anna/z; cd /home/anna/z; echo open | put - a; echo closed | put - b; chmod 200 b; mkdir c; cp a c/d; chmod 600 c; echo last | put - e; share .',
   );
   for (const path of ['/files/home/anna/z', new URL(link.trim()).pathname]) {
-    const { text } = await gateway.gets(200, 'GET', `${path}?zip`, { cookie: cookies.anna });
+    const { text } = await gateway.expectStatus(200, 'GET', `${path}?zip`, { cookie: cookies.anna });
     assert.equal(text.match(/open|closed|last/g), ['open', 'last'], path);
   }
 });
@@ -221,7 +227,7 @@ test("the load history includes the gateway's own requests", async () => {
 });
 
 test('a stored HTML file is served as an attachment, not rendered', async () => {
-  const { headers } = await gateway.gets(200, 'GET', '/files/home/anna/a.html', { cookie: cookies.anna });
+  const { headers } = await gateway.expectStatus(200, 'GET', '/files/home/anna/a.html', { cookie: cookies.anna });
   assert.equal(
     [headers['content-disposition'], headers['x-content-type-options']],
     ['attachment; filename="a.html"', 'nosniff'],
@@ -246,10 +252,10 @@ test('malformed calls are rejected, and the gateway keeps running', async () => 
 });
 
 test('the gateway of an open cluster denies access to the console and WebDAV by default', async () => {
-  await withCluster({ trackers: 1, seeders: 0, gateways: 1, access: 'open' }, async (open) => {
-    const own = new DavUser(open.url('gateway-1'));
-    await own.gets(403, 'POST', '/api/me', { origin: own.url }, '{}');
-    await own.gets(403, 'PROPFIND', '/dav/', { depth: '0' });
+  await withCluster({ trackers: 1, seeders: 0, gateways: 1, access: 'open' }, async (openCluster) => {
+    const client = new DavUser(openCluster.url('gateway-1'));
+    await client.expectStatus(403, 'POST', '/api/me', { origin: client.url }, '{}');
+    await client.expectStatus(403, 'PROPFIND', '/dav/', { depth: '0' });
   });
 });
 

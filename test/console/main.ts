@@ -3,13 +3,13 @@
 
 import { mkdirSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
-import { rootOf } from '../access/people.ts';
+import { rootOf } from '../access/shell-user.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { fillDirectory, nameOf } from '../large-directory/one-directory.ts';
 import { text, toldOptions, whole } from '../support/told-options.ts';
 import { launch, phone, BrowserTab } from './browser.ts';
-import { fillSample } from './sample.ts';
-import { show, publicViews, views } from './views.ts';
+import { createSampleData } from './sample.ts';
+import { openView, publicViews, views } from './views.ts';
 
 const options = toldOptions(
   {
@@ -25,15 +25,15 @@ const options = toldOptions(
     entries: whole(1_000_000, 'large: number of entries in the folder', 20_000),
   },
 );
-const inManual = ['photos', 'past', 'machines', 'link-phone'];
+const manualScreenshots = ['photos', 'past', 'machines', 'link-phone'];
 const printLine = (line: string): void => void process.stdout.write(`${line}\n`);
 const median = (values: number[]): number =>
   Math.round(values.sort((one, other) => one - other)[values.length >> 1] ?? 0);
 
 async function screenshots(cluster: LiveCluster, browser: Browser): Promise<boolean> {
-  const { links } = await fillSample(cluster, browser);
-  const folder = options.all || 'docs/images';
-  mkdirSync(folder, { recursive: true });
+  const { links } = await createSampleData(cluster, browser);
+  const directory = options.all || 'docs/images';
+  mkdirSync(directory, { recursive: true });
   await cluster.must(['secret', 'check'], { stdin: (await cluster.must(['secret', 'show'])).stdout });
   await cluster.must(['repair', '--wait']);
   const variants = {
@@ -45,14 +45,14 @@ async function screenshots(cluster: LiveCluster, browser: Browser): Promise<bool
     const tab = await BrowserTab.open(browser, cluster.url('gateway-1'), variant);
     for (const view of [...publicViews(links), undefined, ...views]) {
       if (view === undefined) await tab.logIn(rootOf(cluster));
-      if (view === undefined || (options.all === '' && !inManual.includes(view.name + suffix))) continue;
-      await show(tab, view);
+      if (view === undefined || (options.all === '' && !manualScreenshots.includes(view.name + suffix))) continue;
+      await openView(tab, view);
       await tab.page.waitForTimeout(view.name === 'photos' ? 3000 : 300);
-      await tab.page.screenshot({ path: `${folder}/${view.name}${suffix}.png` });
+      await tab.page.screenshot({ path: `${directory}/${view.name}${suffix}.png` });
     }
     await tab.close();
   }
-  printLine(`screenshots saved in ${folder}`);
+  printLine(`screenshots saved in ${directory}`);
   return true;
 }
 
@@ -100,11 +100,11 @@ async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   await fillDirectory(cluster, '/large', options.entries);
   const tab = await (await BrowserTab.open(browser, cluster.url('gateway-1'))).logIn(rootOf(cluster));
   const { page } = tab;
-  const timed = async (what: string, work: () => Promise<unknown>): Promise<void> => {
-    const beganMs = performance.now();
+  const timed = async (label: string, work: () => Promise<unknown>): Promise<void> => {
+    const startMs = performance.now();
     await work();
     printLine(
-      `${what}: ${Math.round(performance.now() - beganMs)} ms, ${await page.locator('.block .row').count()} rows rendered`,
+      `${label}: ${Math.round(performance.now() - startMs)} ms, ${await page.locator('.block .row').count()} rows rendered`,
     );
   };
   await timed(`first rows of ${options.entries}`, () =>
@@ -133,9 +133,9 @@ let failed = 0;
 const browser = await launch();
 try {
   for (const name of options.names) {
-    const shape = name === 'screenshots' ? { capacity: '20G' } : { trackers: 1, seeders: 1 };
+    const clusterOptions = name === 'screenshots' ? { capacity: '20G' } : { trackers: 1, seeders: 1 };
     if (
-      !(await withCluster({ ...shape, gateways: 1 }, (cluster) =>
+      !(await withCluster({ ...clusterOptions, gateways: 1 }, (cluster) =>
         ({ screenshots, paint, large })[name](cluster, browser),
       ))
     )

@@ -8,17 +8,17 @@ import type { Browser } from 'playwright-core';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { launch, BrowserTab, missingBrowser } from './browser.ts';
-import { save } from './sample.ts';
+import { writeDatedFile } from './sample.ts';
 
 let cluster: LiveCluster;
 let browser: Browser;
 let proxy: Server;
-let anna: Person;
+let anna: ShellUser;
 let tab: BrowserTab;
 let origin: string;
 
@@ -61,9 +61,10 @@ test.before(async () => {
   proxy = await startProxy(cluster.url('gateway-1'));
   origin = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   await cluster.must(['config', 'set', 'gateway', origin + base]);
-  anna = await Person.add(cluster, 'anna');
+  anna = await ShellUser.add(cluster, 'anna');
   // The gateway reloads its settings only every few seconds.
-  while (!(await new DavUser(origin).ask('GET', `${base}/`)).text.includes(`${base}/assets/`)) await anna.run(['ls']);
+  while (!(await new DavUser(origin).request('GET', `${base}/`)).text.includes(`${base}/assets/`))
+    await anna.run(['ls']);
 });
 
 test.after(async () => {
@@ -76,10 +77,10 @@ test.after(async () => {
 test('WebDAV listings, moves and locks use URLs that include the sub-path', async () => {
   const user = new DavUser(origin, (await DavUser.withKey(cluster, '--user', 'anna')).key);
   const folder = `${base}/dav/home/anna/dav`;
-  await user.gets(201, 'MKCOL', folder);
+  await user.expectStatus(201, 'MKCOL', folder);
   const token = await user.lock(201, `${folder}/a`);
-  assert.match((await user.gets(423, 'PUT', `${folder}/a`)).text, `<D:href>${folder}/a<`);
-  await user.gets(201, 'MOVE', `${folder}/a`, {
+  assert.match((await user.expectStatus(423, 'PUT', `${folder}/a`)).text, `<D:href>${folder}/a<`);
+  await user.expectStatus(201, 'MOVE', `${folder}/a`, {
     destination: `${origin}${folder}/b`,
     if: `<${origin}${folder}/a> (${token})`,
   });
@@ -105,7 +106,7 @@ function declareBrowserTests(): void {
 
   test('uploading, previewing, sharing and reloading work under a sub-path, and the page shows where a small file is stored', async () => {
     const { page } = tab;
-    save(cluster.path('notes.md'), `[onward](dav)\n\n${'word '.repeat(6000)}`, 0);
+    writeDatedFile(cluster.path('notes.md'), `[onward](dav)\n\n${'word '.repeat(6000)}`, 0);
     await tab.drop(cluster.path('notes.md'));
     await tab.waitForText('Uploaded 1 file');
     await clickLink('notes.md');
@@ -137,7 +138,7 @@ function declareBrowserTests(): void {
     await anna.must(['put', '-', '/home/anna/tight/report'], { stdin: 'a'.repeat(80_000) });
     await tab.page.goto(`${base}/browse/home/anna/tight`);
     const replaceWith = async (bytes: number): Promise<string> => {
-      save(cluster.path('report'), 'b'.repeat(bytes), 0);
+      writeDatedFile(cluster.path('report'), 'b'.repeat(bytes), 0);
       await tab.drop(cluster.path('report'));
       await clickInDialog('Replace');
       return noticeWith(/uploaded/i);
@@ -164,7 +165,7 @@ function declareBrowserTests(): void {
     );
     await tab.drop(cluster.path('film'));
     const resumed = await noticeWith(/uploaded/i);
-    save(cluster.path('new'), 'n'.repeat(2000), 0);
+    writeDatedFile(cluster.path('new'), 'n'.repeat(2000), 0);
     await tab.button('Dismiss').click();
     await tab.drop(cluster.path('new'));
     const fresh = await noticeWith(/uploaded/i);
@@ -176,15 +177,15 @@ function declareBrowserTests(): void {
   test('an undo that reverts only some changes is reported as partial', async () => {
     // A smaller operation would be undone atomically, in one transaction.
     const count = limits.togetherOperationsMax + 1;
-    for (let at = 0; at < count; at += 1) save(cluster.path(`many/${at}`), '', 0);
+    for (let at = 0; at < count; at += 1) writeDatedFile(cluster.path(`many/${at}`), '', 0);
     await tab.drop(cluster.path('many'));
     await tab.waitForText(`Uploaded ${count} files`);
     await anna.script('echo changed | put -f - /home/anna/many/7');
     await tab.button('Undo').click();
     const notice = await noticeWith(/undone/i);
     assert.match(notice, 'Some changes could not be undone. 7: ', notice);
-    const left = (await anna.script('ls /home/anna/many')).trim().split('\n');
-    assert.ok(left.includes('7') && left.length < count, left.join(' '));
+    const remaining = (await anna.script('ls /home/anna/many')).trim().split('\n');
+    assert.ok(remaining.includes('7') && remaining.length < count, remaining.join(' '));
   });
 
   test('shortening the retention of history warns about what would be deleted', async () => {

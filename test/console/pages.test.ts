@@ -4,16 +4,16 @@
 import type { Browser } from 'playwright-core';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Person, rootOf } from '../access/people.ts';
+import { type ShellUser, rootOf } from '../access/shell-user.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { launch, phone, BrowserTab, missingBrowser } from './browser.ts';
-import { fillSample, hostileName, save } from './sample.ts';
-import { show, publicViews, views } from './views.ts';
+import { createSampleData, hostileName, writeDatedFile } from './sample.ts';
+import { openView, publicViews, views } from './views.ts';
 
 let cluster: LiveCluster;
 let browser: Browser;
-let anna: Person;
+let anna: ShellUser;
 let links: readonly string[];
 
 const open = (): Promise<BrowserTab> => BrowserTab.open(browser, cluster.url('gateway-1'));
@@ -21,7 +21,7 @@ const open = (): Promise<BrowserTab> => BrowserTab.open(browser, cluster.url('ga
 function declareBrowserTests(): void {
   test.before(async () => {
     [cluster, browser] = await Promise.all([LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M' }), launch()]);
-    ({ anna, links } = await fillSample(cluster, browser));
+    ({ anna, links } = await createSampleData(cluster, browser));
   });
 
   test.after(async () => void (await Promise.all([browser?.close(), cluster?.down()])));
@@ -29,74 +29,74 @@ function declareBrowserTests(): void {
   test('axe-core finds no violations on any page in light mode, in dark mode or at a width of 320 px', async () => {
     const tab = await open();
     const { page } = tab;
-    const found: string[] = [];
+    const allViolations: string[] = [];
     for (const view of [...publicViews(links), undefined, ...views]) {
       await page.setViewportSize({ width: 1200, height: 760 });
       if (view === undefined) {
         await tab.logIn(rootOf(cluster));
         continue;
       }
-      await show(tab, view);
+      await openView(tab, view);
       for (const variant of ['dark', 'light', 'narrow'] as const) {
         await (variant === 'narrow'
           ? page.setViewportSize(phone.viewport)
           : page.emulateMedia({ colorScheme: variant }));
         // Dark mode changes only colors.
         const violations = await tab.accessibilityViolations(variant === 'dark' ? 'colors' : 'all');
-        found.push(...violations.map((violation) => `${view.name}, ${variant}: ${violation}`));
+        allViolations.push(...violations.map((violation) => `${view.name}, ${variant}: ${violation}`));
       }
     }
     await tab.close();
-    assert.equal(found, []);
+    assert.equal(allViolations, []);
   });
 
   test('every task can be completed with the keyboard alone', async () => {
     const tab = await (await open()).logIn(anna);
     const { page } = tab;
     const press = (name: string, within = page.locator('body')): Promise<void> =>
-      tab.tabTo(tab.button(name, within).first()).then(() => tab.keys('Enter'));
+      tab.tabTo(tab.button(name, within).first()).then(() => tab.pressKeys('Enter'));
     const listingHasFocus = (): Promise<void> => page.locator('[role=grid]:focus').waitFor();
     const follow = (name: string): Promise<void> =>
-      tab.tabTo(page.getByRole('link', { name, exact: true }).first()).then(() => tab.keys('Enter'));
+      tab.tabTo(page.getByRole('link', { name, exact: true }).first()).then(() => tab.pressKeys('Enter'));
     const enter = (text: string): Promise<void> =>
       page
         .locator('dialog input:focus, search input:focus')
         .waitFor()
         .then(() => page.keyboard.type(`${text}\n`));
-    const inGrid = async (folder: string, name: string, ...keys: string[]): Promise<void> => {
+    const pressOnRow = async (folder: string, name: string, ...keys: string[]): Promise<void> => {
       await tab.row(name).waitFor();
       await tab.tabTo(page.getByRole('grid', { name: folder, exact: true }));
-      await tab.keys(...name.slice(0, 3), ...keys);
+      await tab.pressKeys(...name.slice(0, 3), ...keys);
     };
-    await inGrid('anna', 'Documents', 'Enter');
+    await pressOnRow('anna', 'Documents', 'Enter');
     await tab.row('Taxes').waitFor();
     await press('New folder');
     await enter('Keys');
-    await inGrid('Documents', 'Keys', 'F2');
+    await pressOnRow('Documents', 'Keys', 'F2');
     await enter('Moved');
-    await inGrid('Documents', 'Moved');
-    await inGrid('Documents', 'Budget', 'Control+x');
-    await inGrid('Documents', 'Moved', 'Enter');
+    await pressOnRow('Documents', 'Moved');
+    await pressOnRow('Documents', 'Budget', 'Control+x');
+    await pressOnRow('Documents', 'Moved', 'Enter');
     await tab.waitForText('Nothing here yet');
     await press('Paste');
-    await inGrid('Moved', 'Budget', 'Delete');
+    await pressOnRow('Moved', 'Budget', 'Delete');
     await tab.waitForText('Deleted “Budget 2026.ods”.');
     // Wait for the deleted row to disappear. Otherwise the test could select it, and lose the selection with it.
     await tab.waitForText('Nothing here yet');
-    await tab.keys('Control+z');
-    await inGrid('Moved', 'Budget', 'Space');
+    await tab.pressKeys('Control+z');
+    await pressOnRow('Moved', 'Budget', 'Space');
     await press('Share');
     await press('Create link');
     await tab.waitForText('Anyone with this link can view and download this item');
-    await tab.keys('Escape');
+    await tab.pressKeys('Escape');
     await press('Move or copy…');
     await press('‹ Up to Documents');
     await press('Move here');
     await tab.waitForText('Moved “Budget 2026.ods” to “Documents”.');
-    save(cluster.path('typed.txt'), 'by keyboard', 0);
+    writeDatedFile(cluster.path('typed.txt'), 'by keyboard', 0);
     const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press('Upload')]);
     await chooser.setFiles(cluster.path('typed.txt'));
-    await inGrid('Moved', 'typed.txt', 'Delete');
+    await pressOnRow('Moved', 'typed.txt', 'Delete');
     await tab.waitForText('Deleted “typed.txt”.');
     await follow('Trash');
     await press('Restore', tab.row('typed.txt'));
@@ -105,7 +105,7 @@ function declareBrowserTests(): void {
     await press('Revoke', tab.row('Budget'));
     await press('Revoke link');
     await tab.waitForText('Revoked the link');
-    await tab.keys('/');
+    await tab.pressKeys('/');
     await enter('letter');
     await follow('Letter.txt');
     await press('Restore');
@@ -113,7 +113,7 @@ function declareBrowserTests(): void {
     await follow('Activity');
     await press('Undo', tab.row('copied or restored'));
     await tab.waitForText('Undone.');
-    await tab.keys('/');
+    await tab.pressKeys('/');
     await page.keyboard.press('Control+a');
     await enter('photos');
     await follow('Search all files');
@@ -122,7 +122,7 @@ function declareBrowserTests(): void {
     await press('Time machine');
     await tab.waitForText(/After anna deleted/);
     await tab.tabTo(page.getByRole('slider'));
-    await tab.keys('ArrowLeft');
+    await tab.pressKeys('ArrowLeft');
     await press('Restore this folder');
     await page.getByRole('slider').waitFor({ state: 'detached' });
     await listingHasFocus();
@@ -130,7 +130,7 @@ function declareBrowserTests(): void {
     await follow('Cluster');
     await follow('Machines');
     await tab.tabTo(page.getByRole('checkbox', { name: 'seeder-2' }));
-    await tab.keys('Space');
+    await tab.pressKeys('Space');
     await tab.waitForText('Without seeder-2: no files would be lost.');
     await tab.close();
     assert.is(
@@ -185,8 +185,8 @@ function declareBrowserTests(): void {
 
   test('HTML in a name is escaped on every page that shows the name', async () => {
     const folder = `/home/anna/${hostileName}`;
-    save(cluster.path('hostile'), `${hostileName} [x](javascript:alert(1)) ![x](//example.org/x.png)`, 0);
-    const printed = await anna.script(
+    writeDatedFile(cluster.path('hostile'), `${hostileName} [x](javascript:alert(1)) ![x](//example.org/x.png)`, 0);
+    const output = await anna.script(
       `mkdir '${folder}'; cd '${folder}'; put hostile '${hostileName}.md'; put hostile '"${hostileName}.jpg'; put hostile '${hostileName}'; rm '${hostileName}'; share .; key add '${hostileName}'`,
     );
     const tab = await (await open()).logIn(anna);
@@ -201,7 +201,7 @@ function declareBrowserTests(): void {
       '/links',
       '/connect',
       '/cluster/audit',
-      /^http\S+/m.exec(printed)?.[0] ?? '',
+      /^http\S+/m.exec(output)?.[0] ?? '',
     ];
     for (const path of paths) {
       await tab.page.goto(path);
@@ -235,15 +235,15 @@ function declareBrowserTests(): void {
           .then(() => (view.name === 'markdown' ? tab.waitForText('Ferry') : undefined));
       return [...sizes].reduce((sum, [url, bytes]) => sum + (before.has(url) ? 0 : bytes), 0);
     };
-    const [files, operators, markdown] = [
+    const [files, clusterPages, markdown] = [
       await additionalBytes('folder', 'search', 'activity', 'trash', 'links', 'connect'),
       await additionalBytes('overview'),
       await additionalBytes('markdown'),
     ];
     await tab.close();
-    process.stdout.write(`bytes: files ${files}, cluster ${operators}, Markdown ${markdown}\n`);
+    process.stdout.write(`bytes: files ${files}, cluster ${clusterPages}, Markdown ${markdown}\n`);
     assert.equal(
-      [files, operators, markdown].map((bytes, at) => bytes > 1000 && bytes <= ([60_000, 35_000, 15_000][at] ?? 0)),
+      [files, clusterPages, markdown].map((bytes, at) => bytes > 1000 && bytes <= ([60_000, 35_000, 15_000][at] ?? 0)),
       [true, true, true],
     );
   });

@@ -4,7 +4,7 @@
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
 
 export const hostileName = '<img src=x onerror=alert(1)>';
@@ -35,17 +35,17 @@ const painter = `(number, width) => {
   return canvas.toDataURL('image/jpeg', 0.92).split(',')[1];
 }`;
 
-export async function paintPhotos(browser: Browser, folder: string, count: number, width: number): Promise<void> {
+export async function paintPhotos(browser: Browser, directory: string, count: number, width: number): Promise<void> {
   const page = await browser.newPage();
   const photos = (await page.evaluate(
     `Array.from({ length: ${count} }, (_, number) => (${painter})(number, ${width}))`,
   )) as string[];
   await page.close();
   for (const [number, base64] of photos.entries())
-    save(`${folder}/IMG_${2041 + number}.jpg`, Buffer.from(base64, 'base64'), 9);
+    writeDatedFile(`${directory}/IMG_${2041 + number}.jpg`, Buffer.from(base64, 'base64'), 9);
 }
 
-export function save(path: string, content: string | Buffer, daysAgo: number): void {
+export function writeDatedFile(path: string, content: string | Buffer, daysAgo: number): void {
   const time = new Date(Date.now() - daysAgo * dayMs);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, content);
@@ -65,19 +65,19 @@ For **two weeks** by the sea. <script>alert(1)</script>
 `;
 
 /** Creates the user anna and her files. Returns her, and the URLs of her download link and upload link. */
-export async function fillSample(
+export async function createSampleData(
   cluster: LiveCluster,
   browser: Browser,
-): Promise<{ readonly anna: Person; readonly links: readonly string[] }> {
-  const anna = await Person.add(cluster, 'anna', '--group', 'operators');
+): Promise<{ readonly anna: ShellUser; readonly links: readonly string[] }> {
+  const anna = await ShellUser.add(cluster, 'anna', '--group', 'operators');
   await paintPhotos(browser, cluster.path('sample/Photos'), 20, 1200);
-  save(cluster.path('sample/Documents/Letter.txt'), 'Dear neighbours,\n', 4);
-  save(cluster.path('sample/Documents/Packing list.md'), notes, 1);
-  save(cluster.path('sample/Documents/Budget 2026.ods'), Buffer.alloc(48_000, 1), 40);
-  save(cluster.path('sample/Documents/Taxes/2025.zip'), Buffer.alloc(2_400_000, 2), 300);
-  save(cluster.path('sample/Documents/Old draft.txt'), 'A draft.\n', 20);
-  save(cluster.path('Letter.txt'), 'Dear neighbours,\n\nplease water the tomatoes.\n', 0.1);
-  const printed = await anna.script(`cd /home/anna
+  writeDatedFile(cluster.path('sample/Documents/Letter.txt'), 'Dear neighbours,\n', 4);
+  writeDatedFile(cluster.path('sample/Documents/Packing list.md'), notes, 1);
+  writeDatedFile(cluster.path('sample/Documents/Budget 2026.ods'), Buffer.alloc(48_000, 1), 40);
+  writeDatedFile(cluster.path('sample/Documents/Taxes/2025.zip'), Buffer.alloc(2_400_000, 2), 300);
+  writeDatedFile(cluster.path('sample/Documents/Old draft.txt'), 'A draft.\n', 20);
+  writeDatedFile(cluster.path('Letter.txt'), 'Dear neighbours,\n\nplease water the tomatoes.\n', 0.1);
+  const output = await anna.script(`cd /home/anna
     put -r -p sample/Photos sample/Documents .
     mkdir Inbox
     put -f -p Letter.txt Documents/Letter.txt
@@ -85,5 +85,5 @@ export async function fillSample(
     rm Photos/IMG_2059.jpg Photos/IMG_2060.jpg
     share Photos
     share --method PUT Inbox`);
-  return { anna, links: printed.match(/^http\S+/gm) ?? [] };
+  return { anna, links: output.match(/^http\S+/gm) ?? [] };
 }

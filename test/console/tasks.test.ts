@@ -5,15 +5,15 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster, scaledBytes, writeRandomFile } from '../cluster/live-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { lanHost, launch, phone, BrowserTab, missingBrowser } from './browser.ts';
-import { paintPhotos, save } from './sample.ts';
+import { paintPhotos, writeDatedFile } from './sample.ts';
 
 let cluster: LiveCluster;
 let browser: Browser;
-let anna: Person;
+let anna: ShellUser;
 let tab: BrowserTab;
 
 const home = '/browse/home/anna';
@@ -30,16 +30,18 @@ async function interruptUpload(
   progress: RegExp,
 ): Promise<void> {
   const { page } = tab;
-  const held: (() => Promise<void>)[] = [];
-  let left = allowedRequests;
-  await page.route(pattern, (route) => (left-- > 0 ? route.continue() : void held.push(() => route.continue())));
+  const delayedRequests: (() => Promise<void>)[] = [];
+  let remaining = allowedRequests;
+  await page.route(pattern, (route) =>
+    remaining-- > 0 ? route.continue() : void delayedRequests.push(() => route.continue()),
+  );
   await begin();
   await tab.waitForText(progress);
   await cluster.cluster('kill', 'gateway-1');
-  await Promise.all(held.map((send) => send()));
+  await Promise.all(delayedRequests.map((send) => send()));
   await tab.waitForText('waiting for the gateway');
   await tab.waitForText('The gateway is not responding');
-  left = 0;
+  remaining = 0;
   await cluster.cluster('start', 'gateway-1');
   await page.reload();
   await page.unroute(pattern);
@@ -49,7 +51,7 @@ async function interruptUpload(
 function declareBrowserTests(): void {
   test.before(async () => {
     [cluster, browser] = await Promise.all([LiveCluster.up({ gateways: 1, capacity: '8G' }), launch()]);
-    anna = await Person.add(cluster, 'anna');
+    anna = await ShellUser.add(cluster, 'anna');
     tab = await (await BrowserTab.open(browser, cluster.url('gateway-1'))).logIn(anna);
   });
 
@@ -68,7 +70,7 @@ function declareBrowserTests(): void {
 
   test('after a reload, only the missing pieces of a large file are uploaded', async () => {
     const bytes = scaledBytes(36);
-    const sum = await writeRandomFile(cluster.path('film.bin'), bytes);
+    const checksum = await writeRandomFile(cluster.path('film.bin'), bytes);
     await interruptUpload('**/api/piece?*', 2, () => tab.drop(cluster.path('film.bin')), /17 MB of/);
     assert.is((await anna.run(['ls', '/home/anna/film.bin'])).stdout, '');
     const pieces: string[] = [];
@@ -76,7 +78,7 @@ function declareBrowserTests(): void {
     await tab.drop(cluster.path('film.bin'));
     await tab.waitForText('Uploaded 1 file');
     assert.is(pieces.length, Math.ceil(bytes / 2 ** 23) - 2);
-    assert.is((await anna.script('cat /home/anna/film.bin | sha256sum')).slice(0, 64), sum);
+    assert.is((await anna.script('cat /home/anna/film.bin | sha256sum')).slice(0, 64), checksum);
   });
 
   test('a deleted folder can be restored with Undo or from the trash', async () => {
@@ -107,8 +109,8 @@ function declareBrowserTests(): void {
 
   test("last Tuesday's version of a file can be restored", async () => {
     const daysAgo = (new Date().getUTCDay() + 5) % 7 || 7;
-    save(cluster.path('old'), 'the good one', daysAgo);
-    save(cluster.path('new'), 'the bad one', 0);
+    writeDatedFile(cluster.path('old'), 'the good one', daysAgo);
+    writeDatedFile(cluster.path('new'), 'the bad one', 0);
     await anna.script('put -p old /home/anna/letter.txt; put -f -p new /home/anna/letter.txt');
     await tab.page.goto(`${home}/letter.txt`);
     await tab.waitForText('the bad one');
@@ -150,7 +152,7 @@ function declareBrowserTests(): void {
     await lanTab.row('letter.txt').waitFor();
     const [cookie] = await lanTab.page.context().cookies();
     await anna.must(['key', 'remove', cookie?.value.split('.')[0] ?? '']);
-    save(cluster.path('letter.txt'), 'a third one', 0);
+    writeDatedFile(cluster.path('letter.txt'), 'a third one', 0);
     await lanTab.drop(cluster.path('letter.txt'));
     await lanTab.waitForText('waiting for you to log in');
     await lanTab.button('Log in again').click();
@@ -173,7 +175,7 @@ function declareBrowserTests(): void {
     const dialog = tab.page.getByRole('dialog');
     const conflict = tab.page.waitForResponse('**/api/existing');
     await tab.page.route('**/api/existing', (route) => dialog.waitFor().then(() => route.continue()), { times: 1 });
-    save(cluster.path('letter.txt'), 'a fourth one', 0);
+    writeDatedFile(cluster.path('letter.txt'), 'a fourth one', 0);
     await tab.drop(cluster.path('letter.txt'));
     await tab.button('New folder').click();
     await conflict;

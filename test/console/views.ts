@@ -3,7 +3,7 @@
 
 import type { BrowserTab } from './browser.ts';
 
-export interface View {
+export interface ConsoleView {
   readonly name: string;
   readonly path: string;
   /** The view has loaded once this text is visible. */
@@ -18,7 +18,7 @@ async function selectAndClick(tab: BrowserTab, name: string, button: string): Pr
   await tab.button(button).click();
 }
 
-export const views: readonly View[] = [
+export const views: readonly ConsoleView[] = [
   {
     name: 'folder',
     path: documents,
@@ -99,7 +99,7 @@ export const views: readonly View[] = [
 ];
 
 /** The views that require no login: the login page, a download link and an upload link. */
-export function publicViews([photos = '', inbox = '']: readonly string[]): readonly View[] {
+export function publicViews([photos = '', inbox = '']: readonly string[]): readonly ConsoleView[] {
   return [
     { name: 'login', path: '/', text: 'Log in with a link' },
     { name: 'link', path: photos, text: 'Download all as a zip' },
@@ -107,7 +107,7 @@ export function publicViews([photos = '', inbox = '']: readonly string[]): reado
   ];
 }
 
-export async function show(tab: BrowserTab, { path, text, steps }: View): Promise<void> {
+export async function openView(tab: BrowserTab, { path, text, steps }: ConsoleView): Promise<void> {
   await tab.page.goto(path);
   await steps?.(tab);
   await tab.page.locator('main, dialog, footer').getByText(text).filter({ visible: true }).first().waitFor();

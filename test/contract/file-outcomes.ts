@@ -7,16 +7,16 @@ import type { Operation } from '../../src/model/operation.ts';
 
 const { signal } = new AbortController();
 
-export async function done(files: RemoteFiles, operation: Operation): Promise<void> {
-  assert.is(await code(files, operation), 'ok', JSON.stringify(operation));
+export async function mustRun(files: RemoteFiles, operation: Operation): Promise<void> {
+  assert.is(await resultCode(files, operation), 'ok', JSON.stringify(operation));
 }
 
-export async function code(files: RemoteFiles, operation: Operation): Promise<string> {
+export async function resultCode(files: RemoteFiles, operation: Operation): Promise<string> {
   const [outcome] = await files.run([operation], { signal });
   return outcome === undefined ? 'nothing' : outcome.ok ? 'ok' : outcome.code;
 }
 
-export async function refused(promise: Promise<unknown>, expected: string): Promise<void> {
+export async function assertRejects(promise: Promise<unknown>, expected: string): Promise<void> {
   const error: unknown = await promise.then(
     () => undefined,
     (failure: unknown) => failure,
@@ -25,8 +25,8 @@ export async function refused(promise: Promise<unknown>, expected: string): Prom
   assert.is(error.code, expected);
 }
 
-export async function all<T>(iterable: AsyncIterable<T>): Promise<T[]> {
-  const found: T[] = [];
-  for await (const item of iterable) found.push(item);
-  return found;
+export async function collect<T>(iterable: AsyncIterable<T>): Promise<T[]> {
+  const items: T[] = [];
+  for await (const item of iterable) items.push(item);
+  return items;
 }

@@ -6,7 +6,7 @@ import type { ExtendedAttribute } from '../../src/model/extended-attribute.ts';
 import type { Retention } from '../../src/model/retention.ts';
 import type { TreeQuota } from '../../src/model/tree-quota.ts';
 
-interface ModelHead {
+interface ModelAttributes {
   mode: number;
   uid: number;
   gid: number;
@@ -14,7 +14,7 @@ interface ModelHead {
   /** The index of the log entry that last modified the node. */
   version: number;
 }
-export type ModelDirectory = ModelHead & {
+export type ModelDirectory = ModelAttributes & {
   readonly kind: 'directory';
   parent: ModelDirectory | undefined;
   readonly children: Map<string, ModelNode>;
@@ -22,8 +22,8 @@ export type ModelDirectory = ModelHead & {
   quota?: TreeQuota;
   retention?: Retention;
 };
-export type ModelFile = ModelHead & { readonly kind: 'file'; content: ModelContent };
-export type ModelLink = ModelHead & { readonly kind: 'symlink'; readonly target: string };
+export type ModelFile = ModelAttributes & { readonly kind: 'file'; content: ModelContent };
+export type ModelLink = ModelAttributes & { readonly kind: 'symlink'; readonly target: string };
 export type ModelNode = ModelDirectory | ModelFile | ModelLink;
 
 /**
@@ -36,7 +36,7 @@ export interface ModelContent {
   versions: number;
 }
 
-export class Refused {
+export class ModelRejection {
   readonly code: string;
 
   constructor(code: string) {
@@ -47,12 +47,12 @@ export class Refused {
 export const setGidBit = 0o2000;
 
 /** The group that new nodes inherit, if the directory has the setgid bit. */
-export function groupIn({ mode, gid }: ModelDirectory): number | undefined {
+export function inheritedGroup({ mode, gid }: ModelDirectory): number | undefined {
   return (mode & setGidBit) === 0 ? undefined : gid;
 }
 
 /** The group permissions that a node created without a mode inherits from a group-writable setgid directory. */
-export function groupBitsIn({ mode }: ModelDirectory): number {
+export function inheritedGroupBits({ mode }: ModelDirectory): number {
   return (mode & 0o2020) === 0o2020 ? mode & 0o070 : 0;
 }
 
@@ -74,23 +74,23 @@ export function setAttributes(node: ModelNode, { mode, uid, gid }: AttributeChan
 }
 
 export function checkExpect(expect: Expect | undefined, node: ModelNode | undefined): void {
-  if (expect?.kind === 'absent' && node !== undefined) throw new Refused('exists');
-  if (expect?.kind === 'version' && node?.version !== expect.version) throw new Refused('precondition-failed');
+  if (expect?.kind === 'absent' && node !== undefined) throw new ModelRejection('exists');
+  if (expect?.kind === 'version' && node?.version !== expect.version) throw new ModelRejection('precondition-failed');
 }
 
-export function directories(top: ModelDirectory): ModelDirectory[] {
-  return [top, ...[...top.children.values()].flatMap((node) => (node.kind === 'directory' ? directories(node) : []))];
+export function directories(root: ModelDirectory): ModelDirectory[] {
+  return [root, ...[...root.children.values()].flatMap((node) => (node.kind === 'directory' ? directories(node) : []))];
 }
 
 /** Returns the total bytes and inodes below a directory. */
-export function weigh(directory: ModelDirectory): [number, number] {
+export function treeUsage(directory: ModelDirectory): [number, number] {
   let bytes = 0;
   let inodes = 0;
   for (const node of directory.children.values()) {
-    const [moreBytes, moreInodes] =
-      node.kind === 'directory' ? weigh(node) : [node.kind === 'file' ? node.content.bytes : 0, 0];
-    bytes += moreBytes;
-    inodes += 1 + moreInodes;
+    const [childBytes, childInodes] =
+      node.kind === 'directory' ? treeUsage(node) : [node.kind === 'file' ? node.content.bytes : 0, 0];
+    bytes += childBytes;
+    inodes += 1 + childInodes;
   }
   return [bytes, inodes];
 }

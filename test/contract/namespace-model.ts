@@ -5,7 +5,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import { encodePage, type ManifestEntry, pageBytes, pageIdOf } from '../../src/model/manifest.ts';
 import type { FileContent, Follow, Operation, SingleOperation } from '../../src/model/operation.ts';
 import { sha256 } from '../meta/state-world.ts';
-import { checkExpect, directories, groupBitsIn, groupIn, type ModelContent, type ModelDirectory, type ModelFile, type ModelNode, Refused, setAttributes, setExtended, setGidBit, weigh } from './model-nodes.ts';
+import { checkExpect, directories, inheritedGroupBits, inheritedGroup, type ModelContent, type ModelDirectory, type ModelFile, type ModelNode, ModelRejection, setAttributes, setExtended, setGidBit, treeUsage } from './model-nodes.ts';
 
 /** What a refused operation must leave as it was. */
 interface ModelState {
@@ -51,19 +51,19 @@ export class NamespaceModel {
     try {
       for (const each of operation.kind === 'together' ? operation.operations : [operation]) {
         // A quota may be set below what is there, also by a group that added it just before.
-        for (const directory of directories(this.#state.root)) if (directory.quota !== undefined && !held.has(directory)) held.set(directory, weigh(directory));
+        for (const directory of directories(this.#state.root)) if (directory.quota !== undefined && !held.has(directory)) held.set(directory, treeUsage(directory));
         this.#perform(each);
       }
       // A tree may be over its quota, but not grow then.
       for (const [directory, [bytesBefore, inodesBefore]] of held) {
-        const [bytes, inodes] = weigh(directory);
+        const [bytes, inodes] = treeUsage(directory);
         const { quota } = directory;
         const over = (bytes > (quota?.bytes ?? Infinity) && bytes > bytesBefore) || (inodes > (quota?.inodes ?? Infinity) && inodes > inodesBefore);
-        if (over) throw new Refused('quota-exceeded');
+        if (over) throw new ModelRejection('quota-exceeded');
       }
       return 'ok';
     } catch (error) {
-      if (!(error instanceof Refused)) throw error;
+      if (!(error instanceof ModelRejection)) throw error;
       this.#state = before;
       return error.code;
     }
@@ -75,7 +75,7 @@ export class NamespaceModel {
     const visit = (directory: ModelDirectory, path: string): void => {
       for (const [name, node] of directory.children) {
         const here = `${path}/${name}`;
-        const detail = node.kind === 'file' ? node.content.bytes : node.kind === 'symlink' ? node.target : `${node.policy ?? '-'} ${node.children.size} ${weigh(node).join(' ')}`;
+        const detail = node.kind === 'file' ? node.content.bytes : node.kind === 'symlink' ? node.target : `${node.policy ?? '-'} ${node.children.size} ${treeUsage(node).join(' ')}`;
         lines.push(`${here} ${node.kind} ${node.version} ${node.mode} ${node.uid}:${node.gid} ${detail}`);
         if (node.kind === 'directory') visit(node, here);
       }
@@ -89,7 +89,7 @@ export class NamespaceModel {
     try {
       return this.#find(path, follow).node?.version;
     } catch (error) {
-      if (error instanceof Refused) return undefined;
+      if (error instanceof ModelRejection) return undefined;
       throw error;
     }
   }
@@ -103,7 +103,7 @@ export class NamespaceModel {
         return;
       case 'stage': {
         const staged = this.#state.uploads.get(operation.upload);
-        if (staged === undefined) throw new Refused('reupload');
+        if (staged === undefined) throw new ModelRejection('reupload');
         staged.push(this.#holdEntries(operation.entries));
         return;
       }
@@ -113,8 +113,8 @@ export class NamespaceModel {
         return;
       case 'symlink': {
         const spot = this.#find(operation.path, operation.follow ?? 'never');
-        if (spot.node !== undefined) throw new Refused('exists');
-        spot.directory.children.set(spot.name, { kind: 'symlink', target: operation.target, mode: 0o777, uid: 0, gid: groupIn(spot.directory) ?? 0, version: this.#index });
+        if (spot.node !== undefined) throw new ModelRejection('exists');
+        spot.directory.children.set(spot.name, { kind: 'symlink', target: operation.target, mode: 0o777, uid: 0, gid: inheritedGroup(spot.directory) ?? 0, version: this.#index });
         return;
       }
       case 'rename': return this.#rename(operation);
@@ -130,18 +130,18 @@ export class NamespaceModel {
       }
       case 'link': {
         const node = mustBe(this.#find(operation.from, operation.follow ?? 'never'));
-        if (node.kind === 'directory') throw new Refused('is-a-directory');
+        if (node.kind === 'directory') throw new ModelRejection('is-a-directory');
         const spot = this.#find(operation.to, operation.follow ?? 'never');
-        if (spot.node === this.#state.root || (spot.node !== undefined && operation.replace === 'never')) throw new Refused('exists');
-        if (spot.node === node) throw new Refused('same-file');
-        if (spot.node?.kind === 'directory') throw new Refused('is-a-directory');
+        if (spot.node === this.#state.root || (spot.node !== undefined && operation.replace === 'never')) throw new ModelRejection('exists');
+        if (spot.node === node) throw new ModelRejection('same-file');
+        if (spot.node?.kind === 'directory') throw new ModelRejection('is-a-directory');
         spot.directory.children.set(spot.name, node);
         return;
       }
       case 'set-extended': {
         const node = mustBe(this.#find(operation.path, operation.follow));
         checkExpect(operation.expect, node);
-        if (operation.value === undefined && node.extended?.some(({ name }) => name === operation.name) !== true) throw new Refused('no-attribute');
+        if (operation.value === undefined && node.extended?.some(({ name }) => name === operation.name) !== true) throw new ModelRejection('no-attribute');
         if (node.kind === 'file') this.#write(node, node.content);
         node.version = this.#index;
         setExtended(node, [operation]);
@@ -150,7 +150,7 @@ export class NamespaceModel {
       case 'set-quota': {
         const node = mustBe(this.#through(operation));
         checkExpect(operation.expect, node);
-        if (node.kind !== 'directory') throw new Refused('not-a-directory');
+        if (node.kind !== 'directory') throw new ModelRejection('not-a-directory');
         delete node.quota;
         if (operation.quota !== undefined) node.quota = operation.quota;
         node.version = this.#index;
@@ -159,7 +159,7 @@ export class NamespaceModel {
       case 'set-retention': {
         const node = mustBe(this.#through(operation));
         checkExpect(operation.expect, node);
-        if (node.kind !== 'directory') throw new Refused('not-a-directory');
+        if (node.kind !== 'directory') throw new ModelRejection('not-a-directory');
         delete node.retention;
         if (operation.retention !== undefined) node.retention = operation.retention;
         node.version = this.#index;
@@ -180,7 +180,7 @@ export class NamespaceModel {
       case 'drop-snapshot': throw new Error('undo.test.ts knows what these must do');
       default: {
         const node = mustBe(this.#through(operation));
-        if (node.kind !== 'directory') throw new Refused('not-a-directory');
+        if (node.kind !== 'directory') throw new ModelRejection('not-a-directory');
         delete node.policy;
         if (operation.storageClass !== undefined) node.policy = operation.storageClass;
         node.version = this.#index;
@@ -193,7 +193,7 @@ export class NamespaceModel {
     const spot = this.#findForDirectory(operation, make);
     if (spot.node !== undefined) {
       if (make && spot.node.kind === 'directory') return;
-      throw new Refused('exists');
+      throw new ModelRejection('exists');
     }
     this.#addDirectory(spot, operation.mode);
   }
@@ -202,21 +202,21 @@ export class NamespaceModel {
   #findForDirectory({ path, follow }: Extract<Operation, { kind: 'make-directory' }>, make: boolean): Spot {
     if (!make) return this.#find(path, follow ?? 'never');
     const spot = this.#walk(this.#state.root, typed(path), { follow: follow ?? 'final-symlink', makeParents: true, dangling: 'exists', hops: 0 });
-    if (follow === 'none' && spot.node?.kind === 'symlink') throw new Refused('symlink-in-path');
-    if (spot.node === undefined && spot.linked) throw new Refused('exists');
+    if (follow === 'none' && spot.node?.kind === 'symlink') throw new ModelRejection('symlink-in-path');
+    if (spot.node === undefined && spot.linked) throw new ModelRejection('exists');
     return spot;
   }
 
   #publish(operation: Extract<Operation, { kind: 'publish' }>): void {
     const spot = this.#through(operation, operation.parents === 'make');
-    if (spot.node !== undefined && spot.node.kind !== 'file') throw new Refused('is-a-directory');
+    if (spot.node !== undefined && spot.node.kind !== 'file') throw new ModelRejection('is-a-directory');
     checkExpect(operation.expect, spot.node);
     const content = this.#take(operation.content);
-    const file: ModelFile = spot.node ?? { kind: 'file', content, mode: 0o644, uid: 0, gid: groupIn(spot.directory) ?? 0, version: this.#index };
+    const file: ModelFile = spot.node ?? { kind: 'file', content, mode: 0o644, uid: 0, gid: inheritedGroup(spot.directory) ?? 0, version: this.#index };
     if (spot.node === undefined) content.versions += 1;
     else this.#write(file, content);
     setAttributes(file, operation.attributes);
-    if (spot.node === undefined && operation.attributes.mode === undefined && file.gid === spot.directory.gid) file.mode |= groupBitsIn(spot.directory) & 0o060;
+    if (spot.node === undefined && operation.attributes.mode === undefined && file.gid === spot.directory.gid) file.mode |= inheritedGroupBits(spot.directory) & 0o060;
     setExtended(file, operation.extended ?? []);
     spot.directory.children.set(spot.name, file);
   }
@@ -236,7 +236,7 @@ export class NamespaceModel {
 
   #holdPage(page: string): string {
     const held = this.#state.pages.get(page);
-    if (held === undefined) throw new Refused('reupload');
+    if (held === undefined) throw new ModelRejection('reupload');
     held.count += 1;
     return page;
   }
@@ -260,20 +260,20 @@ export class NamespaceModel {
   #rename(operation: Extract<Operation, { kind: 'rename' }>): void {
     const source = this.#find(operation.from, operation.follow ?? 'never');
     const node = mustBe(source);
-    if (node === this.#state.root) throw new Refused('busy');
+    if (node === this.#state.root) throw new ModelRejection('busy');
     checkExpect(operation.expect, node);
     const target = this.#find(operation.to, operation.follow ?? 'never');
-    if (target.node === this.#state.root) throw new Refused('busy');
+    if (target.node === this.#state.root) throw new ModelRejection('busy');
     if (target.node === node) return;
     if (operation.replace === 'exchange') return exchange({ ...source, node }, { ...target, node: mustBe(target) });
-    if (target.node !== undefined && operation.replace === 'never') throw new Refused('exists');
+    if (target.node !== undefined && operation.replace === 'never') throw new ModelRejection('exists');
     for (let above: ModelDirectory | undefined = target.directory; above !== undefined; above = above.parent) {
-      if (above === node) throw new Refused('into-itself');
+      if (above === node) throw new ModelRejection('into-itself');
     }
     if (target.node !== undefined) {
-      if (node.kind !== 'directory' && target.node.kind === 'directory') throw new Refused('is-a-directory');
-      if (node.kind === 'directory' && target.node.kind !== 'directory') throw new Refused('not-a-directory');
-      if (target.node.kind === 'directory' && target.node.children.size > 0) throw new Refused('not-empty');
+      if (node.kind !== 'directory' && target.node.kind === 'directory') throw new ModelRejection('is-a-directory');
+      if (node.kind === 'directory' && target.node.kind !== 'directory') throw new ModelRejection('not-a-directory');
+      if (target.node.kind === 'directory' && target.node.children.size > 0) throw new ModelRejection('not-empty');
     }
     source.directory.children.delete(source.name);
     target.directory.children.set(target.name, node);
@@ -282,35 +282,35 @@ export class NamespaceModel {
 
   #copy({ from, to, replace, follow }: Extract<Operation, { kind: 'copy' }>): void {
     const node = mustBe(this.#find(from, follow ?? 'never'));
-    if (node.kind === 'directory') throw new Refused('is-a-directory');
+    if (node.kind === 'directory') throw new ModelRejection('is-a-directory');
     const target = node.kind === 'symlink' ? this.#find(to, follow ?? 'never') : this.#through({ path: to, ...(follow === undefined ? {} : { follow }) });
-    if (target.node?.kind === 'directory') throw new Refused('is-a-directory');
-    if (target.node !== undefined && replace === 'never') throw new Refused('exists');
-    if (target.node === node) throw new Refused('same-file');
+    if (target.node?.kind === 'directory') throw new ModelRejection('is-a-directory');
+    if (target.node !== undefined && replace === 'never') throw new ModelRejection('exists');
+    if (target.node === node) throw new ModelRejection('same-file');
     if (target.node?.kind === 'file' && node.kind === 'file') {
       target.node.extended = node.extended ?? [];
       return this.#write(target.node, node.content);
     }
     if (node.kind === 'file') node.content.versions += 1;
-    target.directory.children.set(target.name, { ...node, gid: groupIn(target.directory) ?? node.gid, version: this.#index });
+    target.directory.children.set(target.name, { ...node, gid: inheritedGroup(target.directory) ?? node.gid, version: this.#index });
   }
 
   #remove(operation: Extract<Operation, { kind: 'remove' }>): void {
     const { what } = operation;
     const spot = this.#find(operation.path, operation.follow ?? 'never');
     const node = mustBe(spot);
-    if (node === this.#state.root) throw new Refused('busy');
+    if (node === this.#state.root) throw new ModelRejection('busy');
     checkExpect(operation.expect, node);
-    if (what === 'file' && node.kind === 'directory') throw new Refused('is-a-directory');
-    if (what === 'empty-directory' && node.kind !== 'directory') throw new Refused('not-a-directory');
-    if (what === 'empty-directory' && node.kind === 'directory' && node.children.size > 0) throw new Refused('not-empty');
+    if (what === 'file' && node.kind === 'directory') throw new ModelRejection('is-a-directory');
+    if (what === 'empty-directory' && node.kind !== 'directory') throw new ModelRejection('not-a-directory');
+    if (what === 'empty-directory' && node.kind === 'directory' && node.children.size > 0) throw new ModelRejection('not-empty');
     spot.directory.children.delete(spot.name);
   }
 
   /** Of operations that are not about links. */
   #through({ path, follow = 'final-symlink' }: { readonly path: string; readonly follow?: Follow }, makeParents = false): Spot {
     const spot = this.#find(path, follow, makeParents);
-    if (follow === 'none' && spot.node?.kind === 'symlink') throw new Refused('symlink-in-path');
+    if (follow === 'none' && spot.node?.kind === 'symlink') throw new ModelRejection('symlink-in-path');
     return spot;
   }
 
@@ -327,21 +327,21 @@ export class NamespaceModel {
     const last = rest.length === 0;
     if (node === undefined && last) return { directory: start, name: head.name, node, linked: head.linked };
     if (node === undefined) {
-      if (head.linked) throw new Refused(how.dangling);
-      if (!how.makeParents || rest.some((each) => ['', '.', '..'].includes(each.name))) throw new Refused('not-found');
-      return this.#walk(this.#addDirectory({ directory: start, name: head.name, node: undefined, linked: false }, 0o755 | groupBitsIn(start)), rest, how);
+      if (head.linked) throw new ModelRejection(how.dangling);
+      if (!how.makeParents || rest.some((each) => ['', '.', '..'].includes(each.name))) throw new ModelRejection('not-found');
+      return this.#walk(this.#addDirectory({ directory: start, name: head.name, node: undefined, linked: false }, 0o755 | inheritedGroupBits(start)), rest, how);
     }
     if (last && (node.kind !== 'symlink' || how.follow !== 'final-symlink')) return { directory: start, name: head.name, node, linked: head.linked };
     if (node.kind === 'directory') return this.#walk(node, rest, how);
-    if (node.kind === 'file') throw new Refused('not-a-directory');
-    if (how.follow === 'none') throw new Refused('symlink-in-path');
-    if (how.hops >= 40) throw new Refused('too-many-links');
+    if (node.kind === 'file') throw new ModelRejection('not-a-directory');
+    if (how.follow === 'none') throw new ModelRejection('symlink-in-path');
+    if (how.hops >= 40) throw new ModelRejection('too-many-links');
     const inner = node.target.split('/').map((name) => ({ name, linked: true }));
     return this.#walk(node.target.startsWith('/') ? this.#state.root : start, [...inner, ...rest], { ...how, hops: how.hops + 1 });
   }
 
   #addDirectory(spot: Spot, mode: number): ModelDirectory {
-    const gid = groupIn(spot.directory);
+    const gid = inheritedGroup(spot.directory);
     const group = gid === undefined ? {} : { gid, mode: mode | setGidBit };
     const made: ModelDirectory = { kind: 'directory', parent: spot.directory, children: new Map(), mode, ...owner, version: this.#index, ...group };
     spot.directory.children.set(spot.name, made);
@@ -357,7 +357,7 @@ export class NamespaceModel {
 
 function exchange(left: Spot & { readonly node: ModelNode }, right: Spot & { readonly node: ModelNode }): void {
   const pairs = [[left, right], [right, left]] as const;
-  for (const [inner, { node }] of pairs) for (let above: ModelDirectory | undefined = inner.directory; above !== undefined; above = above.parent) if (above === node) throw new Refused('into-itself');
+  for (const [inner, { node }] of pairs) for (let above: ModelDirectory | undefined = inner.directory; above !== undefined; above = above.parent) if (above === node) throw new ModelRejection('into-itself');
   for (const [spot, { node }] of pairs) {
     spot.directory.children.set(spot.name, node);
     if (node.kind === 'directory') node.parent = spot.directory;
@@ -369,6 +369,6 @@ function typed(path: string): WalkName[] {
 }
 
 function mustBe(spot: Spot): ModelNode {
-  if (spot.node === undefined) throw new Refused('not-found');
+  if (spot.node === undefined) throw new ModelRejection('not-found');
   return spot.node;
 }

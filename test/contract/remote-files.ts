@@ -9,8 +9,8 @@ import type { RemoteFiles, TreeFile, TreeOutcome } from '../../src/client/remote
 import type { Operation } from '../../src/model/operation.ts';
 import type { FindQuestion } from '../../src/protocol/find-api.ts';
 import { fileOf, patternBytes, readAll, streamOf } from '../support/fake-client.ts';
-import { all, code, done, refused } from './file-outcomes.ts';
-import { wholeChanges } from './whole-changes.ts';
+import { collect, resultCode, mustRun, assertRejects } from './file-outcomes.ts';
+import { atomicChangesContract } from './atomic-changes.ts';
 
 export interface RemoteFilesUnderTest {
   readonly files: RemoteFiles;
@@ -101,43 +101,43 @@ export function remoteFilesContract(name: string, make: Make): void {
     assert.ok(expected.subarray(0, 520).equals(await readAll(files, '/f')));
     assert.is((await files.edit('/f', { kind: 'resize', to: 5000 }, { signal })).bytes, 5000);
     assert.is((await files.stat('/f', 'never', signal)).mode, 0o600);
-    await done(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
-    await refused(files.edit('/d', { kind: 'resize', to: 1 }, { signal }), 'is-a-directory');
-    await refused(files.edit('/no/f', { kind: 'resize', to: 1 }, { signal }), 'not-found');
+    await mustRun(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
+    await assertRejects(files.edit('/d', { kind: 'resize', to: 1 }, { signal }), 'is-a-directory');
+    await assertRejects(files.edit('/no/f', { kind: 'resize', to: 1 }, { signal }), 'not-found');
   });
 
   withFiles('uploads refuse bad places with their codes', async (files) => {
-    await done(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
+    await mustRun(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
     const first = await files.stat('/f', 'never', signal);
-    await refused(files.upload(fileOf(patternBytes(10)), '/d', { signal }), 'is-a-directory');
-    await refused(files.upload(fileOf(patternBytes(3000)), '/d', { signal }), 'is-a-directory');
-    await refused(files.upload(fileOf(patternBytes(10)), '/no/f', { signal }), 'not-found');
-    await refused(files.upload(fileOf(patternBytes(10)), '/f/g', { signal }), 'not-a-directory');
-    await refused(files.upload(fileOf(patternBytes(10)), '/f', { signal, expect: { kind: 'absent' } }), 'exists');
-    await refused(files.upload(fileOf(patternBytes(10)), '/f', { signal, expect: { kind: 'version', version: (first.version + 1000) as LogIndex } }), 'precondition-failed');
+    await assertRejects(files.upload(fileOf(patternBytes(10)), '/d', { signal }), 'is-a-directory');
+    await assertRejects(files.upload(fileOf(patternBytes(3000)), '/d', { signal }), 'is-a-directory');
+    await assertRejects(files.upload(fileOf(patternBytes(10)), '/no/f', { signal }), 'not-found');
+    await assertRejects(files.upload(fileOf(patternBytes(10)), '/f/g', { signal }), 'not-a-directory');
+    await assertRejects(files.upload(fileOf(patternBytes(10)), '/f', { signal, expect: { kind: 'absent' } }), 'exists');
+    await assertRejects(files.upload(fileOf(patternBytes(10)), '/f', { signal, expect: { kind: 'version', version: (first.version + 1000) as LogIndex } }), 'precondition-failed');
     await files.upload(fileOf(patternBytes(10)), '/made/on/the/way', { signal, parents: 'make' });
     assert.is((await files.stat('/made/on/the', 'never', signal)).kind, 'directory');
   });
 
   withFiles('reads refuse what is not there or not a file', async (files) => {
-    await done(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
-    await refused(files.stat('/no', 'never', signal), 'not-found');
-    await refused(files.open('/no', signal), 'not-found');
-    await refused(files.open('/d', signal), 'is-a-directory');
-    await refused(all(files.list('/no', signal)), 'not-found');
+    await mustRun(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
+    await assertRejects(files.stat('/no', 'never', signal), 'not-found');
+    await assertRejects(files.open('/no', signal), 'not-found');
+    await assertRejects(files.open('/d', signal), 'is-a-directory');
+    await assertRejects(collect(files.list('/no', signal)), 'not-found');
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
-    await refused(all(files.list('/f', signal)), 'not-a-directory');
-    await refused(files.stat('/f/x', 'never', signal), 'not-a-directory');
+    await assertRejects(collect(files.list('/f', signal)), 'not-a-directory');
+    await assertRejects(files.stat('/f/x', 'never', signal), 'not-a-directory');
   });
 
   withFiles('list gives every entry once, in order of bytes', async (files) => {
     const names = ['b', 'a', 'ä', 'Z', '10', '9', 'a b', ...Array.from({ length: 700 }, (_, i) => `n${i}`)];
     const outcomes = await files.run(names.map((name): Operation => ({ kind: 'make-directory', path: `/d/${name}`, mode: 0o755, parents: 'make' })), { signal });
     assert.ok(outcomes.every((outcome) => outcome.ok));
-    const listed = (await all(files.list('/d', signal))).map((entry) => entry.name);
+    const listed = (await collect(files.list('/d', signal))).map((entry) => entry.name);
     assert.equal(listed, [...names].sort((left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right))));
-    assert.equal(await all(files.list('/d/a', signal)), []);
+    assert.equal(await collect(files.list('/d/a', signal)), []);
   });
 
   withFiles('every operation has its own outcome', async (files) => {
@@ -152,9 +152,9 @@ export function remoteFilesContract(name: string, make: Make): void {
   });
 
   withFiles('rename follows POSIX', async (files) => {
-    for (const path of ['/d', '/e', '/full/child']) await done(files, { kind: 'make-directory', path, mode: 0o755, parents: 'make' });
+    for (const path of ['/d', '/e', '/full/child']) await mustRun(files, { kind: 'make-directory', path, mode: 0o755, parents: 'make' });
     for (const path of ['/f', '/g']) await files.upload(fileOf(patternBytes(10)), path, { signal });
-    const rename = (from: string, to: string, replace: 'allowed' | 'never' = 'allowed'): Promise<string> => code(files, { kind: 'rename', from, to, replace });
+    const rename = (from: string, to: string, replace: 'allowed' | 'never' = 'allowed'): Promise<string> => resultCode(files, { kind: 'rename', from, to, replace });
     assert.is(await rename('/no', '/x'), 'not-found');
     assert.is(await rename('/f', '/d'), 'is-a-directory');
     assert.is(await rename('/d', '/f'), 'not-a-directory');
@@ -167,13 +167,13 @@ export function remoteFilesContract(name: string, make: Make): void {
     assert.is(await rename('/d', '/e'), 'ok');
     assert.is(await rename('/full', '/e/full'), 'ok');
     assert.is((await files.stat('/e/full/child', 'never', signal)).kind, 'directory');
-    await refused(files.stat('/f', 'never', signal), 'not-found');
+    await assertRejects(files.stat('/f', 'never', signal), 'not-found');
   });
 
   withFiles('an exchange gives each of two nodes the name of the other', async (files) => {
-    await done(files, { kind: 'make-directory', path: '/d/inner', mode: 0o755, parents: 'make' });
+    await mustRun(files, { kind: 'make-directory', path: '/d/inner', mode: 0o755, parents: 'make' });
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
-    const exchange = (from: string, to: string): Promise<string> => code(files, { kind: 'rename', from, to, replace: 'exchange' });
+    const exchange = (from: string, to: string): Promise<string> => resultCode(files, { kind: 'rename', from, to, replace: 'exchange' });
     assert.is(await exchange('/f', '/no'), 'not-found');
     assert.is(await exchange('/d', '/d/inner'), 'into-itself');
     assert.is(await exchange('/d/inner', '/d'), 'into-itself');
@@ -182,9 +182,9 @@ export function remoteFilesContract(name: string, make: Make): void {
   });
 
   withFiles('remove takes what it was told to take', async (files) => {
-    await done(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
+    await mustRun(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
-    const remove = (path: string, what: 'file' | 'empty-directory' | 'tree'): Promise<string> => code(files, { kind: 'remove', path, what });
+    const remove = (path: string, what: 'file' | 'empty-directory' | 'tree'): Promise<string> => resultCode(files, { kind: 'remove', path, what });
     assert.is(await remove('/no', 'file'), 'not-found');
     assert.is(await remove('/d', 'file'), 'is-a-directory');
     assert.is(await remove('/d', 'empty-directory'), 'not-empty');
@@ -192,52 +192,52 @@ export function remoteFilesContract(name: string, make: Make): void {
     assert.is(await remove('/', 'tree'), 'busy');
     assert.is(await remove('/f', 'file'), 'ok');
     assert.is(await remove('/d', 'tree'), 'ok');
-    assert.equal(await all(files.list('/', signal)), []);
+    assert.equal(await collect(files.list('/', signal)), []);
   });
 
   withFiles('symbolic links are followed where the operation says so', async (files) => {
     await files.upload(fileOf(patternBytes(3000)), '/d/f', { signal, parents: 'make' });
-    await done(files, { kind: 'symlink', path: '/link', target: 'd/f' });
-    await done(files, { kind: 'symlink', path: '/dlink', target: '/d' });
-    await done(files, { kind: 'symlink', path: '/loop', target: 'loop' });
+    await mustRun(files, { kind: 'symlink', path: '/link', target: 'd/f' });
+    await mustRun(files, { kind: 'symlink', path: '/dlink', target: '/d' });
+    await mustRun(files, { kind: 'symlink', path: '/loop', target: 'loop' });
     assert.is((await files.stat('/link', 'never', signal)).target, 'd/f');
     assert.is((await files.stat('/link', 'final-symlink', signal)).bytes, 3000);
     assert.is((await files.stat('/dlink/f', 'never', signal)).bytes, 3000);
-    await refused(files.stat('/loop', 'final-symlink', signal), 'too-many-links');
-    assert.is(await code(files, { kind: 'symlink', path: '/link', target: 'x' }), 'exists');
+    await assertRejects(files.stat('/loop', 'final-symlink', signal), 'too-many-links');
+    assert.is(await resultCode(files, { kind: 'symlink', path: '/link', target: 'x' }), 'exists');
     await files.upload(fileOf(patternBytes(40)), '/link', { signal });
     assert.is((await files.stat('/d/f', 'never', signal)).bytes, 40);
-    assert.is(await code(files, { kind: 'remove', path: '/link', what: 'file' }), 'ok');
+    assert.is(await resultCode(files, { kind: 'remove', path: '/link', what: 'file' }), 'ok');
     assert.is((await files.stat('/d/f', 'never', signal)).bytes, 40);
   });
 
   withFiles('a copy shares the bytes and lives its own life', async (files) => {
     const bytes = patternBytes(5000);
     await files.upload(fileOf(bytes), '/f', { signal });
-    await done(files, { kind: 'copy', from: '/f', to: '/g', replace: 'never' });
-    await done(files, { kind: 'remove', path: '/f', what: 'file' });
+    await mustRun(files, { kind: 'copy', from: '/f', to: '/g', replace: 'never' });
+    await mustRun(files, { kind: 'remove', path: '/f', what: 'file' });
     assert.equal(Buffer.from(await readAll(files, '/g')), Buffer.from(bytes));
-    assert.is(await code(files, { kind: 'copy', from: '/g', to: '/g2', replace: 'never' }), 'ok');
-    assert.is(await code(files, { kind: 'copy', from: '/g', to: '/g2', replace: 'never' }), 'exists');
-    await done(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
-    assert.is(await code(files, { kind: 'copy', from: '/d', to: '/h', replace: 'never' }), 'is-a-directory');
+    assert.is(await resultCode(files, { kind: 'copy', from: '/g', to: '/g2', replace: 'never' }), 'ok');
+    assert.is(await resultCode(files, { kind: 'copy', from: '/g', to: '/g2', replace: 'never' }), 'exists');
+    await mustRun(files, { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'must-exist' });
+    assert.is(await resultCode(files, { kind: 'copy', from: '/d', to: '/h', replace: 'never' }), 'is-a-directory');
   });
 
   withFiles('attributes are set and seen', async (files) => {
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
-    await done(files, { kind: 'set-attributes', path: '/f', change: { mode: 0o640, uid: 7, gid: 8, mtimeMs: 1234 as WallMillis }, follow: 'never' });
+    await mustRun(files, { kind: 'set-attributes', path: '/f', change: { mode: 0o640, uid: 7, gid: 8, mtimeMs: 1234 as WallMillis }, follow: 'never' });
     const node = await files.stat('/f', 'never', signal);
     assert.equal([node.mode, node.uid, node.gid, node.mtimeMs], [0o640, 7, 8, 1234]);
-    assert.is(await code(files, { kind: 'set-attributes', path: '/no', change: {}, follow: 'never' }), 'not-found');
+    assert.is(await resultCode(files, { kind: 'set-attributes', path: '/no', change: {}, follow: 'never' }), 'not-found');
   });
 
   withFiles('a tree is uploaded file by file, each with its outcome', async (files) => {
-    await done(files, { kind: 'make-directory', path: '/t/dir', mode: 0o755, parents: 'make' });
+    await mustRun(files, { kind: 'make-directory', path: '/t/dir', mode: 0o755, parents: 'make' });
     const sizes = [0, 5, 900, 1500, 2000, 2048, 7000, 30_000];
     const tree = sizes.map((size, i): TreeFile => ({ path: `/t/f${i}`, source: fileOf(patternBytes(size, 100 + i)), attributes: { mode: 0o604 } }));
     const bad: TreeFile = { path: '/t/dir', source: fileOf(patternBytes(10)), attributes: {} };
     const lost: TreeFile = { path: '/t/lost', source: { kind: 'file', bytes: 1500, read: async () => { throw new Error('disk gone'); } }, attributes: {} };
-    const outcomes = await all(files.uploadTree(items([...tree, bad, lost]), { signal }));
+    const outcomes = await collect(files.uploadTree(items([...tree, bad, lost]), { signal }));
     const byPath = new Map(outcomes.map((outcome): [string, TreeOutcome] => [outcome.path, outcome]));
     assert.is(outcomes.length, tree.length + 2);
     for (const [i, size] of sizes.entries()) {
@@ -297,7 +297,7 @@ export function remoteFilesContract(name: string, make: Make): void {
     const controller = new AbortController();
     const told: string[] = [];
     const seen: LogIndex[] = [];
-    await done(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
+    await mustRun(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
     for await (const { changes } of files.watch('/d', { scope: 'itself', signal: controller.signal })) {
       for (const { what, paths, index } of changes) {
         told.push(`${what} ${paths.join(' ')}`);
@@ -308,7 +308,7 @@ export function remoteFilesContract(name: string, make: Make): void {
       await files.upload(fileOf(patternBytes(10)), '/other', { signal });
       await files.upload(fileOf(patternBytes(10)), '/d/e/f', { signal });
       await files.upload(fileOf(patternBytes(10)), '/d/f', { signal });
-      await done(files, { kind: 'rename', from: '/d/f', to: '/g', replace: 'allowed' });
+      await mustRun(files, { kind: 'rename', from: '/d/f', to: '/g', replace: 'allowed' });
     }
     assert.equal(told, ['publish /d/f', 'rename /d/f /g']);
     for await (const { changes } of files.watch('/d', { scope: 'below', signal: controller.signal, after: (seen[0] ?? 0) as LogIndex })) {
@@ -320,12 +320,12 @@ export function remoteFilesContract(name: string, make: Make): void {
 
   withFiles('extended attributes stay with a file when it is written, copied and moved', async (files) => {
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
-    const set = (path: string, name: string, value?: string): Promise<string> => code(files, { kind: 'set-extended', path, name, follow: 'never', ...(value === undefined ? {} : { value }) });
+    const set = (path: string, name: string, value?: string): Promise<string> => resultCode(files, { kind: 'set-extended', path, name, follow: 'never', ...(value === undefined ? {} : { value }) });
     const read = async (path: string): Promise<unknown> => (await files.stat(path, 'never', signal)).extended?.map(({ name, value }) => `${name}=${value}`);
     assert.equal([await set('/f', 'user.b', 'AAAA'), await set('/f', 'user.a', 'BBBB'), await set('/f', 'user.b', 'CCCC'), await set('/f', 'none')], ['ok', 'ok', 'ok', 'no-attribute']);
     await files.upload(fileOf(patternBytes(3000)), '/f', { signal });
-    await done(files, { kind: 'copy', from: '/f', to: '/g', replace: 'never' });
-    await done(files, { kind: 'rename', from: '/g', to: '/h', replace: 'never' });
+    await mustRun(files, { kind: 'copy', from: '/f', to: '/g', replace: 'never' });
+    await mustRun(files, { kind: 'rename', from: '/g', to: '/h', replace: 'never' });
     assert.is(await set('/f', 'user.a'), 'ok');
     assert.equal([await read('/f'), await read('/h')], [['user.b=CCCC'], ['user.a=BBBB', 'user.b=CCCC']]);
     assert.is(await set('/f', 'user.b'), 'ok');
@@ -333,41 +333,41 @@ export function remoteFilesContract(name: string, make: Make): void {
   });
 
   withFiles('a quota bounds what is below a directory, also against a move into it', async (files) => {
-    await done(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
-    await done(files, { kind: 'set-quota', path: '/d', quota: { bytes: 3000, inodes: 3 } });
+    await mustRun(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
+    await mustRun(files, { kind: 'set-quota', path: '/d', quota: { bytes: 3000, inodes: 3 } });
     await files.upload(fileOf(patternBytes(2000)), '/d/e/f', { signal });
-    await refused(files.upload(fileOf(patternBytes(2000)), '/d/g', { signal }), 'quota-exceeded');
+    await assertRejects(files.upload(fileOf(patternBytes(2000)), '/d/g', { signal }), 'quota-exceeded');
     await files.upload(fileOf(patternBytes(2000)), '/g', { signal });
-    assert.is(await code(files, { kind: 'rename', from: '/g', to: '/d/g', replace: 'allowed' }), 'quota-exceeded');
-    assert.is(await code(files, { kind: 'rename', from: '/g', to: '/d/e/f', replace: 'allowed' }), 'ok');
+    assert.is(await resultCode(files, { kind: 'rename', from: '/g', to: '/d/g', replace: 'allowed' }), 'quota-exceeded');
+    assert.is(await resultCode(files, { kind: 'rename', from: '/g', to: '/d/e/f', replace: 'allowed' }), 'ok');
     assert.equal((await files.quotas('/d/e/f', signal)).map(({ path, bytes, inodes, quota }) => [path, bytes, inodes, quota]), [['/d', 2000, 2, { bytes: 3000, inodes: 3 }]]);
-    await done(files, { kind: 'set-quota', path: '/d', quota: { bytes: 10 } });
+    await mustRun(files, { kind: 'set-quota', path: '/d', quota: { bytes: 10 } });
     // Over it already: what is there may move about and shrink.
-    assert.is(await code(files, { kind: 'rename', from: '/d/e/f', to: '/d/f', replace: 'allowed' }), 'ok');
-    await refused(files.edit('/d/f', { kind: 'resize', by: 1 }, { signal }), 'quota-exceeded');
+    assert.is(await resultCode(files, { kind: 'rename', from: '/d/e/f', to: '/d/f', replace: 'allowed' }), 'ok');
+    await assertRejects(files.edit('/d/f', { kind: 'resize', by: 1 }, { signal }), 'quota-exceeded');
     await files.edit('/d/f', { kind: 'resize', by: -1 }, { signal });
-    await done(files, { kind: 'set-quota', path: '/d' });
+    await mustRun(files, { kind: 'set-quota', path: '/d' });
     assert.equal(await files.quotas(undefined, signal), []);
   });
 
   withFiles('a directory says what is kept below it, until another one says otherwise', async (files) => {
-    await done(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
-    await done(files, { kind: 'set-retention', path: '/d', retention: { ageMs: 1000, versions: 3 } });
-    await done(files, { kind: 'set-retention', path: '/d/e', retention: { versions: 9 } });
+    await mustRun(files, { kind: 'make-directory', path: '/d/e', mode: 0o755, parents: 'make' });
+    await mustRun(files, { kind: 'set-retention', path: '/d', retention: { ageMs: 1000, versions: 3 } });
+    await mustRun(files, { kind: 'set-retention', path: '/d/e', retention: { versions: 9 } });
     const { rules } = await files.retentions('/d/e', signal);
     assert.equal(rules.map(({ path, retention }) => [path, retention]), [['/d/e', { versions: 9 }], ['/d', { ageMs: 1000, versions: 3 }]]);
-    await done(files, { kind: 'set-retention', path: '/d' });
+    await mustRun(files, { kind: 'set-retention', path: '/d' });
     assert.is((await files.retentions(undefined, signal)).rules.length, 1);
   });
 
   withFiles('an aborted call says so', async (files) => {
     const controller = new AbortController();
     controller.abort();
-    await refused(files.stat('/', 'never', controller.signal), 'aborted');
-    await refused(files.upload(fileOf(patternBytes(3000)), '/f', { signal: controller.signal }), 'aborted');
+    await assertRejects(files.stat('/', 'never', controller.signal), 'aborted');
+    await assertRejects(files.upload(fileOf(patternBytes(3000)), '/f', { signal: controller.signal }), 'aborted');
   });
 
-  wholeChanges(withFiles);
+  atomicChangesContract(withFiles);
   contract.run();
 }
 

@@ -20,7 +20,7 @@ export const engines = [
 export interface DatabaseDeps {
   readonly mounts: Mounts;
   readonly trackers: readonly string[];
-  readonly folder: string;
+  readonly workDir: string;
 }
 
 /** A mount flushes once per second, so some are killed before their first flush and others after several. */
@@ -42,8 +42,8 @@ export class Database {
 
   /** Recovers and verifies the database, commits for a random time, then kills the mount. Throws if a check fails. */
   async runUntilKilled(): Promise<void> {
-    const { mounts, folder } = this.#deps;
-    const [directory, KIT] = [`${folder}/mnt-${this.#number}`, `${folder}/kit-${this.#number}`];
+    const { mounts, workDir } = this.#deps;
+    const [directory, KIT] = [`${workDir}/mnt-${this.#number}`, `${workDir}/kit-${this.#number}`];
     await mkdir(KIT, { recursive: true });
     const mount = await this.#mount(directory);
     const script = `set -euo pipefail; shopt -s inherit_errexit; . "$0"; ${this.#exists ? '' : 'create;'} found=$(recover); echo "$found"; FIRST=$((found + 1)) load`;
@@ -55,7 +55,7 @@ export class Database {
     );
     let stderr = '';
     machine.stderr.on('data', (part) => (stderr += part));
-    const ended = once(machine, 'close');
+    const exited = once(machine, 'close');
     const kill = () => mounts.kill(mount).then(() => machine.kill('SIGKILL'));
     let killing: Promise<unknown> | undefined;
     let isChecked = false;
@@ -70,7 +70,7 @@ export class Database {
       }
     } finally {
       await (killing ?? kill());
-      await ended;
+      await exited;
     }
     if (killing === undefined) throw new Error(`the database failed to recover and commit: ${stderr}`);
     this.#exists = true;

@@ -20,8 +20,8 @@ const { times, lanes } = toldOptions(
   { name, about },
   { times: whole(500, 'number of mounts to kill'), lanes: whole(14, 'number of concurrent databases', 1, 32) },
 );
-const why = whyNoMount();
-if (why !== undefined) wrongUse(name, why);
+const skipReason = whyNoMount();
+if (skipReason !== undefined) wrongUse(name, skipReason);
 
 if (process.env['IN_OWN_NETWORK'] === undefined) {
   const env = { ...process.env, IN_OWN_NETWORK: '1' };
@@ -35,9 +35,9 @@ const failures: string[] = [];
 const kills: Record<string, number> = {};
 let [started, passed] = [0, 0];
 
-async function killRepeatedly(database: Database, over: AbortSignal): Promise<void> {
+async function killRepeatedly(database: Database, stopSignal: AbortSignal): Promise<void> {
   await database.runUntilKilled();
-  while (started < times && failures.length === 0 && !over.aborted) {
+  while (started < times && failures.length === 0 && !stopSignal.aborted) {
     started += 1;
     await database.runUntilKilled();
     kills[database.engine.name] = (kills[database.engine.name] ?? 0) + 1;
@@ -47,17 +47,17 @@ async function killRepeatedly(database: Database, over: AbortSignal): Promise<vo
 }
 
 const mounts = new Mounts();
-await withCluster({}, async (cluster, over) => {
-  over.addEventListener('abort', () => void mounts[Symbol.asyncDispose]());
-  const folder = cluster.path('.');
-  await chmod(folder, 0o755);
-  const deps = { mounts, trackers: cluster.trackerUrls, folder };
+await withCluster({}, async (cluster, stopSignal) => {
+  stopSignal.addEventListener('abort', () => void mounts[Symbol.asyncDispose]());
+  const workDir = cluster.path('.');
+  await chmod(workDir, 0o755);
+  const deps = { mounts, trackers: cluster.trackerUrls, workDir };
   const databases = Array.from({ length: lanes }, (_, at) => new Database(at, deps));
   await cluster.must(['mkdir', ...databases.map((_, at) => `/db-${at}`)]);
   const done = new AbortController();
-  const injecting = injectFaultsUntil(cluster, AbortSignal.any([over, done.signal]));
+  const injecting = injectFaultsUntil(cluster, AbortSignal.any([stopSignal, done.signal]));
   const run = (database: Database, at: number) =>
-    killRepeatedly(database, over).catch((error) =>
+    killRepeatedly(database, stopSignal).catch((error) =>
       failures.push(`db-${at}, ${database.engine.name}: ${messageOf(error)}`),
     );
   await Promise.all(databases.map(run));

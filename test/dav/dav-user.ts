@@ -32,7 +32,7 @@ export class DavUser {
     this.key = key;
   }
 
-  ask(method: string, path: string, headers: Headers = {}, body: string | Uint8Array = ''): Promise<DavResponse> {
+  request(method: string, path: string, headers: Headers = {}, body: string | Uint8Array = ''): Promise<DavResponse> {
     const length =
       headers['transfer-encoding'] === undefined ? { 'content-length': String(Buffer.byteLength(body)) } : {};
     const auth = this.key && `${this.key.id}:${this.key.secret}`;
@@ -58,21 +58,23 @@ export class DavUser {
   }
 
   /** Sends a request, and throws unless the response has the given status. */
-  async gets(status: number, ...args: Parameters<DavUser['ask']>): Promise<DavResponse> {
-    const answer = await this.ask(...args);
-    if (answer.status !== status)
-      throw new Error(`${args[0]} ${args[1]}: expected ${status}, got ${answer.status}: ${answer.text.slice(0, 500)}`);
-    return answer;
+  async expectStatus(status: number, ...args: Parameters<DavUser['request']>): Promise<DavResponse> {
+    const response = await this.request(...args);
+    if (response.status !== status)
+      throw new Error(
+        `${args[0]} ${args[1]}: expected ${status}, got ${response.status}: ${response.text.slice(0, 500)}`,
+      );
+    return response;
   }
 
   /** Returns the lock token, including its angle brackets. */
   async lock(status: number, path: string, headers: Headers = {}): Promise<string> {
-    return String((await this.gets(status, 'LOCK', path, headers, lockInfo)).headers['lock-token']);
+    return String((await this.expectStatus(status, 'LOCK', path, headers, lockInfo)).headers['lock-token']);
   }
 
   /** Returns the URL of a collection, followed by the URLs of its members. */
   async list(path: string, headers: Headers = {}): Promise<string[]> {
-    const { text } = await this.gets(207, 'PROPFIND', path, { depth: '1', ...headers });
+    const { text } = await this.expectStatus(207, 'PROPFIND', path, { depth: '1', ...headers });
     return [...text.matchAll(/<D:response><D:href>([^<]*)/g)].map(([, href = '']) => decodeURIComponent(href));
   }
 }

@@ -26,8 +26,8 @@ const proppatch = (names: string, attributes = ''): string =>
   `<propertyupdate xmlns="DAV:" ${attributes}><set><prop>${names}</prop></set></propertyupdate>`;
 const store = (path: string, text: string, attributes: AttributeChange = {}): Promise<unknown> =>
   root.upload(inMemory(Buffer.from(text)), path, { signal, attributes, parents: 'make' });
-const change = (path: string, wanted: AttributeChange): Promise<unknown> =>
-  root.run([{ kind: 'set-attributes', path, change: wanted, follow: 'never' }], { signal });
+const setAttributes = (path: string, change: AttributeChange): Promise<unknown> =>
+  root.run([{ kind: 'set-attributes', path, change, follow: 'never' }], { signal });
 const modeOf = async (path: string): Promise<string> => (await root.stat(path, 'never', signal)).mode.toString(8);
 
 test.before(async () => {
@@ -50,41 +50,45 @@ test.after(async () => {
 test('saving preserves the mode and group of a file, however the application replaces it', async () => {
   const { gid } = await root.stat('/team', 'never', signal);
   const [file, temporary] = ['/dav/open/safe', '/dav/open/safe.tmp'];
-  const moveIn = (status: number) => ann.gets(status, 'MOVE', temporary, { destination: file });
+  const moveIn = (status: number) => ann.expectStatus(status, 'MOVE', temporary, { destination: file });
   const saves = {
     'MOVE over it': () => moveIn(204),
-    'COPY over it': () => ann.gets(204, 'COPY', temporary, { destination: file }),
-    'DELETE, then MOVE': () => ann.gets(204, 'DELETE', file).then(() => moveIn(201)),
-    'MOVE away, then MOVE': () => ann.gets(201, 'MOVE', file, { destination: `${file}.old` }).then(() => moveIn(201)),
+    'COPY over it': () => ann.expectStatus(204, 'COPY', temporary, { destination: file }),
+    'DELETE, then MOVE': () => ann.expectStatus(204, 'DELETE', file).then(() => moveIn(201)),
+    'MOVE away, then MOVE': () =>
+      ann.expectStatus(201, 'MOVE', file, { destination: `${file}.old` }).then(() => moveIn(201)),
   };
-  await ann.gets(201, 'PUT', file, {}, 'first');
-  await change('/open/safe', { mode: 0o660, gid });
+  await ann.expectStatus(201, 'PUT', file, {}, 'first');
+  await setAttributes('/open/safe', { mode: 0o660, gid });
   for (const [name, save] of Object.entries(saves)) {
-    await ann.ask('PUT', temporary, {}, name);
+    await ann.request('PUT', temporary, {}, name);
     await save();
     assert.is(await modeOf('/open/safe'), '660', name);
-    assert.is((await ben.gets(200, 'GET', file)).text, name);
-    await guest.gets(403, 'GET', file);
+    assert.is((await ben.expectStatus(200, 'GET', file)).text, name);
+    await guest.expectStatus(403, 'GET', file);
   }
 });
 
 test('if a save cannot preserve the group, the new group does not inherit its permissions', async () => {
   await store('/open/foreign', 'x', { mode: 0o664, gid: 4242 });
-  await ann.gets(201, 'PUT', '/dav/open/foreign.tmp');
-  await change('/open/foreign.tmp', { mode: 0o600 });
-  await ann.gets(204, 'MOVE', '/dav/open/foreign.tmp', { destination: '/dav/open/foreign' });
+  await ann.expectStatus(201, 'PUT', '/dav/open/foreign.tmp');
+  await setAttributes('/open/foreign.tmp', { mode: 0o600 });
+  await ann.expectStatus(204, 'MOVE', '/dav/open/foreign.tmp', { destination: '/dav/open/foreign' });
   assert.is(await modeOf('/open/foreign'), '644');
 });
 
 test('undo reverts a save made with a conditional MOVE', async () => {
   const [file, temporary] = [`${home}/draft`, `${home}/draft.tmp`];
-  await ann.gets(201, 'PUT', file, {}, 'old');
-  await change('/home/anna/draft', { mode: 0o600 });
-  const tag = String((await ann.gets(201, 'PUT', temporary, {}, 'new')).headers.etag);
-  await ann.gets(204, 'MOVE', temporary, { destination: file, 'if-match': tag });
+  await ann.expectStatus(201, 'PUT', file, {}, 'old');
+  await setAttributes('/home/anna/draft', { mode: 0o600 });
+  const etag = String((await ann.expectStatus(201, 'PUT', temporary, {}, 'new')).headers.etag);
+  await ann.expectStatus(204, 'MOVE', temporary, { destination: file, 'if-match': etag });
   const [last = ''] = (await cluster.must(['log', '--json', '/home/anna'])).stdout.split('\n');
   await cluster.must(['undo', '--yes', String(JSON.parse(last).index)]);
-  assert.equal([(await ann.gets(200, 'GET', file)).text, (await ann.gets(200, 'GET', temporary)).text], ['old', 'new']);
+  assert.equal(
+    [(await ann.expectStatus(200, 'GET', file)).text, (await ann.expectStatus(200, 'GET', temporary)).text],
+    ['old', 'new'],
+  );
 });
 
 test('two existing files keep their modes when they swap names', async () => {
@@ -92,78 +96,93 @@ test('two existing files keep their modes when they swap names', async () => {
   await store('/home/anna/x', 'x', { uid, mode: 0o600 });
   await store('/home/anna/y', 'y', { uid, mode: 0o644 });
   for (const [from, to] of ['xt', 'yx', 'ty'])
-    await ann.gets(201, 'MOVE', `${home}/${from}`, { destination: `${home}/${to}` });
+    await ann.expectStatus(201, 'MOVE', `${home}/${from}`, { destination: `${home}/${to}` });
   assert.equal([await modeOf('/home/anna/x'), await modeOf('/home/anna/y')], ['644', '600']);
 });
 
 test("group members can add to each other's directories, and lock and save each other's files", async () => {
-  await ann.gets(201, 'MKCOL', '/dav/team/plans');
-  await ann.gets(201, 'PUT', '/dav/team/plans/a.docx');
-  await ben.gets(201, 'PUT', '/dav/team/plans/b.docx');
+  await ann.expectStatus(201, 'MKCOL', '/dav/team/plans');
+  await ann.expectStatus(201, 'PUT', '/dav/team/plans/a.docx');
+  await ben.expectStatus(201, 'PUT', '/dav/team/plans/b.docx');
   const token = await ben.lock(200, '/dav/team/plans/a.docx');
-  await ben.gets(204, 'PUT', '/dav/team/plans/a.docx', { if: `(${token})` }, 'saved');
+  await ben.expectStatus(204, 'PUT', '/dav/team/plans/a.docx', { if: `(${token})` }, 'saved');
   const time = proppatch('<Win32LastModifiedTime xmlns="z">Fri, 15 Jun 2018 08:00:00 GMT</Win32LastModifiedTime>');
-  const { text } = await ben.gets(207, 'PROPPATCH', '/dav/team/plans/a.docx', { if: `(${token})` }, time);
+  const { text } = await ben.expectStatus(207, 'PROPPATCH', '/dav/team/plans/a.docx', { if: `(${token})` }, time);
   assert.match(text, '403 Forbidden', 'only the owner can set the modification time');
-  await guest.gets(403, 'PUT', '/dav/team/plans/c.docx');
+  await guest.expectStatus(403, 'PUT', '/dav/team/plans/c.docx');
 });
 
 test('a PROPFIND cannot amplify its response with long namespaces or repeated properties', async () => {
   const names = Array.from({ length: 200 }, (_, at) => `<z:p${at}/>`).join('');
   for (const length of [100_000, 1000]) {
     const body = `<propfind xmlns="DAV:" xmlns:z="${'u'.repeat(length)}"><prop>${names}</prop></propfind>`;
-    await ann.gets(400, 'PROPFIND', home, { depth: '0' }, body);
+    await ann.expectStatus(400, 'PROPFIND', home, { depth: '0' }, body);
   }
-  await ann.gets(207, 'PROPPATCH', home, {}, proppatch(`<big xmlns="z">${'x'.repeat(10_000)}</big>`));
-  const { bytes } = await ann.gets(207, 'PROPFIND', home, { depth: '0' }, propfind('<big xmlns="z"/>'.repeat(200)));
+  await ann.expectStatus(207, 'PROPPATCH', home, {}, proppatch(`<big xmlns="z">${'x'.repeat(10_000)}</big>`));
+  const { bytes } = await ann.expectStatus(
+    207,
+    'PROPFIND',
+    home,
+    { depth: '0' },
+    propfind('<big xmlns="z"/>'.repeat(200)),
+  );
   assert.ok(bytes.length > 10_000 && bytes.length < 11_000, `${bytes.length} bytes`);
 });
 
 test('checksums are verified on upload, and reported for the current content', async () => {
-  const sum = (algorithm: string, bytes: string | Buffer): string => createHash(algorithm).update(bytes).digest('hex');
+  const checksum = (algorithm: string, bytes: string | Buffer): string =>
+    createHash(algorithm).update(bytes).digest('hex');
   const file = `${home}/summed`;
-  const mustReport = async (bytes: string | Buffer): Promise<void> => {
-    const asked = propfind('<checksums xmlns="http://owncloud.org/ns"/>');
-    const { text } = await ann.gets(207, 'PROPFIND', home, { depth: '1' }, asked);
-    assert.equal(text.match(/SHA1:[^<]*/g), [`SHA1:${sum('sha1', bytes)} MD5:${sum('md5', bytes)}`]);
+  const assertChecksums = async (bytes: string | Buffer): Promise<void> => {
+    const query = propfind('<checksums xmlns="http://owncloud.org/ns"/>');
+    const { text } = await ann.expectStatus(207, 'PROPFIND', home, { depth: '1' }, query);
+    assert.equal(text.match(/SHA1:[^<]*/g), [`SHA1:${checksum('sha1', bytes)} MD5:${checksum('md5', bytes)}`]);
   };
   for (const bytes of [Buffer.from('small'), randomBytes(2000), randomBytes(4 * 2 ** 20)]) {
-    const headers = { 'oc-checksum': `SHA1:${sum('sha1', bytes)}` };
-    assert.ok((await ann.ask('PUT', file, headers, bytes)).status < 300);
-    await ann.gets(400, 'PUT', file, headers, Buffer.from(bytes).fill('!', 0, 4));
-    await ann.gets(400, 'PUT', file, { 'content-md5': `${'A'.repeat(22)}==` }, bytes);
-    assert.ok((await ann.gets(200, 'GET', file)).bytes.equals(bytes));
-    await mustReport(bytes);
+    const headers = { 'oc-checksum': `SHA1:${checksum('sha1', bytes)}` };
+    assert.ok((await ann.request('PUT', file, headers, bytes)).status < 300);
+    await ann.expectStatus(400, 'PUT', file, headers, Buffer.from(bytes).fill('!', 0, 4));
+    await ann.expectStatus(400, 'PUT', file, { 'content-md5': `${'A'.repeat(22)}==` }, bytes);
+    assert.ok((await ann.expectStatus(200, 'GET', file)).bytes.equals(bytes));
+    await assertChecksums(bytes);
   }
-  await ann.gets(204, 'PUT', file, {}, 'without a header');
-  await mustReport('without a header');
+  await ann.expectStatus(204, 'PUT', file, {}, 'without a header');
+  await assertChecksums('without a header');
   await store('/home/anna/summed', 'from the shell');
-  await mustReport('from the shell');
+  await assertChecksums('from the shell');
 });
 
 test('every listed URL resolves to the correct file', async () => {
   const names = ['10:30', '10\uf03a30', 'only\uf03f', 'what?', 'end.', 'ü'.repeat(120), 'u\u0308', 'ü', '#%41 +\\\n'];
   for (const name of names) await store(`/open/names/${name}`, name);
   const contents = async (headers: Headers): Promise<readonly string[]> => {
-    const { text } = await ann.gets(207, 'PROPFIND', '/dav/open/names', { depth: '1', ...headers });
+    const { text } = await ann.expectStatus(207, 'PROPFIND', '/dav/open/names', { depth: '1', ...headers });
     const hrefs = [...text.matchAll(/<D:href>([^<]*[^/])</g)].map(([, href = '']) => href);
-    return (await Promise.all(hrefs.map(async (href) => (await ann.gets(200, 'GET', href, headers)).text))).sort();
+    return (
+      await Promise.all(hrefs.map(async (href) => (await ann.expectStatus(200, 'GET', href, headers)).text))
+    ).sort();
   };
   assert.equal(await contents({}), names.toSorted());
   assert.equal(await contents(explorer), names.slice(1).sort());
-  await ann.gets(200, 'GET', encodeURI(`/dav/open/names/${'u\u0308'.repeat(120)}`));
+  await ann.expectStatus(200, 'GET', encodeURI(`/dav/open/names/${'u\u0308'.repeat(120)}`));
   for (const name of ['a\uf03ab', 'ä'.repeat(120)]) {
-    await ann.gets(201, 'PUT', encodeURI(`${home}/${name}`));
+    await ann.expectStatus(201, 'PUT', encodeURI(`${home}/${name}`));
     await root.stat(`/home/anna/${name}`, 'never', signal);
   }
 });
 
 test('a timestamp before 1970 is stored, and an invalid timestamp is rejected', async () => {
   const file = `${home}/dated`;
-  await ann.gets(201, 'PUT', file, { 'x-oc-mtime': '-86400' });
-  assert.match((await ann.gets(207, 'PROPFIND', file, { depth: '0' })).text, 'Wed, 31 Dec 1969 00:00:00 GMT');
-  await ann.gets(400, 'PUT', file, { 'x-oc-mtime': 'yesterday' });
-  const { text } = await ann.gets(207, 'PROPPATCH', file, {}, proppatch('<lastmodified>yesterday</lastmodified>'));
+  await ann.expectStatus(201, 'PUT', file, { 'x-oc-mtime': '-86400' });
+  assert.match((await ann.expectStatus(207, 'PROPFIND', file, { depth: '0' })).text, 'Wed, 31 Dec 1969 00:00:00 GMT');
+  await ann.expectStatus(400, 'PUT', file, { 'x-oc-mtime': 'yesterday' });
+  const { text } = await ann.expectStatus(
+    207,
+    'PROPPATCH',
+    file,
+    {},
+    proppatch('<lastmodified>yesterday</lastmodified>'),
+  );
   assert.match(text, '409 Conflict');
   assert.is((await root.stat('/home/anna/dated', 'never', signal)).mtimeMs, -86_400_000);
 });
@@ -171,7 +190,7 @@ test('a timestamp before 1970 is stored, and an invalid timestamp is rejected', 
 test('an inaccessible directory does not truncate a recursive listing', async () => {
   await store('/open/deep/a/hidden', '');
   await store('/open/deep/b', '');
-  await change('/open/deep/a', { mode: 0o744 });
+  await setAttributes('/open/deep/a', { mode: 0o744 });
   assert.equal(await ann.list('/dav/open/deep', { depth: 'infinity' }), [
     '/dav/open/deep/',
     '/dav/open/deep/a/',
@@ -182,21 +201,24 @@ test('an inaccessible directory does not truncate a recursive listing', async ()
 test('UTF-16 XML is accepted, and a property keeps its inherited xml:lang', async () => {
   const file = `${home}/dated`;
   const body = Buffer.from(`\ufeff${proppatch('<a xmlns="x">Tür</a>', 'xml:lang="de"')}`, 'utf16le');
-  await ann.gets(207, 'PROPPATCH', file, {}, body.swap16());
-  assert.match((await ann.gets(207, 'PROPFIND', file, { depth: '0' })).text, '<a xmlns="x" xml:lang="de">Tür</a>');
+  await ann.expectStatus(207, 'PROPPATCH', file, {}, body.swap16());
+  assert.match(
+    (await ann.expectStatus(207, 'PROPFIND', file, { depth: '0' })).text,
+    '<a xmlns="x" xml:lang="de">Tür</a>',
+  );
 });
 
 test('the If header also applies to GET, HEAD and PROPFIND', async () => {
-  const tag = String((await ann.gets(201, 'PUT', `${home}/tagged`)).headers.etag);
+  const etag = String((await ann.expectStatus(201, 'PUT', `${home}/tagged`)).headers.etag);
   for (const [method, status] of Object.entries({ GET: 200, HEAD: 200, PROPFIND: 207 })) {
-    await ann.gets(412, method, `${home}/tagged`, { if: '(["other"])' });
-    await ann.gets(status, method, `${home}/tagged`, { if: `([${tag}])` });
+    await ann.expectStatus(412, method, `${home}/tagged`, { if: '(["other"])' });
+    await ann.expectStatus(status, method, `${home}/tagged`, { if: `([${etag}])` });
   }
 });
 
 test('405 lists the methods that the resource allows', async () => {
   const allowed = async (method: string, path: string): Promise<readonly boolean[]> => {
-    const { allow = '' } = (await ann.gets(405, method, path)).headers;
+    const { allow = '' } = (await ann.expectStatus(405, method, path)).headers;
     return ['PROPFIND', 'PUT', 'MKCOL'].map((each) => allow.includes(each));
   };
   assert.equal(await allowed('MKCOL', `${home}/tagged`), [true, true, false]);
@@ -207,40 +229,53 @@ test('a 423 response names the locked resource, and a lock refresh returns no Lo
   const file = `${home}/locked`;
   const token = await ann.lock(201, file);
   for (const body of ['', randomBytes(300_000)])
-    assert.match((await ann.gets(423, 'PUT', file, {}, body)).text, `<D:lock-token-submitted><D:href>${file}<`);
-  assert.match((await ann.gets(423, 'LOCK', file, {}, lockInfo)).text, `<D:no-conflicting-lock><D:href>${file}<`);
-  assert.is((await ann.gets(200, 'LOCK', file, { if: `(${token})` })).headers['lock-token'], undefined);
+    assert.match((await ann.expectStatus(423, 'PUT', file, {}, body)).text, `<D:lock-token-submitted><D:href>${file}<`);
+  assert.match(
+    (await ann.expectStatus(423, 'LOCK', file, {}, lockInfo)).text,
+    `<D:no-conflicting-lock><D:href>${file}<`,
+  );
+  assert.is((await ann.expectStatus(200, 'LOCK', file, { if: `(${token})` })).headers['lock-token'], undefined);
 });
 
 test('a lock type other than write is rejected, and neither locks nor creates the file', async () => {
   const file = `${home}/read-locked`;
-  const { text } = await ann.gets(400, 'LOCK', file, {}, lockInfo.replace('<D:write/>', '<D:read/>'));
+  const { text } = await ann.expectStatus(400, 'LOCK', file, {}, lockInfo.replace('<D:write/>', '<D:read/>'));
   assert.match(text, 'Only write locks are supported');
-  await ann.gets(201, 'PUT', file);
+  await ann.expectStatus(201, 'PUT', file);
 });
 
 test('an error response includes the hint for the error', async () => {
   await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir -m 777 /small; quota set --space 1K /small' });
-  const { text } = await ann.gets(507, 'PUT', '/dav/small/file', {}, randomBytes(2000));
+  const { text } = await ann.expectStatus(507, 'PUT', '/dav/small/file', {}, randomBytes(2000));
   assert.match(text, /quota exceeded\. .*see `quota`/i, text);
 });
 
 test('an unsupported Depth, Overwrite or resource type is rejected and changes nothing', async () => {
-  const [folder, destination] = [`${home}/folder`, `${home}/other`];
-  await ann.gets(201, 'MKCOL', folder);
-  await ann.gets(400, 'COPY', folder, { destination, depth: '1' });
-  await ann.gets(400, 'MOVE', folder, { destination, depth: '0' });
-  await ann.gets(400, 'MOVE', folder, { destination, overwrite: 'no' });
-  await ann.gets(400, 'DELETE', folder, { depth: '0' });
+  const [directory, destination] = [`${home}/folder`, `${home}/other`];
+  await ann.expectStatus(201, 'MKCOL', directory);
+  await ann.expectStatus(400, 'COPY', directory, { destination, depth: '1' });
+  await ann.expectStatus(400, 'MOVE', directory, { destination, depth: '0' });
+  await ann.expectStatus(400, 'MOVE', directory, { destination, overwrite: 'no' });
+  await ann.expectStatus(400, 'DELETE', directory, { depth: '0' });
   const calendar = '<resourcetype><collection/><calendar xmlns="c"/></resourcetype>';
-  await ann.gets(403, 'MKCOL', destination, {}, `<mkcol xmlns="DAV:"><set><prop>${calendar}</prop></set></mkcol>`);
-  await ann.gets(404, 'GET', destination);
-  await ann.gets(200, 'GET', folder);
+  await ann.expectStatus(
+    403,
+    'MKCOL',
+    destination,
+    {},
+    `<mkcol xmlns="DAV:"><set><prop>${calendar}</prop></set></mkcol>`,
+  );
+  await ann.expectStatus(404, 'GET', destination);
+  await ann.expectStatus(200, 'GET', directory);
 });
 
-/** Runs `meanwhile` between a request's precondition check and its transaction. Returns the response status. */
-async function raced(method: string, headers: Headers, meanwhile: () => Promise<unknown>): Promise<number> {
-  let pending: typeof meanwhile | undefined = meanwhile;
+/** Runs `concurrentChange` between a request's precondition check and its transaction. Returns the response status. */
+async function requestWithRace(
+  method: string,
+  headers: Headers,
+  concurrentChange: () => Promise<unknown>,
+): Promise<number> {
+  let pending: typeof concurrentChange | undefined = concurrentChange;
   const run: RemoteFiles['run'] = async (operations, options) => {
     if (operations[0]?.kind === 'together') {
       await pending?.();
@@ -255,10 +290,10 @@ async function raced(method: string, headers: Headers, meanwhile: () => Promise<
     },
   });
   const request = { method, path: '/dav/race/from', base: '', signal, header: (name: string) => headers[name] };
-  const drawToken = (): string => randomBytes(16).toString('hex');
-  const recent = { operationId: drawToken, recordWrite() {}, recordRemoval() {}, replacedBySave: () => undefined };
+  const generateToken = (): string => randomBytes(16).toString('hex');
+  const recent = { operationId: generateToken, recordWrite() {}, recordRemoval() {}, replacedBySave: () => undefined };
   const me = { name: 'root', uid: 0, gid: 0, groups: [] };
-  return handleDav(request as HttpRequest, { files, me, recent, generateToken: drawToken }).then(
+  return handleDav(request as HttpRequest, { files, me, recent, generateToken }).then(
     ({ status }) => status,
     (error: DavError) => error.status ?? Promise.reject(error),
   );
@@ -268,21 +303,31 @@ test('the preconditions of MOVE, COPY and DELETE are checked atomically with the
   const destination = '/dav/race/to';
   const reset = async (): Promise<string> => {
     await Promise.all([store('/race/from', 'seen'), store('/race/to', 'seen')]);
-    return String((await ann.gets(200, 'HEAD', destination)).headers.etag);
+    return String((await ann.expectStatus(200, 'HEAD', destination)).headers.etag);
   };
   for (const method of ['MOVE', 'COPY', 'DELETE']) {
-    const tag = await reset();
-    assert.is(await raced(method, { destination, 'if-match': tag }, () => store('/race/from', 'new')), 412, method);
-    await reset();
+    const etag = await reset();
     assert.is(
-      await raced(method, { destination, if: `<${destination}> ([${tag}])` }, () => store('/race/to', 'new')),
+      await requestWithRace(method, { destination, 'if-match': etag }, () => store('/race/from', 'new')),
       412,
       method,
     );
-    assert.is((await ann.gets(200, 'GET', destination)).text, 'new');
     await reset();
-    const touch = () => change('/race/from', { mode: 0o644 });
-    assert.is(await raced(method, { destination, 'if-match': tag }, touch), 204, `${method} with unchanged content`);
+    assert.is(
+      await requestWithRace(method, { destination, if: `<${destination}> ([${etag}])` }, () =>
+        store('/race/to', 'new'),
+      ),
+      412,
+      method,
+    );
+    assert.is((await ann.expectStatus(200, 'GET', destination)).text, 'new');
+    await reset();
+    const touch = () => setAttributes('/race/from', { mode: 0o644 });
+    assert.is(
+      await requestWithRace(method, { destination, 'if-match': etag }, touch),
+      204,
+      `${method} with unchanged content`,
+    );
   }
 });
 

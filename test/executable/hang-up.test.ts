@@ -54,8 +54,8 @@ test('a node started with nohup ignores SIGHUP, and still shuts down cleanly on 
 test('a node in a terminal shuts down cleanly when the terminal closes', async () => {
   const file = join(program.cwd, 'terminal.log');
   const log = (): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
-  const words = [...offshore, ...(await trackerArguments('ended'))];
-  const terminal = new PseudoTerminal(['sh', '-c', 'exec "$@" 2> "$0"', file, ...words], { cwd: program.cwd, env: {} });
+  const args = [...offshore, ...(await trackerArguments('ended'))];
+  const terminal = new PseudoTerminal(['sh', '-c', 'exec "$@" 2> "$0"', file, ...args], { cwd: program.cwd, env: {} });
   await until('the node is ready', () => log().includes('"role.ready"'));
 
   await terminal.end();

@@ -11,7 +11,7 @@ import { hashOfSecret } from '../../src/security/key-pair.ts';
 import { generateLinkToken, parseLinkToken } from '../../src/security/link-token.ts';
 import type { AccessChange } from '../../src/storage/meta/core/access/change.ts';
 import { auditTable } from '../../src/storage/meta/core/access/records.ts';
-import { AccessWorld, ann, ben, drawHex, keyNamed, root } from '../meta/access/access-world.ts';
+import { AccessWorld, ann, ben, randomHex, generateKey, root } from '../meta/access/access-world.ts';
 import { TrackerWorld } from '../support/tracker-world.ts';
 
 /** Submits `count` changes, and returns how many were accepted. */
@@ -32,7 +32,7 @@ async function flood(
 
 const newKey = (user: string): AccessChange => ({
   kind: 'add-key',
-  key: keyNamed(),
+  key: generateKey(),
   user,
   name: 'key',
   use: 'files',
@@ -40,7 +40,7 @@ const newKey = (user: string): AccessChange => ({
 });
 
 test('keys: a user at the limit does not block another user, and revoking a key frees a slot', async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   const spare = await world.key(ann, '/team');
   assert.is(await flood(world, ann, limits.keysPerUserMax, () => newKey('ann')), limits.keysPerUserMax - 2);
   assert.is(await world.change(ben, newKey('ben')), 'ok');
@@ -49,7 +49,7 @@ test('keys: a user at the limit does not block another user, and revoking a key 
 });
 
 test('keys: a login at the limit evicts an idle browser session', async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   const [used, idle] = [await world.browser(ann), await world.browser(ann)];
   await flood(world, ann, limits.keysPerUserMax, () => newKey('ann'));
   await world.mustChange(undefined, { kind: 'note-use', used });
@@ -58,7 +58,7 @@ test('keys: a login at the limit evicts an idle browser session', async () => {
 });
 
 test("links: a scoped key can use only half of its user's limit, and revoking it frees its links", async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   const [key, other] = [await world.key(ann, '/team'), await world.key(ann, '/team')];
   const half = limits.linksPerUserMax / 2;
   assert.is(await flood(world, key, half + 1, () => world.newLink('/team')), half);
@@ -69,10 +69,10 @@ test("links: a scoped key can use only half of its user's limit, and revoking it
 });
 
 test("invitations: a user's repeated invitations do not accumulate, and user and node invitations have separate limits", async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   const invitation = (role: 'user' | 'seeder', name: string): AccessChange => ({
     kind: 'invite',
-    invitation: { hash: drawHex(32), role, name, ends: timeAfter(world.now, day) },
+    invitation: { hash: randomHex(32), role, name, ends: timeAfter(world.now, day) },
   });
   await flood(world, ann, limits.invitationsMax, () => invitation('user', 'ann'));
   assert.is(
@@ -83,7 +83,7 @@ test("invitations: a user's repeated invitations do not accumulate, and user and
 });
 
 test("audit records: a user's flood evicts only that user's records", async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   await world.mustChange(ben, newKey('ben'));
   const users = async (): Promise<readonly string[]> =>
     (await world.state.machine.queries.pinned((view) => view.scan(auditTable, {}, limits.auditRecordsMax))).map(
@@ -97,7 +97,7 @@ test("audit records: a user's flood evicts only that user's records", async () =
 });
 
 test("last-use updates: one user's links can fill only their share of the queue", async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   const { raft, clock } = new TrackerWorld(world.state);
   const queued: string[] = [];
   const gate = new TrackerGate({
@@ -114,8 +114,8 @@ test("last-use updates: one user's links can fill only their share of the queue"
     return token.id;
   };
   for (let count = 0; count < 2 * limits.usesPerUserMax; count += 1) await use(ann);
-  const bens = await use(ben);
-  assert.equal(queued.slice(limits.usesPerUserMax), [bens]);
+  const bensLink = await use(ben);
+  assert.equal(queued.slice(limits.usesPerUserMax), [bensLink]);
 });
 
 test.run();

@@ -17,12 +17,12 @@ import { checkUploadShare } from '../../src/s3/operations/open-uploads.ts';
 import { PermissionChecker } from '../../src/storage/meta/core/access/permission-checker.ts';
 import type { Rows } from '../../src/storage/meta/core/records/tables.ts';
 import { ann, ben, mkdir, put, root } from '../meta/access/access-world.ts';
-import { lifecycle, TeamBucket, top, viaS3 } from '../meta/buckets/team-bucket.ts';
+import { lifecycle, TeamBucket, bucketPath, viaS3 } from '../meta/buckets/team-bucket.ts';
 
 test("one member's open multipart uploads do not prevent another member from starting an upload", async () => {
-  const bucket = await TeamBucket.make();
+  const bucket = await TeamBucket.create();
   const { world } = bucket;
-  const uploads = `${top}/.s3~uploads`;
+  const uploads = `${bucketPath}/.s3~uploads`;
   const open = (user: Requester, from: number, count: number) =>
     partsOf(
       Array.from({ length: count }, (_, at) => mkdir(`${uploads}/${from + at}`)),
@@ -55,12 +55,12 @@ test("one member's open multipart uploads do not prevent another member from sta
 
 test("one owner's large bucket and many small buckets do not delay another owner's lifecycle rule", async () => {
   const rule = lifecycle('<Expiration><Days>1</Days></Expiration>');
-  const bucket = await TeamBucket.make(rule);
+  const bucket = await TeamBucket.create(rule);
   const { world } = bucket;
   const small = Array.from({ length: 20 }, (_, at) => `small-${at}`);
   await world.run(
     ann,
-    Array.from({ length: 3 * limits.s3RemovalBatchMax }, (_, at) => put(`${top}/${at}`)),
+    Array.from({ length: 3 * limits.s3RemovalBatchMax }, (_, at) => put(`${bucketPath}/${at}`)),
   );
   await world.run(
     ann,
@@ -73,22 +73,22 @@ test("one owner's large bucket and many small buckets do not delay another owner
     put('/s3/zzz/k'),
   );
   world.state.wallMs += 3 * day;
-  const turns = new SweepScheduler();
+  const scheduler = new SweepScheduler();
   for (const name of ['team', ...small, 'zzz'])
-    turns.add(world.actor(name === 'zzz' ? ben : ann).uid, await bucket.pages(name));
-  for (let step = 0; step < 6; step += 1) await turns.step();
+    scheduler.add(world.actor(name === 'zzz' ? ben : ann).uid, await bucket.sweepPages(name));
+  for (let step = 0; step < 6; step += 1) await scheduler.step();
   assert.equal(
     [(await world.queries(root).stat('/s3/zzz', 'never')).children, (await bucket.keys()).length > 0],
     [0, true],
   );
-  while (!turns.isEmpty) await turns.step();
+  while (!scheduler.isEmpty) await scheduler.step();
   assert.equal(await bucket.keys(), []);
 });
 
 test('the cost of a listing is linear in the depth of a key, not quadratic', async () => {
   const promisesFor = async (depth: number): Promise<number> => {
-    const { world } = await TeamBucket.make();
-    await world.must(ann, mkdir(top + '/d'.repeat(depth)), put(`${top + '/d'.repeat(depth)}/k`));
+    const { world } = await TeamBucket.create();
+    await world.must(ann, mkdir(bucketPath + '/d'.repeat(depth)), put(`${bucketPath + '/d'.repeat(depth)}/k`));
     let count = 0;
     const stop = promiseHooks.onInit(() => (count += 1));
     const query = { bucket: 'team', prefix: '', delimiter: '', limit: 1000 };
@@ -104,15 +104,15 @@ test('the cost of a listing is linear in the depth of a key, not quadratic', asy
 
 test('the number of rows read to authorize a key is linear in its depth, not quadratic', async () => {
   const readsFor = async (depth: number): Promise<number> => {
-    const { world } = await TeamBucket.make();
-    await world.must(ann, mkdir(top + '/d'.repeat(depth)));
+    const { world } = await TeamBucket.create();
+    await world.must(ann, mkdir(bucketPath + '/d'.repeat(depth)));
     const { rows } = world.state.machine;
     let count = 0;
     const get: Rows['get'] = (table, name) => {
       count += 1;
       return rows.get(table, name);
     };
-    new PermissionChecker({ get }, world.actor(viaS3(ann))).resolve(top + '/d'.repeat(depth), 'none');
+    new PermissionChecker({ get }, world.actor(viaS3(ann))).resolve(bucketPath + '/d'.repeat(depth), 'none');
     return count;
   };
   assert.ok((await readsFor(400)) < 5 * (await readsFor(100)));

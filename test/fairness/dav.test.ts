@@ -15,7 +15,7 @@ import { readXml } from '../../src/dav/read-xml.ts';
 import { RecentChanges } from '../../src/dav/recent-changes.ts';
 import type { HttpRequest } from '../../src/http/request.ts';
 import { headlineOf } from '../../src/shell/reports/health-text.ts';
-import { zipOfFlatFolder } from '../support/flat-zip.ts';
+import { zipOfFlatDirectory } from '../support/flat-zip.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
 /** A `reserve` stub for a caller that has exhausted its share. */
@@ -39,12 +39,12 @@ test("many active keys neither split another client's copy into several operatio
 test("a zip's entry list is charged to the caller's memory share as it grows, and a small zip is not charged", async () => {
   const files = Array.from({ length: 5000 }, (_, at) => ({ name: `${'n'.repeat(100)}${at}` }));
   let charged = 0;
-  await zipOfFlatFolder(files, (bytes) => {
+  await zipOfFlatDirectory(files, (bytes) => {
     charged += bytes;
   });
   assert.ok(charged > 5000 * 300, `${charged} bytes`);
-  assert.is(await zipOfFlatFolder(files, exhausted).catch((error: OffshoreError) => error.code), 'overloaded');
-  assert.ok((await zipOfFlatFolder(files.slice(0, 100), exhausted)).length > 0);
+  assert.is(await zipOfFlatDirectory(files, exhausted).catch((error: OffshoreError) => error.code), 'overloaded');
+  assert.ok((await zipOfFlatDirectory(files.slice(0, 100), exhausted)).length > 0);
 });
 
 test("the pieces of an upload are charged to the user's memory share before any piece is opened", async () => {
@@ -56,8 +56,8 @@ test("the pieces of an upload are charged to the user's memory share before any 
     charged += bytes;
     exhausted();
   };
-  const caller = { files, reserve, signal: new AbortController().signal } as ConsoleCallContext;
-  const response = uploadCalls.publish.run(request, caller)[Symbol.asyncIterator]().next();
+  const context = { files, reserve, signal: new AbortController().signal } as ConsoleCallContext;
+  const response = uploadCalls.publish.run(request, context)[Symbol.asyncIterator]().next();
   assert.is(await response.catch((error: OffshoreError) => error.code ?? error.message), 'overloaded');
   assert.ok(charged > pieces * 500, `${charged} bytes`);
 });
@@ -82,17 +82,17 @@ test("the pieces of one user's large upload do not push other changes out of the
       yield { paths: [`/.offshore/uploads/~a/${piece}`] };
     yield { paths: ['/team/plan'] };
   }
-  const caller = { files: { history: { log } } as unknown as RemoteFiles } as ConsoleCallContext;
+  const context = { files: { history: { log } } as unknown as RemoteFiles } as ConsoleCallContext;
   const shown: unknown[] = [];
-  for await (const { paths } of fileCalls.log.run({ path: '/' }, caller)) shown.push(paths);
+  for await (const { paths } of fileCalls.log.run({ path: '/' }, context)) shown.push(paths);
   assert.equal(shown, [['/team/plan']]);
 });
 
 test("a user who is over a limit does not make other users' pages report an outage", async () => {
   const changeFeed = new ChangeFeed({ clock: new ManualClock(), verdictOf: headlineOf });
-  const watching = { folder: undefined, after: undefined, withStatus: false, durationMs: 1000 };
+  const subscription = { folder: undefined, after: undefined, withStatus: false, durationMs: 1000 };
   const follow = (status: () => Promise<never>) =>
-    changeFeed.follow({ status } as unknown as RemoteFiles, watching, new AbortController().signal);
+    changeFeed.follow({ status } as unknown as RemoteFiles, subscription, new AbortController().signal);
   const pages = [
     follow(() => Promise.reject(new OffshoreError('overloaded'))),
     follow(() => new Promise(() => undefined)),

@@ -7,7 +7,7 @@ import { type ClientRequest, type IncomingMessage, request } from 'node:http';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { KiB, limits, MiB } from '../../src/base/limits.ts';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster, peakMemoryMiB } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { addS3Key, S3User } from '../s3/s3-user.ts';
@@ -16,7 +16,7 @@ type Headers = Readonly<Record<string, string>>;
 type RequestSpec = readonly [method: string, url: string, headers?: Headers];
 
 interface User {
-  readonly person: Person;
+  readonly shell: ShellUser;
   readonly s3: S3User;
   readonly basic: Headers;
   readonly cookie: Headers;
@@ -33,18 +33,18 @@ const film = randomBytes(5 * MiB);
 const unsignedPayload = { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' };
 
 async function addUser(name: string): Promise<User> {
-  const person = await Person.add(cluster, name);
+  const shell = await ShellUser.add(cluster, name);
   const key = await addS3Key(cluster, '--user', name);
-  const output = await person.script(`share /home/${name}; share --method PUT /home/${name}; console`);
+  const output = await shell.script(`share /home/${name}; share --method PUT /home/${name}; console`);
   const [readLink = '', uploadLink = '', login = ''] = output.match(/http:\S+/g) ?? [];
-  const { headers } = await new DavUser(gateway).ask(
+  const { headers } = await new DavUser(gateway).request(
     'POST',
     '/api/login',
     { origin: gateway },
     new URL(login).hash.slice(1),
   );
   const user = {
-    person,
+    shell,
     s3: new S3User(s3, key),
     basic: { authorization: `Basic ${btoa(`${key.id}:${key.secret}`)}` },
     cookie: { cookie: String(headers['set-cookie']).split(';')[0] ?? '', origin: gateway },
@@ -93,13 +93,13 @@ async function listAsBob(): Promise<Record<string, number>> {
     console: () => sendRequest(['POST', `${gateway}/api/list`, bob.cookie], '{"path":"/home/bob","limit":100}'),
     link: () => sendRequest(['GET', bob.readLink]),
   };
-  const times: Record<string, number> = {};
+  const latencies: Record<string, number> = {};
   for (const [name, list] of Object.entries(listings)) {
-    const beganMs = performance.now();
+    const startMs = performance.now();
     assert.match(await list(), /^20[07] .*letter/s, name);
-    times[name] = Math.round(performance.now() - beganMs);
+    latencies[name] = Math.round(performance.now() - startMs);
   }
-  return times;
+  return latencies;
 }
 
 test.before(async () => {
@@ -107,7 +107,7 @@ test.before(async () => {
   [gateway, s3] = [cluster.url('gateway-1'), cluster.url('s3-1')];
   [anna, bob] = await Promise.all([addUser('anna'), addUser('bob')]);
   await writeFile(cluster.path('film'), film);
-  await anna.person.must(['put', 'film', '/home/anna/film']);
+  await anna.shell.must(['put', 'film', '/home/anna/film']);
   await anna.s3.must('PUT', '/anna-bucket/film', { body: film, headers: { 'x-amz-acl': 'public-read' } });
   await cluster.must(['s3', 'public', 'anna-bucket', 'read']);
   await bob.s3.must('PUT', '/bob-bucket/letter', { body: 'hello' });
@@ -150,7 +150,7 @@ test('500 slow downloads and 100 slow uploads from one address complete intact, 
   assert.equal(new Set(downloads.map(({ statusCode }) => statusCode)), new Set([200]));
   // Discard the first round, which competes with the transfers while they fill their socket buffers.
   await listAsBob();
-  const times = await listAsBob();
+  const latencies = await listAsBob();
   assert.match(
     await sendRequest(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'),
     /^200/,
@@ -171,10 +171,13 @@ test('500 slow downloads and 100 slow uploads from one address complete intact, 
   );
   for (let at = 0; at < 100; at += 1) {
     const path = at % 4 === 0 ? `/s3/anna-bucket/upload-${at}` : `/home/anna/upload-${at}`;
-    assert.ok((await new DavUser(gateway).gets(200, 'GET', `/dav${path}`, anna.basic)).bytes.equals(content), path);
+    assert.ok(
+      (await new DavUser(gateway).expectStatus(200, 'GET', `/dav${path}`, anna.basic)).bytes.equals(content),
+      path,
+    );
   }
   const peaks = ['gateway-1', 's3-1'].map((node) => Math.round(peakMemoryMiB(cluster.pid(node) ?? 0)));
-  const figures = `listing latency during 600 slow transfers (ms): ${JSON.stringify(times)}; peak memory of gateway and S3 role (MiB): ${peaks}`;
+  const figures = `listing latency during 600 slow transfers (ms): ${JSON.stringify(latencies)}; peak memory of gateway and S3 role (MiB): ${peaks}`;
   console.log(figures);
   // Save the figures, because the test runner shows output only for failed tests.
   await writeFile('.build/fairness.txt', `${figures}\n`);
@@ -190,14 +193,14 @@ async function exceedShare(
   bytes = 100,
 ): Promise<void> {
   const excess = 20;
-  const all: ReturnType<typeof startRequest>[] = [];
+  const requests: ReturnType<typeof startRequest>[] = [];
   let refused = 0;
   const { promise: full, resolve } = deferred();
   try {
     for (let at = 0; at < share + excess; at += 1) {
-      const one = startRequest(spec(at), bytes);
-      all.push(one);
-      one.response.then(
+      const started = startRequest(spec(at), bytes);
+      requests.push(started);
+      started.response.then(
         ({ statusCode }) => {
           if (statusCode === 503) refused += 1;
           if (refused === excess) resolve();
@@ -211,7 +214,7 @@ async function exceedShare(
     await whileFull();
     assert.is(refused, excess);
   } finally {
-    for (const { outgoing } of all) outgoing.destroy();
+    for (const { outgoing } of requests) outgoing.destroy();
   }
 }
 
@@ -246,7 +249,7 @@ test('open console pages: one user is limited to half, and another user can subs
   ));
 
 test("link requests: one user's links are limited to three quarters in total, and another user's link is served", async () => {
-  const links = (await anna.person.script('share --method PUT /home/anna;'.repeat(8))).match(/http:\S+/g) ?? [];
+  const links = (await anna.shell.script('share --method PUT /home/anna;'.repeat(8))).match(/http:\S+/g) ?? [];
   const form = { 'content-type': 'multipart/form-data; boundary=b' };
   await exceedShare((at) => ['POST', links[at % 8] ?? '', form], 0.75 * limits.linkRequestsMax, listAsBob);
 });

@@ -32,12 +32,12 @@ import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Creates an `HttpPipeline` whose requests stay open until the test calls `end`. */
-function openFrame(): {
+function createPipeline(): {
   readonly clock: ManualClock;
   open(user: string): { readonly request: HttpRequest; end(): void };
 } {
   const clock = new ManualClock();
-  const frame = new HttpPipeline({ clock, metrics: noMetrics, refusals: { note: () => undefined } });
+  const pipeline = new HttpPipeline({ clock, metrics: noMetrics, refusals: { note: () => undefined } });
   const requests = new FairPool({ resource: 'requests', size: 10_000 });
   const piece = new Uint8Array(limits.httpStepBytes);
   async function* body(): AsyncGenerator<Uint8Array> {
@@ -53,7 +53,7 @@ function openFrame(): {
       prove: () => undefined,
     } as const;
     const { signal } = new AbortController();
-    void frame.serve(
+    void pipeline.serve(
       {
         method: 'PUT',
         target: '/',
@@ -96,7 +96,7 @@ test('an address is limited to half of a pool, a credential to two thirds, and a
 });
 
 test("memory: large bodies beyond a user's share wait for that user's uploads, and do not delay small bodies or other users", async () => {
-  const { open } = openFrame();
+  const { open } = createPipeline();
   const share = limits.httpMemoryBytesMax / limits.chunkBytesMax / 2;
   const upload = (user: string): { pieces: number; end(): void } => {
     const { request, end } = open(user);
@@ -106,23 +106,23 @@ test("memory: large bodies beyond a user's share wait for that user's uploads, a
     })();
     return state;
   };
-  const own = Array.from({ length: share + 1 }, () => upload('anna'));
+  const annasTransfers = Array.from({ length: share + 1 }, () => upload('anna'));
   const other = upload('bob');
   await settle();
-  assert.equal([own[share - 1]?.pieces, own[share]?.pieces, other.pieces], [3, 1, 3]);
+  assert.equal([annasTransfers[share - 1]?.pieces, annasTransfers[share]?.pieces, other.pieces], [3, 1, 3]);
   assert.throws(
     () => open('anna').request.reserve(MiB),
     (error: OffshoreError) => error.code === 'overloaded',
   );
   open('bob').request.reserve(MiB);
-  own[0]?.end();
-  own[1]?.end();
+  annasTransfers[0]?.end();
+  annasTransfers[1]?.end();
   await settle();
-  assert.is(own[share]?.pieces, 3);
+  assert.is(annasTransfers[share]?.pieces, 3);
 });
 
 test('read-ahead: one user is limited to half, and a slow client loses read-ahead until it speeds up', async () => {
-  const { open, clock } = openFrame();
+  const { open, clock } = createPipeline();
   const chunk = new Uint8Array(limits.chunkBytesMax);
   const download = (
     user: string,
@@ -138,16 +138,16 @@ test('read-ahead: one user is limited to half, and a slow client loses read-ahea
     return async () => (await parts.next()).value?.length;
   };
   const share = limits.httpFastReadsMax / 2;
-  const own = Array.from({ length: share + 1 }, () => download('anna'));
-  assert.equal(await Promise.all(own.map((next) => next())), [
+  const annasTransfers = Array.from({ length: share + 1 }, () => download('anna'));
+  assert.equal(await Promise.all(annasTransfers.map((next) => next())), [
     ...Array(share).fill(chunk.length),
     limits.httpStepBytes,
   ]);
   assert.is(await download('bob')(), chunk.length);
   assert.is(await download('anna', { start: 5, end: 15 })(), 10);
   clock.advanceNow(10 * second);
-  for (const next of own) assert.is(await next(), limits.httpStepBytes);
-  const [first] = own;
+  for (const next of annasTransfers) assert.is(await next(), limits.httpStepBytes);
+  const [first] = annasTransfers;
   for (let bytes = limits.httpStepBytes; bytes < 2 * chunk.length; bytes += limits.httpStepBytes) await first?.();
   assert.is(await first?.(), chunk.length);
 });
@@ -183,20 +183,20 @@ test('tracker connections: in an open cluster, console pages do not use up the c
     cluster: { cluster: undefined },
     trackers: undefined as never,
   };
-  const visitors = new UserAuthenticator({ hasCertificate: false }, deps);
+  const authenticator = new UserAuthenticator({ hasCertificate: false }, deps);
   const { signal } = new AbortController();
   const pages = new Map<unknown, number>();
   for (let count = 0; count < limits.consoleFollowersMax; count += 1) {
-    const { files } = await visitors.authenticate(undefined, 'follow', signal);
+    const { files } = await authenticator.authenticate(undefined, 'follow', signal);
     pages.set(files, (pages.get(files) ?? 0) + 1);
   }
   assert.ok(Math.max(...pages.values()) < limits.sendSocketsPerNodeMax);
-  assert.not.ok(pages.has((await visitors.authenticate(undefined, 'request', signal)).files));
+  assert.not.ok(pages.has((await authenticator.authenticate(undefined, 'request', signal)).files));
 });
 
 test('unknown keys are verified with limited concurrency, and a cached key does not wait for them', async () => {
   const me = { name: 'anna', uid: 1000, gid: 1000, groups: [], scopes: [] };
-  const known = generateAccessKey();
+  const cachedKey = generateAccessKey();
   let verifying = 0;
   const hang = () => {
     verifying += 1;
@@ -204,18 +204,18 @@ test('unknown keys are verified with limited concurrency, and a cached key does 
   };
   const clients = new ClientPool({
     create: (bearer) => ({
-      files: { access: { me: async () => (bearer === toBearer(known) ? me : hang()) } } as never,
+      files: { access: { me: async () => (bearer === toBearer(cachedKey) ? me : hang()) } } as never,
       close: async (): Promise<void> => undefined,
     }),
   });
   const deps = { clients, clock: new ManualClock(), identity: { isClosed: true } };
-  const visitors = new UserAuthenticator({ hasCertificate: false }, deps as never);
+  const authenticator = new UserAuthenticator({ hasCertificate: false }, deps as never);
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
-  await visitors.authenticate(known, 'request', signal);
+  await authenticator.authenticate(cachedKey, 'request', signal);
   for (let count = 0; count < 3 * limits.gatewayLoginsMax; count += 1)
-    void visitors.authenticate(generateAccessKey(), 'request', signal);
-  assert.is((await visitors.authenticate(known, 'request', signal)).me.name, 'anna');
+    void authenticator.authenticate(generateAccessKey(), 'request', signal);
+  assert.is((await authenticator.authenticate(cachedKey, 'request', signal)).me.name, 'anna');
   await settle();
   assert.is(verifying, limits.gatewayLoginsMax);
 });
@@ -313,15 +313,15 @@ test('idle connections are evicted to admit new connections, and an active downl
   }));
 
 /**
- * Returns server options that handle every request with `answer`. Requests for `/idle` get a socket timeout of 20 ms.
+ * Returns server options that handle every request with `handler`. Requests for `/idle` get a socket timeout of 20 ms.
  */
-function withHandler(answer: (request: HttpRequest) => Promise<unknown>): Partial<HttpServerOptions> {
+function withHandler(handler: (request: HttpRequest) => Promise<unknown>): Partial<HttpServerOptions> {
   const clock = new ManualClock();
   const log = openLog({ node: 'gateway-1', level: 'error' }, { sink: () => undefined, clock });
   const service = {
     methods: [],
     bodyBufferBytes: KiB,
-    handle: ({ request }: { request: HttpRequest }) => answer(request).then(() => ({ status: 200 })),
+    handle: ({ request }: { request: HttpRequest }) => handler(request).then(() => ({ status: 200 })),
     errorResponse: () => ({ status: 500 }),
   };
   const route = ({ url, socket }: IncomingMessage) => {

@@ -14,7 +14,7 @@ import { inMemory } from '../../src/client/write/joined-source.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
 import type { Message, Send } from '../../src/protocol/send.ts';
 import type { SeederStatus } from '../../src/protocol/status-api.ts';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { addS3Key, S3User } from '../s3/s3-user.ts';
@@ -26,15 +26,15 @@ import { skipIf } from '../support/skip.ts';
 const { signal } = new AbortController();
 const clients: ProcessClient[] = [];
 let cluster: LiveCluster;
-let anna: Person;
-let bob: Person;
+let anna: ShellUser;
+let bob: ShellUser;
 let root: RemoteFiles;
 let dav: DavUser;
 let s3: S3User;
 let emptyFreeBytes: number;
 
-function clientOf(person: Person | undefined, through?: (send: Send) => Send): RemoteFiles {
-  const client = processClient(cluster.trackerUrls, { credential: person?.credential }, through);
+function clientOf(user: ShellUser | undefined, wrapSend?: (send: Send) => Send): RemoteFiles {
+  const client = processClient(cluster.trackerUrls, { credential: user?.credential }, wrapSend);
   clients.push(client);
   return client.files;
 }
@@ -47,10 +47,10 @@ const chunksOf = (seeders: readonly SeederStatus[]): number => Math.max(...seede
 async function waitForSeeders(
   condition: (seeders: readonly SeederStatus[]) => boolean,
 ): Promise<readonly SeederStatus[]> {
-  for (const endMs = Date.now() + 60_000; ; await pause(200)) {
+  for (const deadlineMs = Date.now() + 60_000; ; await pause(200)) {
     const { seeders } = await root.status(signal);
     if (condition(seeders)) return seeders;
-    assert.ok(Date.now() < endMs, JSON.stringify(seeders));
+    assert.ok(Date.now() < deadlineMs, JSON.stringify(seeders));
   }
 }
 
@@ -84,7 +84,7 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
 }
 
 /** An endless stream of random bytes that counts how many have been read. */
-function endlessSource(announced?: number): UploadSource & { readonly read: { bytes: number } } {
+function endlessSource(declaredBytes?: number): UploadSource & { readonly read: { bytes: number } } {
   const read = { bytes: 0 };
   async function* stream(): AsyncGenerator<Uint8Array> {
     for (;;) {
@@ -92,7 +92,7 @@ function endlessSource(announced?: number): UploadSource & { readonly read: { by
       yield randomBytes(MiB);
     }
   }
-  return { kind: 'stream', stream: stream(), bytes: announced, read };
+  return { kind: 'stream', stream: stream(), bytes: declaredBytes, read };
 }
 
 /** Sends only the headers of a PUT. Returns 100 if the server requests the body, and otherwise the final status. */
@@ -104,19 +104,19 @@ function putWithExpectContinue(
 ): Promise<number> {
   return new Promise((resolve, reject) => {
     const all = { ...headers, 'content-length': String(bytes), expect: '100-continue' };
-    const sent = request(url, { method: 'PUT', path, headers: all, agent: false });
+    const outgoing = request(url, { method: 'PUT', path, headers: all, agent: false });
     const end = (status: number): void => {
       resolve(status);
-      sent.destroy();
+      outgoing.destroy();
     };
-    sent.on('continue', () => end(100)).on('response', ({ statusCode = 0 }) => end(statusCode));
-    sent.on('error', reject).flushHeaders();
+    outgoing.on('continue', () => end(100)).on('response', ({ statusCode = 0 }) => end(statusCode));
+    outgoing.on('error', reject).flushHeaders();
   });
 }
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 3, gateways: 1, s3: 1, capacity: '128M' });
-  [anna, bob] = await Promise.all([Person.add(cluster, 'anna'), Person.add(cluster, 'bob')]);
+  [anna, bob] = await Promise.all([ShellUser.add(cluster, 'anna'), ShellUser.add(cluster, 'bob')]);
   root = clientOf(undefined);
   s3 = new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', 'anna'));
   dav = await DavUser.withKey(cluster, '--user', 'anna');
@@ -169,16 +169,16 @@ test('a user can store a file that takes 70% of the free space with an S3 multip
   }));
 
 test('a user can store a file that takes 70% of the free space through WebDAV', () =>
-  assertStoresLargeFile('/home/anna/film', (bytes) => dav.gets(201, 'PUT', '/dav/home/anna/film', {}, bytes)));
+  assertStoresLargeFile('/home/anna/film', (bytes) => dav.expectStatus(201, 'PUT', '/dav/home/anna/film', {}, bytes)));
 
 test('a user can store a file that takes 70% of the free space through the console', () =>
   assertStoresLargeFile('/home/anna/film', async (bytes) => {
     const page = new DavUser(dav.url);
     const origin = page.url;
     const code = new URL((await anna.must(['console'])).stdout.trim()).hash.slice(1);
-    const cookie = String((await page.ask('POST', '/api/login', { origin }, code)).headers['set-cookie']);
+    const cookie = String((await page.request('POST', '/api/login', { origin }, code)).headers['set-cookie']);
     const call = async (name: string, body: string | Uint8Array): Promise<void> =>
-      assert.not.match((await page.ask('POST', `/api/${name}`, { cookie, origin }, body)).text, '"problem"');
+      assert.not.match((await page.request('POST', `/api/${name}`, { cookie, origin }, body)).text, '"problem"');
     const [upload, path, pieces] = ['ab'.repeat(16), '/home/anna/film', slices(bytes, 16 * MiB)];
     await call('pieces', JSON.stringify({ upload, path, bytes: bytes.length }));
     for (const [number, piece] of pieces.entries()) await call(`piece?upload=${upload}&number=${number}`, piece);
@@ -291,25 +291,28 @@ test('a failed upload does not free chunks that a concurrent upload depends on',
     const when = new Promise<void>((resolve) => (reached = resolve));
     return { when, onProgress: ({ chunksDone }: { chunksDone: number }) => void (chunksDone >= count && reached()) };
   };
-  const [annas, bobs] = [stored(2), stored(1)];
+  const [annasProgress, bobsProgress] = [stored(2), stored(1)];
   async function* failingStream(): AsyncGenerator<Uint8Array> {
     yield* [first, second];
-    await bobs.when;
+    await bobsProgress.when;
     throw new Error('connection lost');
   }
-  const broken = clientOf(anna)
-    .upload({ kind: 'stream', stream: failingStream() }, '/home/anna/film', { signal, onProgress: annas.onProgress })
+  const failedUpload = clientOf(anna)
+    .upload({ kind: 'stream', stream: failingStream() }, '/home/anna/film', {
+      signal,
+      onProgress: annasProgress.onProgress,
+    })
     .catch((error: Error) => error.message);
-  await annas.when;
+  await annasProgress.when;
   // Bob reuses the first chunk before Anna's upload fails, and the second chunk right afterwards.
   async function* overlappingStream(): AsyncGenerator<Uint8Array> {
     yield first;
-    assert.is(await broken, 'connection lost');
+    assert.is(await failedUpload, 'connection lost');
     yield second;
     await pause(2000);
   }
   const source = { kind: 'stream', stream: overlappingStream() } as const;
-  await clientOf(bob).upload(source, '/home/bob/film', { signal, onProgress: bobs.onProgress });
+  await clientOf(bob).upload(source, '/home/bob/film', { signal, onProgress: bobsProgress.onProgress });
   assert.ok(Buffer.concat([first, second]).equals(await readAll(root, '/home/bob/film')));
   await removeAll('/home/bob/film');
 });
@@ -333,7 +336,7 @@ test('a user who uploads chunks and never publishes them cannot fill the disks f
   const options = { signal, chunkBytes: MiB };
   assert.is(await codeOf(clientOf(bob, ignoreAbandon).upload(endlessSource(), '/home/bob/junk', options)), 'disk-full');
   const bytes = randomBytes(2 * MiB);
-  await dav.gets(201, 'PUT', '/dav/home/anna/photo', {}, bytes);
+  await dav.expectStatus(201, 'PUT', '/dav/home/anna/photo', {}, bytes);
   assert.ok(bytes.equals(await readAll(root, '/home/anna/photo')));
 });
 

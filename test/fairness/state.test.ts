@@ -22,7 +22,7 @@ import type { Gate } from '../../src/roles/http/gate.ts';
 import { claimCountTable, claimTable } from '../../src/storage/meta/core/claims/claims.ts';
 import { sessionTable } from '../../src/storage/meta/core/records/records-cluster.ts';
 import { editLocks } from '../../src/storage/meta/query-edit-locks.ts';
-import { chmod, type Client, KeyedWorld, mkdir, put } from '../meta/keyed-world.ts';
+import { chmod, type KeyedClient, KeyedWorld, mkdir, put } from '../meta/keyed-world.ts';
 import { clusterId } from '../meta/state-world.ts';
 import { InProcessNetwork } from '../support/in-process-send.ts';
 import { settle } from '../support/manual-clock.ts';
@@ -45,7 +45,7 @@ function davWrite(path: string): Operation {
 }
 
 /** Runs the operations, and returns how many succeeded. */
-async function countAccepted(client: Client, operations: readonly Operation[]): Promise<number> {
+async function countAccepted(client: KeyedClient, operations: readonly Operation[]): Promise<number> {
   let accepted = 0;
   for (const part of partsOf(operations, limits.entryCommandsMax))
     accepted += (await client.run(part)).filter(({ ok }) => ok).length;
@@ -58,11 +58,11 @@ async function expire({ state, tracker }: KeyedWorld): Promise<void> {
 }
 
 /** Serves a tracker's routes with stub authentication that trusts the `x-client` header. Returns a request function. */
-function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
+function routesOf({ tracker }: KeyedWorld, clients: readonly KeyedClient[]) {
   const gate: Gate = {
     isClosed: () => true,
     authenticate: ({ header }) => {
-      const { user, by } = clients[Number(header('x-client'))] as Client;
+      const { user, by } = clients[Number(header('x-client'))] as KeyedClient;
       return { parties: ['user'], user, by };
     },
   };
@@ -82,7 +82,7 @@ function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
   mountNamespaceApi(app, { ...tracker, bundled: { read: () => Promise.reject(new Error('unexpected bundle read')) } });
   const network = new InProcessNetwork();
   network.connect('http://t1', app);
-  return async (client: Client, method: 'GET' | 'POST', path: string): Promise<number> => {
+  return async (client: KeyedClient, method: 'GET' | 'POST', path: string): Promise<number> => {
     const headers = {
       'x-client': String(clients.indexOf(client)),
       [headerNames.holder]: client.holder,
@@ -113,7 +113,7 @@ test('sessions: a key that fills the table does not block other users or keys, a
   const registration = { kind: 'register-session', user: reader.by.id } as const;
   for (const part of partsOf(range(limits.sessionsMax), 1000)) await state.entry(part.map(() => registration));
   const request = routesOf(world, [ann, bob, reader]);
-  const register = (client: Client): Promise<number> => request(client, 'POST', '/v1/sessions');
+  const register = (client: KeyedClient): Promise<number> => request(client, 'POST', '/v1/sessions');
   assert.equal([await register(reader), await register(bob), await register(ann)], [503, 200, 200]);
   assert.ok(
     first.kind === 'session' && state.machine.rows.get(sessionTable, first.session),
@@ -299,7 +299,7 @@ test("watches: a key cannot take all of its user's slots, and a user cannot take
   const request = routesOf(world, [ann, bob, other]);
   const watches: Promise<number>[] = [];
   /** Starts `count` watches, and returns how many were accepted and are waiting for changes. */
-  const watch = async (client: Client, count: number): Promise<number> => {
+  const watch = async (client: KeyedClient, count: number): Promise<number> => {
     let refused = 0;
     for (const _ of range(count))
       watches.push(
@@ -319,9 +319,9 @@ test('searches: a user with many keys cannot take all slots', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   const keys = [bob, await world.key('bob'), await world.key('bob'), await world.key('bob'), await world.key('bob')];
   const request = routesOf(world, [ann, ...keys]);
-  const question = encodeURIComponent(JSON.stringify({ test: { kind: 'always' }, shownAs: '.' }));
-  const find = (client: Client): Promise<number> =>
-    request(client, 'GET', `/v1/find?path=/home/${client.user}&question=${question}`);
+  const query = encodeURIComponent(JSON.stringify({ test: { kind: 'always' }, shownAs: '.' }));
+  const find = (client: KeyedClient): Promise<number> =>
+    request(client, 'GET', `/v1/find?path=/home/${client.user}&question=${query}`);
   // Stall the reads, so that each search keeps its slot.
   const { queries } = world.state.machine;
   const pinned = queries.pinned.bind(queries);
@@ -338,7 +338,7 @@ test('searches: a user with many keys cannot take all slots', async () => {
 test('lease watches: one user cannot take all slots', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   const request = routesOf(world, [ann, bob]);
-  const watch = async (client: Client, count: number) => {
+  const watch = async (client: KeyedClient, count: number) => {
     const path = `/home/${client.user}`;
     await client.must({ kind: 'take-lease', path });
     const { ino } = await world.state.machine.queries.stat(path, 'never');
@@ -354,7 +354,7 @@ test('requests waiting for a lease: one user cannot take all slots', async () =>
   const holder = await world.user('cy');
   await holder.must({ kind: 'take-lease', path: '/home/cy' }, put('/home/cy/f', ''));
   const request = routesOf(world, [ann, bob]);
-  const wait = (client: Client, count: number) =>
+  const wait = (client: KeyedClient, count: number) =>
     flood(count, () => request(client, 'GET', '/v1/node?path=/home/cy/f'));
   const [greedy, modest] = [await wait(bob, limits.leaseWaitersMax), await wait(ann, 10)];
   for (const { top } of world.state.machine.treeLeases()) await holder.must({ kind: 'drop-lease', top });

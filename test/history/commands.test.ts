@@ -49,8 +49,8 @@ async function setUp() {
 
 /** Creates two old versions and a removed tree of three nodes in `/d`, and one old version outside it. */
 async function withHistory() {
-  const at = await setUp();
-  await at.state.mkdir('/d/tree');
+  const fixture = await setUp();
+  await fixture.state.mkdir('/d/tree');
   for (const [path, text] of [
     ['/d/f', '1'],
     ['/d/f', '2'],
@@ -60,12 +60,12 @@ async function withHistory() {
     ['/d/tree/a', 'a'],
     ['/d/tree/b', 'b'],
   ] as const)
-    await at.state.put(path, text);
-  await at.must('rm -r /d/tree');
-  return at;
+    await fixture.state.put(path, text);
+  await fixture.must('rm -r /d/tree');
+  return fixture;
 }
 
-const shortenings = [
+const shorteningCommands = [
   ['config set history-age 30s', 'config get history-age', 'deletes 3 earlier versions and 3 removed files'],
   ['config set history-versions 2', 'config get history-versions', 'deletes 1 earlier version and 0 removed files'],
   ['config set collect-grace 1h', 'config get collect-grace', 'reduces how much'],
@@ -73,7 +73,7 @@ const shortenings = [
   ['retention set /d --age 90s', 'retention /d', 'deletes 2 earlier versions and 3 removed files'],
 ] as const;
 
-for (const [line, show, expectedText] of shortenings) {
+for (const [line, show, expectedText] of shorteningCommands) {
   test(`${line} prompts on a terminal and reports what would be lost`, async () => {
     const { must, onTerminal } = await withHistory();
     const before = await must(show);
@@ -101,9 +101,9 @@ test('a dry run counts the additional versions that a lower limit or more thinni
 
 test('an age without a unit is rejected on a terminal, and accepted with a warning in a script', async () => {
   const { must, runLine, onTerminal } = await withHistory();
-  const refused = await onTerminal('config set history-age 30', 'y');
-  assert.is(refused.status, 2);
-  assert.match(refused.stderr, '30 seconds would permanently delete 3 earlier versions and 3 removed files');
+  const rejected = await onTerminal('config set history-age 30', 'y');
+  assert.is(rejected.status, 2);
+  assert.match(rejected.stderr, '30 seconds would permanently delete 3 earlier versions and 3 removed files');
   const rule = await runLine('retention set /d --age 90');
   assert.match(rule.stderr, /warning: .* to 90s permanently deletes 2 earlier versions and 3 removed files/);
   const setting = await runLine('config set history-age 30');
@@ -151,11 +151,11 @@ test('restoring the root directory changes nothing if an object lock blocks it',
 test('a failed restore from history or the trash leaves no new directories behind', async () => {
   const { state, must, runLine } = await setUp();
   await state.put('/f', 'too long');
-  const then = state.index;
+  const earlierIndex = state.index;
   await state.mkdir('/small');
   await state.must({ kind: 'set-quota', path: '/small', quota: { bytes: 1 } });
   await must('rm /f');
-  for (const line of [`restore /f /small/a/f --at ${then}`, 'trash restore /f /small/a/f']) {
+  for (const line of [`restore /f /small/a/f --at ${earlierIndex}`, 'trash restore /f /small/a/f']) {
     assert.match((await runLine(line)).stderr, 'is limited to 1 bytes');
     assert.is(await must('ls /small'), '');
   }
@@ -178,11 +178,11 @@ test('restoring the root directory skips the system directory, which has no hist
   await state.mkdir('/.offshore/uploads');
   await state.must({ kind: 'set-retention', path: '/.offshore', retention: { ageMs: 0 } });
   await state.put('/.offshore/uploads/old', 'piece');
-  const then = state.index;
+  const earlierIndex = state.index;
   await must('rm /.offshore/uploads/old');
   await forget(state);
   await must('touch /.offshore/uploads/running /new');
-  await must(`restore / --at ${then}`);
+  await must(`restore / --at ${earlierIndex}`);
   assert.equal([await must('ls /'), await must('ls /.offshore/uploads')], ['', 'running\n']);
 });
 

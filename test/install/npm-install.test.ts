@@ -21,9 +21,9 @@ class User implements AsyncDisposable {
   constructor(home: string) {
     this.#home = home;
     mkdirSync(join(home, 'empty'));
-    const own = Object.entries(process.env).filter(([name]) => !name.startsWith('OFFSHORE_'));
+    const inheritedEnv = Object.entries(process.env).filter(([name]) => !name.startsWith('OFFSHORE_'));
     this.#env = {
-      ...Object.fromEntries(own),
+      ...Object.fromEntries(inheritedEnv),
       npm_config_prefix: join(home, 'prefix'),
       npm_config_cache: join(home, 'cache'),
       npm_config_update_notifier: 'false',
@@ -53,8 +53,8 @@ class User implements AsyncDisposable {
   async assertStoresFile(): Promise<void> {
     const basePort = await freeBasePort();
     writeFileSync(join(this.#home, 'empty/note'), 'kept');
-    const shape = ['--base-port', String(basePort), '--trackers', '1', '--seeders', '2'];
-    const up = await this.run('offshore', 'cluster', 'up', '--detach', ...shape);
+    const clusterArgs = ['--base-port', String(basePort), '--trackers', '1', '--seeders', '2'];
+    const up = await this.run('offshore', 'cluster', 'up', '--detach', ...clusterArgs);
     const tracker = `--tracker=${up.trim().replace('OFFSHORE_TRACKER=', '')}`;
     await this.run('offshore', 'put', 'note', '/note', tracker);
     assert.is(await this.run('offshore', 'cat', '/note', tracker), 'kept');

@@ -3,16 +3,16 @@
 
 import { dirname } from 'node:path';
 import { type Client, Refused } from './clients/client.ts';
-import { assume, Denied, has, must, readPast, Unspecified, View } from './model/access.ts';
+import { assume, Denied, hasPermission, must, readHistory, Unspecified, AccountView } from './model/access.ts';
 import { listByLink, readByLink } from './model/links.ts';
 import { getObject, listObjects, lockedVersions } from './model/s3.ts';
 import { entriesOf, entryAt, isAtOrBelow, type Node } from './model/tree.ts';
-import { pick, type Scenario } from './scene.ts';
-import type { Actor } from './stage.ts';
+import { pick, type Scenario } from './scenario.ts';
+import type { Actor } from './environment.ts';
 
 export class Difference extends Error {}
 
-export interface Tally {
+export interface ReadCounts {
   served: number;
   refused: number;
 }
@@ -28,37 +28,41 @@ const { signal } = new AbortController();
 
 export class Checks {
   readonly #scenario: Scenario;
-  readonly #tally: Tally;
+  readonly #counts: ReadCounts;
 
-  constructor(scenario: Scenario, tally: Tally) {
+  constructor(scenario: Scenario, counts: ReadCounts) {
     this.#scenario = scenario;
-    this.#tally = tally;
+    this.#counts = counts;
   }
 
   /** Compares the whole tree, and returns the log index of the last change. */
   async tree(): Promise<number> {
-    const { stage, state, tops } = this.#scenario;
+    const { environment, state, roots } = this.#scenario;
     const model = new Map(entriesOf(state).map(({ path, node }) => [path, node]));
-    const found: string[] = [];
-    for (const top of tops)
-      for await (const { below, node } of stage.files.find(top, { test: { kind: 'always' }, shownAs: top }, signal)) {
-        const path = below === '' ? top : `${top}/${below}`;
+    const actual: string[] = [];
+    for (const root of roots)
+      for await (const { below, node } of environment.files.find(
+        root,
+        { test: { kind: 'always' }, shownAs: root },
+        signal,
+      )) {
+        const path = below === '' ? root : `${root}/${below}`;
         if (/\/\.s3~(?:versions|uploads)/.test(path)) continue;
         const mtimeMs = model.get(path)?.mtimeMs === undefined ? undefined : node.mtimeMs;
-        found.push(describe(path, { ...node, mtimeMs }, node.kind === 'file' ? node.bytes : (node.target ?? '')));
+        actual.push(describe(path, { ...node, mtimeMs }, node.kind === 'file' ? node.bytes : (node.target ?? '')));
       }
     const expected = [...model]
       .filter(([path]) => path !== '/s3')
       .map(([path, node]) =>
         describe(path, node, node.kind === 'file' ? Buffer.byteLength(node.content) : node.content),
       );
-    const only = (these: string[], those: string[]): string =>
-      these.filter((line) => !those.includes(line)).join('\n  ');
-    if (only(expected, found) + only(found, expected) !== '')
+    const linesOnlyIn = (lines: string[], otherLines: string[]): string =>
+      lines.filter((line) => !otherLines.includes(line)).join('\n  ');
+    if (linesOnlyIn(expected, actual) + linesOnlyIn(actual, expected) !== '')
       throw new Difference(
-        `the trees differ\nonly in the model:\n  ${only(expected, found)}\nonly in the cluster:\n  ${only(found, expected)}`,
+        `the trees differ\nonly in the model:\n  ${linesOnlyIn(expected, actual)}\nonly in the cluster:\n  ${linesOnlyIn(actual, expected)}`,
       );
-    return stage.files.history.indexOf({ kind: 'now' }, signal);
+    return environment.files.history.indexOf({ kind: 'now' }, signal);
   }
 
   /**
@@ -66,39 +70,41 @@ export class Checks {
    * history. `one account` omits the first part, for steps that changed nothing.
    */
   async reads(path: string, readers: 'every account' | 'one account'): Promise<void> {
-    const { rng, stage, keys, state, past } = this.#scenario;
-    const actors = [...stage.users, ...keys, stage.anonymous];
+    const { rng, environment, keys, state, history } = this.#scenario;
+    const actors = [...environment.users, ...keys, environment.anonymous];
     const entries = entriesOf(state).filter(({ node }) => !node.isShared);
     const files = entries.filter(({ node }) => node.kind === 'file');
-    const inside = files.filter((entry) => isAtOrBelow(entry.path, path));
-    const near =
-      inside.length > 0 && rng() < 0.75
-        ? pick(rng, inside).path
+    const descendants = files.filter((entry) => isAtOrBelow(entry.path, path));
+    const nearbyPath =
+      descendants.length > 0 && rng() < 0.75
+        ? pick(rng, descendants).path
         : entryAt(state, path) === undefined && rng() < 0.5
           ? dirname(path)
           : path;
-    const [other, then] = [pick(rng, entries), pick(rng, past)];
-    const through =
+    const [other, earlier] = [pick(rng, entries), pick(rng, history)];
+    const otherPath =
       other.node.kind === 'symlink' && rng() < 0.5 ? `${other.path}/${pick(rng, this.#scenario.names)}` : other.path;
-    const oldFiles = entriesOf(then.state).filter(({ node }) => node.kind === 'file');
-    const old = oldFiles.find((entry) => entry.path === near) ?? pick(rng, oldFiles);
-    const [reader, historyReader] = [pick(rng, actors), pick(rng, stage.users)];
+    const oldFiles = entriesOf(earlier.state).filter(({ node }) => node.kind === 'file');
+    const old = oldFiles.find((entry) => entry.path === nearbyPath) ?? pick(rng, oldFiles);
+    const [reader, historyReader] = [pick(rng, actors), pick(rng, environment.users)];
     await settle([
       ...(readers === 'every account' ? actors : []).flatMap((actor) =>
-        actor.clients.map((client) => this.#read(actor, client, near)),
+        actor.clients.map((client) => this.#read(actor, client, nearbyPath)),
       ),
-      ...reader.clients.map((client) => this.#read(reader, client, through)),
-      ...historyReader.clients.map((client) => this.#readPast(historyReader, client, old?.path ?? near, then)),
-      ...this.#links(near),
-      ...this.#olderVersion(pick(rng, [...stage.users, ...keys])),
+      ...reader.clients.map((client) => this.#read(reader, client, otherPath)),
+      ...historyReader.clients.map((client) =>
+        this.#readHistory(historyReader, client, old?.path ?? nearbyPath, earlier),
+      ),
+      ...this.#links(nearbyPath),
+      ...this.#noncurrentVersion(pick(rng, [...environment.users, ...keys])),
     ]);
   }
 
   /** Every locked version must be listed under its key, and be readable by its version id. */
   async lockedVersions(): Promise<void> {
-    const { state, stage } = this.#scenario;
+    const { state, environment } = this.#scenario;
     const locked = lockedVersions(state);
-    const { s3 } = stage.root;
+    const { s3 } = environment.root;
     const [first] = locked;
     const listed = first === undefined ? [] : await s3.versions(first.bucket);
     for (const { bucket, key, node } of locked) {
@@ -114,16 +120,16 @@ export class Checks {
   }
 
   async #read({ account }: Actor, client: Client, path: string): Promise<void> {
-    const { state, stage } = this.#scenario;
-    const view = new View(state, account, client.name === 'mount' ? 'kernel' : 'cluster');
-    const what = `${account.label} via ${client.name}`;
-    const isListing = this.#leadsToFolder(path);
+    const { state, environment } = this.#scenario;
+    const view = new AccountView(state, account, client.name === 'mount' ? 'kernel' : 'cluster');
+    const description = `${account.label} via ${client.name}`;
+    const isListing = this.#resolvesToDirectory(path);
     if (client.name === 's3' && (!path.startsWith('/s3/') || (!isListing && path.split('/').length < 4))) return;
     if (!isListing) {
       const expect = (): string =>
-        client.name === 's3' ? getObject(view, path, stage.users[0].account) : view.read(path);
+        client.name === 's3' ? getObject(view, path, environment.users[0].account) : view.read(path);
       return this.#compare(
-        `${what} reads ${path}`,
+        `${description} reads ${path}`,
         () => equalTo(expect()),
         () => client.read(path),
       );
@@ -139,56 +145,58 @@ export class Checks {
       return {
         shown: { required, allowed },
         mayRefuse: client.name === 's3' && required.length === 0,
-        accepts: (names) => required.every((name) => names.includes(name)) && names.every((name) => allowed.includes(name)),
+        accepts: (names) =>
+          required.every((name) => names.includes(name)) && names.every((name) => allowed.includes(name)),
       };
     };
-    return this.#compare(`${what} lists ${path}`, expect, list);
+    return this.#compare(`${description} lists ${path}`, expect, list);
   }
 
-  async #readPast(
+  async #readHistory(
     { account }: Actor,
     client: Client,
     path: string,
-    { index, state: then }: Scenario['past'][number],
+    { index, state: earlier }: Scenario['history'][number],
   ): Promise<void> {
     const expect = (): Expected<string> => {
       assume(client.readAt);
-      const { content, isCertain } = readPast(then, this.#scenario.state, account, path);
+      const { content, isCertain } = readHistory(earlier, this.#scenario.state, account, path);
       return { ...equalTo(content), mayRefuse: !isCertain };
     };
     return this.#compare(
-      `${account.label} via ${client.name} reads ${path} as of step ${then.step}`,
+      `${account.label} via ${client.name} reads ${path} as of step ${earlier.step}`,
       expect,
       async () => (await client.readAt?.(path, index)) ?? '',
     );
   }
 
   /** Each guest requests a file that is currently under the link's path, possibly through a symbolic link. */
-  #links(near: string): Promise<void>[] {
+  #links(nearbyPath: string): Promise<void>[] {
     const { rng, state, links, names } = this.#scenario;
     return links.flatMap(({ link, guest }) => {
-      const what = `a guest using the ${link.kind} link of ${link.creator.label} to ${link.typedPath}`;
-      const read = (below: string): Promise<void> =>
+      const description = `a guest using the ${link.kind} link of ${link.creator.label} to ${link.typedPath}`;
+      const read = (relativePath: string): Promise<void> =>
         this.#compare(
-          `${what} reads "${below}"`,
-          () => equalTo(readByLink(state, link, below)),
-          () => guest.read(below),
+          `${description} reads "${relativePath}"`,
+          () => equalTo(readByLink(state, link, relativePath)),
+          () => guest.read(relativePath),
         );
       if (link.kind === 'file') return [read('')];
-      const inside = entriesOf(state).filter(
+      const descendants = entriesOf(state).filter(
         ({ path, node }) => path.startsWith(`${link.path}/`) && node.kind !== 'directory',
       );
-      const { path = `${link.path}/c`, node } = inside.find((entry) => entry.path === near) ?? pick(rng, inside) ?? {};
-      const below =
+      const { path = `${link.path}/c`, node } =
+        descendants.find((entry) => entry.path === nearbyPath) ?? pick(rng, descendants) ?? {};
+      const relativePath =
         path.slice(link.path.length + 1) +
-        (node?.kind === 'symlink' && this.#leadsToFolder(path) ? `/${pick(rng, names)}` : '');
+        (node?.kind === 'symlink' && this.#resolvesToDirectory(path) ? `/${pick(rng, names)}` : '');
       const list = (): Promise<void> =>
         this.#compare(
-          `${what} lists`,
+          `${description} lists`,
           () => sameNames(listByLink(state, link)),
           async () => (await guest.list('')).filter((name) => !name.startsWith('.s3~')),
         );
-      return link.kind === 'upload' ? [read(below)] : [read(below), list()];
+      return link.kind === 'upload' ? [read(relativePath)] : [read(relativePath), list()];
     });
   }
 
@@ -196,31 +204,32 @@ export class Checks {
    * Reading a noncurrent version requires read permission on it and search permission on the directories of its key.
    * This applies both through S3 and through the hidden versions directory.
    */
-  #olderVersion({ account, clients, s3 }: Actor): Promise<void>[] {
+  #noncurrentVersion({ account, clients, s3 }: Actor): Promise<void>[] {
     const { rng, state } = this.#scenario;
     const all = entriesOf(state).flatMap(({ path, node }) =>
-      (node.bucket?.older ?? []).map((older) => ({ bucket: path, ...older })),
+      (node.bucket?.noncurrent ?? []).map((version) => ({ bucket: path, ...version })),
     );
     const { bucket, key, node } =
       pick(
         rng,
-        all.filter((older) => older.node.versionId !== undefined),
+        all.filter((version) => version.node.versionId !== undefined),
       ) ?? {};
     if (node === undefined) return [];
-    const folders = entriesOf(state).filter(
+    const directories = entriesOf(state).filter(
       (entry) => entry.node.kind === 'directory' && `${bucket}/${key}`.startsWith(`${entry.path}/`),
     );
     const expect = (): Expected<string> => {
       must(
-        has(account, node, 'r') && folders.every((folder) => has(account, folder.node, 'x')),
+        hasPermission(account, node, 'r') &&
+          directories.every((directory) => hasPermission(account, directory.node, 'x')),
         'no permission on the version or its directory',
       );
       must(account.rights?.includes('read') ?? true, 'the key lacks the read right');
       return { ...equalTo(node.content), mayRefuse: true };
     };
-    const what = `the noncurrent version ${node.versionId} of ${bucket}/${key}`;
+    const description = `the noncurrent version ${node.versionId} of ${bucket}/${key}`;
     return clients.map((client) =>
-      this.#compare(`${account.label} via ${client.name} reads ${what}`, expect, () =>
+      this.#compare(`${account.label} via ${client.name} reads ${description}`, expect, () =>
         client === s3
           ? s3.read(`${bucket}/${key}`, node.versionId)
           : client.read(`${bucket}/.s3~versions/${key}/.s3~self/${node.versionId}`),
@@ -228,16 +237,16 @@ export class Checks {
     );
   }
 
-  #leadsToFolder(path: string): boolean {
-    const { state, stage } = this.#scenario;
+  #resolvesToDirectory(path: string): boolean {
+    const { state, environment } = this.#scenario;
     try {
-      return new View(state, stage.root.account).reach(path, 'follow').node?.kind === 'directory';
+      return new AccountView(state, environment.root.account).resolve(path, 'follow').node?.kind === 'directory';
     } catch {
       return false;
     }
   }
 
-  async #compare<Value>(what: string, expect: () => Expected<Value>, ask: () => Promise<Value>): Promise<void> {
+  async #compare<Value>(description: string, expect: () => Expected<Value>, read: () => Promise<Value>): Promise<void> {
     let expected: Expected<Value> | Denied;
     try {
       expected = expect();
@@ -246,22 +255,22 @@ export class Checks {
       if (!(error instanceof Denied)) throw error;
       expected = error;
     }
-    const got = await ask().catch((error: Error) => {
+    const actual = await read().catch((error: Error) => {
       if (error instanceof Refused) return error;
-      throw new Difference(`${what}: ${error.message}`);
+      throw new Difference(`${description}: ${error.message}`);
     });
-    this.#tally[got instanceof Refused ? 'refused' : 'served'] += 1;
-    const agree =
+    this.#counts[actual instanceof Refused ? 'refused' : 'served'] += 1;
+    const matches =
       expected instanceof Denied
-        ? got instanceof Refused
-        : got instanceof Refused
+        ? actual instanceof Refused
+        : actual instanceof Refused
           ? expected.mayRefuse
-          : expected.accepts(got);
+          : expected.accepts(actual);
     const show = (value: unknown): string =>
       value instanceof Error ? `refuses (${value.message})` : `serves ${JSON.stringify(value).slice(0, 300)}`;
-    if (!agree)
+    if (!matches)
       throw new Difference(
-        `${what}: the model ${show(expected instanceof Denied ? expected : expected.shown)}, the cluster ${show(got)}`,
+        `${description}: the model ${show(expected instanceof Denied ? expected : expected.shown)}, the cluster ${show(actual)}`,
       );
   }
 }
@@ -273,7 +282,10 @@ function equalTo(content: string): Expected<string> {
 /** WebDAV cannot represent symbolic links, so it lists one only if it can resolve the target. */
 function namesIn({ children }: Node, client: Client): Record<'required' | 'allowed', readonly string[]> {
   const allowed = [...children.keys()];
-  return { allowed, required: allowed.filter((name) => client.name !== 'dav' || children.get(name)?.kind !== 'symlink') };
+  return {
+    allowed,
+    required: allowed.filter((name) => client.name !== 'dav' || children.get(name)?.kind !== 'symlink'),
+  };
 }
 
 function sameNames(names: readonly string[]): Expected<readonly string[]> {
@@ -283,9 +295,9 @@ function sameNames(names: readonly string[]): Expected<readonly string[]> {
 function describe(
   path: string,
   { kind, mode, uid, gid, mtimeMs }: Pick<Node, 'kind' | 'mode' | 'uid' | 'gid' | 'mtimeMs'>,
-  more: number | string,
+  sizeOrTarget: number | string,
 ): string {
-  return `${JSON.stringify(path)} ${kind} ${mode.toString(8)} ${uid}:${gid} ${more} ${mtimeMs ?? ''}`;
+  return `${JSON.stringify(path)} ${kind} ${mode.toString(8)} ${uid}:${gid} ${sizeOrTarget} ${mtimeMs ?? ''}`;
 }
 
 /** Waits for all checks, so that no request is in flight when the next step starts, then throws the first error. */

@@ -3,7 +3,7 @@
 
 import { whyNoMount } from '../support/mounted-cluster.ts';
 import { flag, toldOptions, whole, wrongUse } from '../support/told-options.ts';
-import { play } from './play.ts';
+import { runModelTest } from './run.ts';
 
 const name = 'interfaces';
 const options = toldOptions(
@@ -16,9 +16,9 @@ const options = toldOptions(
     stop: flag('stop at the first difference'),
   },
 );
-const why = whyNoMount();
-if (why !== undefined) wrongUse(name, why);
-const { seeds, differences, succeeded, refusedSteps, reads } = await play({
+const noMountReason = whyNoMount();
+if (noMountReason !== undefined) wrongUse(name, noMountReason);
+const { seeds, differences, succeeded, refusedSteps, reads } = await runModelTest({
   ...options,
   afterDifference: options.stop ? 'stop' : 'continue',
   onStep: options.trace ? (text) => process.stdout.write(`${text}\n`) : undefined,

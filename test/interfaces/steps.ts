@@ -4,13 +4,13 @@
 import { basename, dirname, relative } from 'node:path';
 import type { Client } from './clients/client.ts';
 import { LinkClient } from './clients/link.ts';
-import { assume, isAllowed, must, View } from './model/access.ts';
+import { assume, isAllowed, must, AccountView } from './model/access.ts';
 import * as changes from './model/changes.ts';
-import { addByLink, type Link, makeLink } from './model/links.ts';
+import { uploadByLink, type Link, createLink } from './model/links.ts';
 import { deleteObject, getObject, lockedVersions, putObject } from './model/s3.ts';
 import { type Entry, entriesOf, entryAt, type Node, type State } from './model/tree.ts';
-import { pick, type Scenario } from './scene.ts';
-import type { Actor } from './stage.ts';
+import { pick, type Scenario } from './scenario.ts';
+import type { Actor } from './environment.ts';
 
 export interface Step {
   /** The interface, and the kind of step. */
@@ -28,14 +28,14 @@ interface StepContext {
   readonly scenario: Scenario;
   readonly actor: Actor;
   readonly client: Client;
-  view(state: State): View;
+  view(state: State): AccountView;
 }
 
-type GeneratedStep = Omit<Step, 'text'> & { readonly words: readonly unknown[] };
+type GeneratedStep = Omit<Step, 'text'> & { readonly args: readonly unknown[] };
 
 const fileModes = [0o600, 0o640, 0o660, 0o644, 0o664, 0o666, 0o444, 0o604, 0o200];
-const folderModes = [0o700, 0o711, 0o750, 0o755, 0o777, 0o1777, 0o2770, 0o2775, 0o2775, 0o555, 0o733, 0o077];
-const oddTimes = [
+const directoryModes = [0o700, 0o711, 0o750, 0o755, 0o777, 0o1777, 0o2770, 0o2775, 0o2775, 0o555, 0o733, 0o077];
+const unusualTimes = [
   '1965-05-05T05:05:05Z',
   '1970-01-01T00:00:00Z',
   '1999-12-31T23:59:59Z',
@@ -64,12 +64,13 @@ const generators = (
 
 /** Throws `Unspecified` if the selected interface does not support the step. */
 export function generateStep(scenario: Scenario): Step {
-  const { rng, stage, keys } = scenario;
-  const actor = pick(rng, [...stage.users, ...stage.users, ...keys, ...keys, stage.root]);
+  const { rng, environment, keys } = scenario;
+  const actor = pick(rng, [...environment.users, ...environment.users, ...keys, ...keys, environment.root]);
   const client = pick(rng, actor.clients);
   const generator = pick(rng, generators);
-  const view = (state: State): View => new View(state, actor.account, client.name === 'mount' ? 'kernel' : 'cluster');
-  const { kind, words, ...step } = generator({ scenario, actor, client, view });
+  const view = (state: State): AccountView =>
+    new AccountView(state, actor.account, client.name === 'mount' ? 'kernel' : 'cluster');
+  const { kind, args, ...step } = generator({ scenario, actor, client, view });
   // WebDAV normalizes new names to NFC.
   assume(
     client.name !== 'dav' || step.path === step.path.normalize() || entryAt(scenario.state, step.path) !== undefined,
@@ -77,50 +78,50 @@ export function generateStep(scenario: Scenario): Step {
   // WebDAV presents a symbolic link as its target, so it cannot address a link whose target is unreachable.
   if (client.name === 'dav' && (kind === 'remove' || kind === 'rename'))
     assume([step.path, step.vacated ?? step.path].every((path) => !isUnresolvableLink(view(scenario.state), path)));
-  const who = kind === 'upload' ? 'a guest via a link' : `${actor.account.label} via ${client.name}`;
+  const caller = kind === 'upload' ? 'a guest via a link' : `${actor.account.label} via ${client.name}`;
   return {
     ...step,
     kind: `${kind === 'upload' ? 'link' : client.name} ${kind}`,
-    text: `${who}: ${kind} ${words.map((word) => JSON.stringify(word)).join(' ')}`,
+    text: `${caller}: ${kind} ${args.map((word) => JSON.stringify(word)).join(' ')}`,
   };
 }
 
-function isUnresolvableLink(view: View, path: string): boolean {
+function isUnresolvableLink(view: AccountView, path: string): boolean {
   const isLink = isAllowed(() => must(view.entry(path, 'keep').node.kind === 'symlink', 'not a symbolic link'));
   return isLink && !isAllowed(() => view.entry(path, 'follow'));
 }
 
 /** Picks a path that exists in the model, or occasionally a path through a symbolic link. */
-export function randomPath(scenario: Scenario, fits: (entry: Entry) => boolean = () => true): string {
-  const { rng, state, used, names } = scenario;
+export function randomPath(scenario: Scenario, matches: (entry: Entry) => boolean = () => true): string {
+  const { rng, state, usedPaths, names } = scenario;
   const all = entriesOf(state).filter(({ node }) => !node.isShared);
-  const [link, fitting] = [
+  const [link, candidates] = [
     pick(
       rng,
       all.filter(({ node }) => node.kind === 'symlink'),
     ),
-    all.filter(fits),
+    all.filter(matches),
   ];
   if (link !== undefined && rng() < 0.15) return rng() < 0.5 ? link.path : `${link.path}/${pick(rng, names)}`;
-  const granted = fitting.filter(({ path }) => grantedPaths(scenario).includes(path));
-  const near =
+  const granted = candidates.filter(({ path }) => grantedPaths(scenario).includes(path));
+  const preferred =
     granted.length > 0 && rng() < 0.3
       ? granted
-      : fitting.filter(({ path }) =>
-          used.some((each) => [path, dirname(path)].includes(each) || dirname(each) === path),
+      : candidates.filter(({ path }) =>
+          usedPaths.some((each) => [path, dirname(path)].includes(each) || dirname(each) === path),
         );
-  const entry = pick(rng, near.length > 0 && rng() < 0.6 ? near : fitting);
+  const entry = pick(rng, preferred.length > 0 && rng() < 0.6 ? preferred : candidates);
   assume(entry !== undefined);
   return entry.path;
 }
 
 /** Picks a destination path, which may already exist. */
-function randomDestination(scenario: Scenario, fits: (entry: Entry) => boolean = () => true): string {
-  const { rng, used, names } = scenario;
+function randomDestination(scenario: Scenario, matches: (entry: Entry) => boolean = () => true): string {
+  const { rng, usedPaths, names } = scenario;
   const vacant = grantedPaths(scenario).filter((path) => entryAt(scenario.state, path) === undefined);
   if (vacant.length > 0 && rng() < 0.4) return pick(rng, vacant);
-  if (rng() < 0.25) return pick(rng, used);
-  return `${randomPath(scenario, (entry) => entry.node.kind === 'directory' && fits(entry))}/${pick(rng, names)}`;
+  if (rng() < 0.25) return pick(rng, usedPaths);
+  return `${randomPath(scenario, (entry) => entry.node.kind === 'directory' && matches(entry))}/${pick(rng, names)}`;
 }
 
 /** The paths of links and scoped keys. Steps prefer them, so that these directories get swapped and restored. */
@@ -147,18 +148,18 @@ function write(context: StepContext): GeneratedStep {
   const upload = {
     content: randomContent(scenario),
     mode: client.name === 'shell' || isMount ? pick(rng, [0o600, 0o640, 0o644, 0o644]) : undefined,
-    mtimeMs: !isMount && rng() < 0.5 ? pick(rng, oddTimes) : undefined,
+    mtimeMs: !isMount && rng() < 0.5 ? pick(rng, unusualTimes) : undefined,
   };
   return {
     kind: 'write',
-    words: [path, upload.content.length, upload.mode?.toString(8), upload.mtimeMs],
+    args: [path, upload.content.length, upload.mode?.toString(8), upload.mtimeMs],
     path,
     predict: (state) => {
       // The console creates missing parent directories.
       if (client.name === 'console') assume(entriesOf(state).some((entry) => entry.path === dirname(path)));
       changes.write(view(state), path, { ...upload, how: isMount ? 'open' : 'put' });
       // On a mount, the file is created or truncated before the write exceeds the quota.
-      if (isMount) assume(isAllowed(() => changes.mustKeepQuotas(scenario.state, state)));
+      if (isMount) assume(isAllowed(() => changes.checkQuotas(scenario.state, state)));
     },
     run: () => client.write(path, upload),
   };
@@ -167,11 +168,11 @@ function write(context: StepContext): GeneratedStep {
 function put({ scenario, actor, view }: StepContext): GeneratedStep {
   const { rng, names } = scenario;
   const isInBucket = ({ path }: Entry): boolean => path.startsWith('/s3/');
-  const place =
+  const destination =
     rng() < 0.5
       ? randomPath(scenario, (entry) => isFile(entry) && isInBucket(entry))
       : randomDestination(scenario, isInBucket);
-  const path = rng() < 0.15 ? `${place}/${pick(rng, names)}` : place;
+  const path = rng() < 0.15 ? `${destination}/${pick(rng, names)}` : destination;
   assume(path.startsWith('/s3/') && path.split('/').length > 3);
   const object = {
     content: randomContent(scenario),
@@ -185,7 +186,7 @@ function put({ scenario, actor, view }: StepContext): GeneratedStep {
   let node: Node | undefined;
   return {
     kind: 'write',
-    words: [path, { ...object, content: object.content.length }],
+    args: [path, { ...object, content: object.content.length }],
     path,
     predict: (state) => {
       node = putObject(view(state), path, object);
@@ -205,32 +206,34 @@ function mkdir({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.mkdir);
   const path = randomDestination(scenario);
   const predict = (state: State): void =>
-    changes.makeDirectory(view(state), path, client.name === 'mount' ? 0o755 : undefined);
-  return { kind: 'mkdir', words: [path], path, predict, run: async () => client.mkdir?.(path) };
+    changes.createDirectory(view(state), path, client.name === 'mount' ? 0o755 : undefined);
+  return { kind: 'mkdir', args: [path], path, predict, run: async () => client.mkdir?.(path) };
 }
 
 function rename({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.rename);
   const isSave = scenario.rng() < (client.name === 'dav' ? 0.6 : 0.15);
-  const [from, place] = isSave
+  const [from, destination] = isSave
     ? [randomPath(scenario, isFile), randomPath(scenario, isFile)]
     : [randomPath(scenario), scenario.rng() < 0.1 ? randomPath(scenario, isFile) : randomDestination(scenario)];
   const to =
-    client.name === 'console' && dirname(from) !== dirname(place) ? `${dirname(place)}/${basename(from)}` : place;
+    client.name === 'console' && dirname(from) !== dirname(destination)
+      ? `${dirname(destination)}/${basename(from)}`
+      : destination;
   // WebDAV treats a move onto a recently vacated name as a save. That depends on timing, so it is not modelled.
   assume(
     client.name !== 'dav' ||
       entryAt(scenario.state, to) !== undefined ||
       entryAt(scenario.state, from)?.node.kind !== 'file' ||
-      !scenario.used.includes(to),
+      !scenario.usedPaths.includes(to),
   );
-  const over = client.name === 'console' ? 'never' : client.name === 'dav' ? 'keeps mode' : 'replaces';
+  const overwrite = client.name === 'console' ? 'never' : client.name === 'dav' ? 'keeps mode' : 'replaces';
   return {
     kind: 'rename',
-    words: [from, to],
+    args: [from, to],
     vacated: from,
     path: to,
-    predict: (state) => changes.rename(view(state), from, to, over),
+    predict: (state) => changes.rename(view(state), from, to, overwrite),
     run: async () => client.rename?.(from, to),
   };
 }
@@ -242,7 +245,7 @@ function remove({ scenario, client, view }: StepContext): GeneratedStep {
       ? deleteObject(view(state), path)
       : changes.remove(view(state), path, client.name === 'mount' ? 'entry' : 'tree');
   assume(client.name !== 's3' || path.startsWith('/s3/'));
-  return { kind: 'remove', words: [path], path, predict, run: () => client.remove(path) };
+  return { kind: 'remove', args: [path], path, predict, run: () => client.remove(path) };
 }
 
 function copy({ scenario, actor, client, view }: StepContext): GeneratedStep {
@@ -256,12 +259,12 @@ function copy({ scenario, actor, client, view }: StepContext): GeneratedStep {
     if (client.name !== 's3') changes.copy(view(state), from, to, client.name === 'shell' ? 'inherit' : 'preserve');
     else
       putObject(view(state), to, {
-        content: getObject(view(state), from, scenario.stage.users[0].account),
+        content: getObject(view(state), from, scenario.environment.users[0].account),
         isPublic: false,
         requestsLock: false,
       });
   };
-  return { kind: 'copy', words: [from, to], path: to, predict, run: async () => client.copy?.(from, to) };
+  return { kind: 'copy', args: [from, to], path: to, predict, run: async () => client.copy?.(from, to) };
 }
 
 /** Targets are relative, because on a mount an absolute target would point outside the cluster. */
@@ -272,9 +275,9 @@ function symlink({ scenario, client, view }: StepContext): GeneratedStep {
   const target = `${relative(dirname(path), dirname(destination))}/${basename(destination)}`.replace(/^\//, '');
   return {
     kind: 'symlink',
-    words: [target, path],
+    args: [target, path],
     path,
-    predict: (state) => changes.makeSymlink(view(state), target, path),
+    predict: (state) => changes.createSymlink(view(state), target, path),
     run: async () => client.symlink?.(target, path),
   };
 }
@@ -283,52 +286,52 @@ function chmod({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.chmod);
   const wantsFile = scenario.rng() < 0.5;
   const path = randomPath(scenario, (entry) => isFile(entry) === wantsFile);
-  const mode = pick(scenario.rng, wantsFile ? fileModes : folderModes);
+  const mode = pick(scenario.rng, wantsFile ? fileModes : directoryModes);
   const predict = (state: State): void => {
     changes.chmod(view(state), path, mode);
     assume((view(scenario.state).entry(path, 'follow').node.kind === 'file') === wantsFile);
   };
-  return { kind: 'chmod', words: [mode.toString(8), path], path, predict, run: async () => client.chmod?.(path, mode) };
+  return { kind: 'chmod', args: [mode.toString(8), path], path, predict, run: async () => client.chmod?.(path, mode) };
 }
 
 function touch({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.touch);
-  const [path, mtimeMs] = [randomPath(scenario, isFile), pick(scenario.rng, oddTimes)];
+  const [path, mtimeMs] = [randomPath(scenario, isFile), pick(scenario.rng, unusualTimes)];
   const predict = (state: State): void => {
     // `touch -c` silently ignores a missing file.
     assume(entryAt(state, path) !== undefined);
     changes.touch(view(state), path, mtimeMs);
   };
-  return { kind: 'touch', words: [path, mtimeMs], path, predict, run: async () => client.touch?.(path, mtimeMs) };
+  return { kind: 'touch', args: [path, mtimeMs], path, predict, run: async () => client.touch?.(path, mtimeMs) };
 }
 
 function restore({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.restore);
-  const { index, state: then } = pick(scenario.rng, scenario.past);
-  const path = randomPath({ ...scenario, state: then });
+  const { index, state: earlier } = pick(scenario.rng, scenario.history);
+  const path = randomPath({ ...scenario, state: earlier });
   return {
     kind: 'restore',
-    words: [path, `after step ${then.step}`],
+    args: [path, `after step ${earlier.step}`],
     path,
-    predict: (state) => changes.restore(view(state), path, then),
+    predict: (state) => changes.restore(view(state), path, earlier),
     run: async () => client.restore?.(path, index),
   };
 }
 
 function share({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.share && scenario.links.length < 5);
-  const [path, use] = [randomPath(scenario), scenario.rng() < 0.7 ? ('read' as const) : ('add' as const)];
+  const [path, access] = [randomPath(scenario), scenario.rng() < 0.7 ? ('read' as const) : ('add' as const)];
   let link: Link | undefined;
   return {
     kind: 'share',
-    words: [path, use],
+    args: [path, access],
     path,
     predict: (state) => {
-      assume(use === 'read' || entryAt(state, path)?.node.kind === 'directory');
-      link = makeLink(view(state), path, use);
+      assume(access === 'read' || entryAt(state, path)?.node.kind === 'directory');
+      link = createLink(view(state), path, access);
     },
     run: async () => {
-      const url = await client.share?.(path, use);
+      const url = await client.share?.(path, access);
       if (link !== undefined && url !== undefined) scenario.links.push({ link, guest: new LinkClient(url) });
     },
   };
@@ -341,10 +344,10 @@ function upload({ scenario }: StepContext): GeneratedStep {
   const path = `${link.path}/${name}`;
   return {
     kind: 'upload',
-    words: [link.kind, link.creator.label, path, content.length],
+    args: [link.kind, link.creator.label, path, content.length],
     path,
-    predict: (state) => addByLink(state, link, name, content),
-    run: () => guest.add(name, content),
+    predict: (state) => uploadByLink(state, link, name, content),
+    run: () => guest.upload(name, content),
   };
 }
 
@@ -356,7 +359,7 @@ function tamper({ scenario, actor, client }: StepContext): GeneratedStep {
   const { bucket, key, node } = locked;
   const [path, hidden] = [`${bucket}/${key}`, `${bucket}/.s3~versions`];
   const isCurrent = entryAt(state, path)?.node.id === node.id;
-  const ways: Record<string, (() => Promise<void> | undefined) | undefined> =
+  const attempts: Record<string, (() => Promise<void> | undefined) | undefined> =
     client.name === 's3'
       ? { 'delete the version': node.versionId === undefined ? undefined : () => actor.s3.remove(path, node.versionId) }
       : isCurrent
@@ -371,11 +374,11 @@ function tamper({ scenario, actor, client }: StepContext): GeneratedStep {
               client.rename?.(`${hidden}/${key}`, `${dirname(`${hidden}/${key}`)}/other`),
             'remove the noncurrent versions': () => client.remove(hidden),
           };
-  const [way, run] = pick(rng, Object.entries(ways));
+  const [attempt, run] = pick(rng, Object.entries(attempts));
   assume(run !== undefined);
   return {
     kind: 'tamper',
-    words: [way, path],
+    args: [attempt, path],
     path,
     predict: () => must(false, 'the version is locked'),
     run: async () => run(),
@@ -391,9 +394,9 @@ function revoke({ scenario }: StepContext): GeneratedStep {
   };
   return {
     kind: 'revoke',
-    words: [key.account.label],
+    args: [key.account.label],
     path: scenario.state.scopes.get(key.account.label)?.lastPath ?? '',
     predict,
-    run: () => scenario.stage.root.shell.run('key', 'remove', key.keyId),
+    run: () => scenario.environment.root.shell.run('key', 'remove', key.keyId),
   };
 }

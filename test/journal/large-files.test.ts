@@ -5,19 +5,19 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import { patternBytes } from '../support/fake-client.ts';
-import { chunkBytes, codeOf, mounted } from './mounted.ts';
+import { chunkBytes, codeOf, setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
-const text = (words: string) => Buffer.from(words);
+const toBytes = (text: string) => Buffer.from(text);
 
 /** Sets up a mount that holds a lease and has `large` open, with all its commits blocked. */
 async function withoutCommits(seeders = 2) {
-  const world = await mounted(3 * chunkBytes, 'd', seeders);
+  const world = await setUpMount(3 * chunkBytes, 'd', seeders);
   const file = await world.play(() => world.mount.open('large'));
   await world.play(() => file.write(0, world.content.subarray(0, 1)));
-  const write = (offset: number, words: string, to = file) => {
-    world.content.write(words, offset);
-    return to.write(offset, text(words));
+  const write = (offset: number, text: string, to = file) => {
+    world.content.write(text, offset);
+    return to.write(offset, toBytes(text));
   };
   /** Returns the result code, or `waits` after a timeout that is shorter than the lease. */
   const outcomeOf = (work: Promise<unknown>) =>
@@ -30,12 +30,12 @@ test('large files can be closed, renamed, reopened, read and modified before any
   const fresh = Buffer.from(patternBytes(5 * chunkBytes, 2));
   const work = async () => {
     await write(5, 'first').then(file.close);
-    const made = await mount.create('temporary');
-    await made.write(0, fresh).then(made.close);
+    const created = await mount.create('temporary');
+    await created.write(0, fresh).then(created.close);
     await mount.rename('temporary', 'new');
     assert.ok((await (await mount.open('new')).read(0, fresh.length)).equals(fresh));
-    const again = await mount.open('large');
-    await write(chunkBytes + 5, 'second', again).then(again.close);
+    const reopened = await mount.open('large');
+    await write(chunkBytes + 5, 'second', reopened).then(reopened.close);
   };
   assert.is(await outcomeOf(work()), 'ok');
   assert.ok(commits.count() > 0);
@@ -47,9 +47,9 @@ test('large files can be closed, renamed, reopened, read and modified before any
 test('every closed version is committed, even if the file is removed immediately', async () => {
   const { script, mount, file, write, play, commits } = await withoutCommits();
   await play(async () => {
-    for (const words of ['one', 'two', 'three']) await write(0, words).then(file.flush);
-    const brief = await mount.create('brief');
-    await brief.write(0, patternBytes(3 * chunkBytes, 2)).then(brief.close);
+    for (const text of ['one', 'two', 'three']) await write(0, text).then(file.flush);
+    const shortLived = await mount.create('brief');
+    await shortLived.write(0, patternBytes(3 * chunkBytes, 2)).then(shortLived.close);
     await mount.remove('brief');
   });
   commits.release();
@@ -65,13 +65,13 @@ test('every closed version is committed, even if the file is removed immediately
 });
 
 test('a version does not survive a crash unless the changes before it do', async () => {
-  const { script, mount, content, play, kill, read } = await mounted();
+  const { script, mount, content, play, kill, read } = await setUpMount();
   const isSmall = ({ body = [] }: { body?: readonly Uint8Array[] }) => Buffer.concat(body).includes('x'.repeat(1500));
   script.world.requests.holdBack((from, message) => from === 'mount' && isSmall(message));
   await play(async () => {
     const [small, large] = [await mount.create('small'), await mount.open('large')];
-    await small.write(0, text('x'.repeat(1500))).then(small.close);
-    await large.write(0, text('later')).then(large.close);
+    await small.write(0, toBytes('x'.repeat(1500))).then(small.close);
+    await large.write(0, toBytes('later')).then(large.close);
   });
   await script.pass(500);
   kill();
@@ -79,10 +79,10 @@ test('a version does not survive a crash unless the changes before it do', async
 });
 
 test('close fails if the chunks cannot be stored', async () => {
-  const { script, mount, play, blockRequests } = await mounted();
+  const { script, mount, play, blockRequests } = await setUpMount();
   const file = await play(() => mount.open('large'));
   blockRequests('/v1/chunks');
-  const closing = codeOf(file.write(0, text('lost')).then(file.close));
+  const closing = codeOf(file.write(0, toBytes('lost')).then(file.close));
   await script.pass(600_000);
   assert.is.not(await closing, 'ok');
 });
@@ -104,9 +104,9 @@ test('fsync waits for a pending commit, and later journal records are replayed o
 test('reading an uncommitted version fails with chunk-unreachable if its seeders are down', async () => {
   const { script, mount, file, write, play } = await withoutCommits();
   await play(() => write(0, 'closed').then(file.close));
-  const again = await play(() => mount.open('large'));
+  const reopened = await play(() => mount.open('large'));
   script.world.requests.holdBack((from, { path }) => from === 'mount' && path.startsWith('/v1/chunks'));
-  const reading = codeOf(again.read(0, 10));
+  const reading = codeOf(reopened.read(0, 10));
   await script.pass(600_000);
   assert.is(await reading, 'chunk-unreachable');
 });
@@ -134,7 +134,7 @@ test('the chunks of uncommitted versions survive a layout change', async () => {
 
 test('a version with garbage-collected chunks is rejected along with its successors, and other changes commit', async () => {
   const { script, mount, file, content, commits, play, read } = await withoutCommits();
-  await play(() => file.write(0, text('collected')).then(file.flush));
+  await play(() => file.write(0, toBytes('collected')).then(file.flush));
   const { collection } = script.client();
   await play(() => collection.hurry('chunks', signal));
   await script.pass(3000);
@@ -150,7 +150,7 @@ test('a version with garbage-collected chunks is rejected along with its success
 });
 
 test('a file converted while open does not refer to chunks of its old storage class', async () => {
-  const { script, mount, content, play, read } = await mounted(100 * chunkBytes);
+  const { script, mount, content, play, read } = await setUpMount(100 * chunkBytes);
   const { jobs, collection } = script.client();
   const file = await play(() => mount.open('large'));
   content.set(patternBytes(chunkBytes - 1, 2));
@@ -167,11 +167,11 @@ test('a file converted while open does not refer to chunks of its old storage cl
 
 test('fsync reports a version that was lost with the lease, and later versions are not based on it', async () => {
   const { script, file, content, write, commits, play, read, blockRequests } = await withoutCommits();
-  await play(() => file.write(0, text('lost')).then(file.flush));
-  const everything = blockRequests('/');
+  await play(() => file.write(0, toBytes('lost')).then(file.flush));
+  const allRequests = blockRequests('/');
   assert.ok((await read('large')).equals(content));
   commits.release();
-  everything.release();
+  allRequests.release();
   await script.pass(60_000);
   assert.is(await play(() => codeOf(file.fsync())), 'local-io');
   await play(() => write(chunkBytes, 'later').then(file.close));

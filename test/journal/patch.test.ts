@@ -29,13 +29,18 @@ function applySteps(old: Uint8Array, steps: readonly PatchStep[]): string {
 const entryOf = (part: Uint8Array) =>
   ({ kind: 'chunk', chunk: Buffer.from(part).toString('hex') as ChunkId, bytes: part.length }) as const;
 
-function formsOf(old: Uint8Array): FileBody[] {
+function representationsOf(old: Uint8Array): FileBody[] {
   const parts = Array.from({ length: Math.ceil(old.length / 64) }, (_, at) => old.subarray(64 * at, 64 * (at + 1)));
-  const others = Buffer.from('another file');
+  const otherFile = Buffer.from('another file');
   return [
     { kind: 'inline', bytes: old },
     { kind: 'chunked', chunkBytes: 64, pageCount: 1, pages: [parts.map(entryOf)] },
-    { kind: 'bundled', chunkBytes: 4096, bundle: entryOf(Buffer.concat([others, old, others])), offset: others.length },
+    {
+      kind: 'bundled',
+      chunkBytes: 4096,
+      bundle: entryOf(Buffer.concat([otherFile, old, otherFile])),
+      offset: otherFile.length,
+    },
   ];
 }
 
@@ -69,7 +74,7 @@ test('replay produces the same content for inline, chunked and bundled files', a
   };
   await fc.assert(
     fc.asyncProperty(bytes, fc.array(step), async (old, steps) => {
-      for (const body of formsOf(old)) {
+      for (const body of representationsOf(old)) {
         const { entries } = await patchedEntries(
           body,
           flatten(steps, old.length),

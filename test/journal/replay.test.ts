@@ -9,12 +9,12 @@ import type { TreeLeaseHandle } from '../../src/client/tree-leases.ts';
 import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
 import { openClient } from '../sim/client.ts';
 import { patternBytes } from '../support/fake-client.ts';
-import { chunkBytes, codeOf, mounted } from './mounted.ts';
+import { chunkBytes, codeOf, setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
 
 test('fsync uploads no chunks, and another client can read the synced data after the mount crashes', async () => {
-  const { mount, content, play, kill, read, blockRequests } = await mounted(300 * chunkBytes);
+  const { mount, content, play, kill, read, blockRequests } = await setUpMount(300 * chunkBytes);
   const chunks = blockRequests('/v1/chunks');
   const small = Buffer.from(patternBytes(2000, 2));
   await play(async () => {
@@ -38,7 +38,7 @@ test('fsync uploads no chunks, and another client can read the synced data after
 });
 
 test('a mount recovers from a missed recall deadline, even if no client is still waiting for the lease', async () => {
-  const { script, mount, play, read, blockRequests } = await mounted();
+  const { script, mount, play, read, blockRequests } = await setUpMount();
   const large = await play(() => mount.open('large'));
   await play(() => large.write(0, Buffer.from('synced')).then(() => large.fsync()));
   const chunks = blockRequests('/v1/chunks');
@@ -51,7 +51,7 @@ test('a mount recovers from a missed recall deadline, even if no client is still
 });
 
 test('replay does not resurrect a file that was synced and then removed', async () => {
-  const { script, mount, play, kill, read } = await mounted();
+  const { script, mount, play, kill, read } = await setUpMount();
   await play(async () => {
     // The second time, the removal cancels the creation.
     for (const _ of [1, 2]) {
@@ -67,20 +67,20 @@ test('replay does not resurrect a file that was synced and then removed', async 
 });
 
 test("a mount that has lost its lease does not overwrite another client's data with its synced writes", async () => {
-  const { script, mount, content, play, read, blockRequests } = await mounted();
+  const { script, mount, content, play, read, blockRequests } = await setUpMount();
   const log = await play(() => mount.open('large', 'appended'));
   await play(() => log.write(content.length, Buffer.from('once')).then(log.fsync));
-  const cut = blockRequests('/');
+  const partition = blockRequests('/');
   assert.is((await read('large')).subarray(content.length).toString(), 'once');
   await script.play(script.put('/d/large', 7));
-  cut.release();
+  partition.release();
   await script.pass(60_000);
   await play(log.close);
   await script.mustRead('/d/large', 7);
 });
 
 test('synced data survives a close that fails to upload it', async () => {
-  const { script, mount, play, read, blockRequests } = await mounted();
+  const { script, mount, play, read, blockRequests } = await setUpMount();
   const file = await play(() => mount.open('large'));
   await play(() => file.write(0, Buffer.from('synced')).then(file.fsync));
   blockRequests('/v1/chunks');
@@ -90,27 +90,27 @@ test('synced data survives a close that fails to upload it', async () => {
   assert.is((await read('large')).toString('utf8', 0, 6), 'synced');
 });
 
-for (const end of ['the seeders are back', 'root discards the journal'] as const) {
-  test(`without seeders the tree of a crashed mount stays blocked until ${end}`, async () => {
-    const { script, mount, content, play, kill, read } = await mounted();
+for (const resolution of ['the seeders are back', 'root discards the journal'] as const) {
+  test(`without seeders the tree of a crashed mount stays blocked until ${resolution}`, async () => {
+    const { script, mount, content, play, kill, read } = await setUpMount();
     const file = await play(() => mount.open('large'));
     await play(() => file.write(0, Buffer.from('synced')).then(file.fsync));
     kill();
-    const cut = script.world.requests.holdBack((from, { method }) => from === 't1' && method === 'PUT');
-    const refusal = await script
+    const partition = script.world.requests.holdBack((from, { method }) => from === 't1' && method === 'PUT');
+    const message = await script
       .play(script.client().stat('/d', 'never', signal))
       .catch((error: Error) => error.message);
-    assert.match(String(refusal), 'cannot be committed yet');
-    if (end === 'the seeders are back') content.write('synced');
+    assert.match(String(message), 'cannot be committed yet');
+    if (resolution === 'the seeders are back') content.write('synced');
     else assert.is(await script.play(script.client().trees.discardJournals(signal)), 1);
-    cut.release();
+    partition.release();
     await script.pass(5000);
     assert.ok((await read('large')).equals(content));
   });
 }
 
 test('fsync fails if too few seeders are available to replay the journal', async () => {
-  const { script, mount, play } = await mounted();
+  const { script, mount, play } = await setUpMount();
   script.world.requests.holdBack((from, { to }) => from === 's1' || to === script.seeder(1).url);
   await script.pass(60_000);
   const file = await play(() => mount.create('new'));
@@ -118,7 +118,7 @@ test('fsync fails if too few seeders are available to replay the journal', async
 });
 
 test('in a bucket, fsync waits until the trackers have accepted the change', async () => {
-  const { script, mount, play, blockRequests } = await mounted(3 * chunkBytes, 's3');
+  const { script, mount, play, blockRequests } = await setUpMount(3 * chunkBytes, 's3');
   for (const file of [await play(() => mount.create('new')), await play(() => mount.open('large'))]) {
     const chunks = blockRequests('/v1/chunks');
     const syncing = file.write(0, patternBytes(2000, 2)).then(file.fsync);
@@ -128,20 +128,20 @@ test('in a bucket, fsync waits until the trackers have accepted the change', asy
   }
 });
 
-for (const end of ['released', 'forfeited'] as const) {
-  test(`a ${end} lease blocks other clients until its pinFor period has elapsed`, async () => {
-    const { script, files, play } = await mounted();
+for (const resolution of ['released', 'forfeited'] as const) {
+  test(`a ${resolution} lease blocks other clients until its pinFor period has elapsed`, async () => {
+    const { script, files, play } = await setUpMount();
     const tree = (await play(() => files.trees.take('/d', signal))) as TreeLeaseHandle;
-    const keptUntilMs = script.world.nowMs + 400;
+    const pinnedUntilMs = script.world.nowMs + 400;
     tree.pinFor(400);
-    void (end === 'released' ? tree.release() : tree.forfeit(new OffshoreError('lease-lost')));
+    void (resolution === 'released' ? tree.release() : tree.forfeit(new OffshoreError('lease-lost')));
     await script.play(script.client().stat('/d/large', 'never', signal));
-    assert.ok(script.world.nowMs >= keptUntilMs);
+    assert.ok(script.world.nowMs >= pinnedUntilMs);
   });
 }
 
 test('invalid records do not crash the leader, block the tree, or change anything outside it', async () => {
-  const { script, files, content, play, read } = await mounted();
+  const { script, files, content, play, read } = await setUpMount();
   await script.play(script.put('/outside', 5));
   const done = { wallMs: 1 as WallMillis };
   const huge = [{ kind: 'resize', bytes: 2 ** 52 }] as const;

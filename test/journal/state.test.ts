@@ -9,7 +9,7 @@ import { sessionOwner } from '../../src/storage/meta/core/access/batch-user.ts';
 import type { BatchCommand } from '../../src/storage/meta/core/command.ts';
 import { isSealed, type TreeLease } from '../../src/storage/meta/core/records/records-leases.ts';
 import { chmod, KeyedWorld, put } from '../meta/keyed-world.ts';
-import { isLeased, LeaseHolder, leasedWorld, mkdir, mustBeSound, told } from '../meta/lease-holder.ts';
+import { isLeased, LeaseHolder, leasedWorld, mkdir, mustBeConsistent, flushOf } from '../meta/lease-holder.ts';
 import { StateWorld } from '../meta/state-world.ts';
 
 const leaseOf = (world: StateWorld) => world.machine.treeLeases()[0] as TreeLease;
@@ -27,27 +27,31 @@ async function expire(world: StateWorld): Promise<void> {
   await world.command({ kind: 'expire-leases', tops: [leaseOf(world).top] });
 }
 
-async function codeOf(world: StateWorld, as: Omit<BatchCommand, 'kind' | 'operation' | 'operations'>, each: Operation) {
+async function codeOf(
+  world: StateWorld,
+  identity: Omit<BatchCommand, 'kind' | 'operation' | 'operations'>,
+  each: Operation,
+) {
   const operation = 'f'.repeat(32) as OperationId;
-  const result = await world.command({ kind: 'batch', operation, ...as, operations: [each] });
+  const result = await world.command({ kind: 'batch', operation, ...identity, operations: [each] });
   const outcome = result.kind === 'batch' ? result.outcomes[0] : result;
   return outcome !== undefined && 'code' in outcome ? outcome.code : 'ok';
 }
 
-const ends = {
+const terminations = {
   expires: expire,
   'is released': (world: StateWorld, ann: LeaseHolder) => ann.must({ kind: 'drop-lease', top: leaseOf(world).top }),
   'is in a restored backup': (world: StateWorld) => world.command({ kind: 'restored', from: world.index as LogIndex }),
 };
 
-for (const [how, end] of Object.entries(ends)) {
-  test(`if a lease with records ${how}, all clients are blocked until the journal is replayed exactly once`, async () => {
+for (const [description, terminate] of Object.entries(terminations)) {
+  test(`if a lease with records ${description}, all clients are blocked until the journal is replayed exactly once`, async () => {
     const { world, ann, bob } = await leasedWorld();
     await ann.take('/a/t');
     const record = await append(world);
     await ann.must(record);
     await ann.take('/a');
-    await end(world, ann);
+    await terminate(world, ann);
     await expire(world);
     assert.equal(world.machine.treeLeases().map(isSealed), [true]);
     assert.is(await ann.code(record), 'lease-lost');
@@ -57,12 +61,12 @@ for (const [how, end] of Object.entries(ends)) {
     }
     const { user, holder, top } = leaseOf(world);
     const replay = (operation: Operation) => codeOf(world, { user, holder }, operation);
-    assert.is(await replay(told(world, [[mkdir('/a/t/once')]])), 'ok');
-    assert.is(await replay(told(world, [[mkdir('/a/t/twice')]])), 'lease-lost');
+    assert.is(await replay(flushOf(world, [[mkdir('/a/t/once')]])), 'ok');
+    assert.is(await replay(flushOf(world, [[mkdir('/a/t/twice')]])), 'lease-lost');
     assert.is(await replay({ kind: 'drop-lease', top }), 'ok');
     assert.is(await replay(mkdir('/a/t/late')), 'lease-lost');
     await bob.must(mkdir('/a/t/x'));
-    await mustBeSound(world);
+    await mustBeConsistent(world);
   });
 }
 
@@ -71,13 +75,13 @@ test('a commit supersedes its records, and a record for an older version is reje
   for (const path of ['/a/t/f', '/b/f']) await world.put(path, 'x');
   await ann.take('/a/t');
   const record = await append(world, '/a/t/f');
-  for (const each of [record, await append(world), put('/a/t/f', 'y'), told(world, [[mkdir('/a/t/x')]])])
+  for (const each of [record, await append(world), put('/a/t/f', 'y'), flushOf(world, [[mkdir('/a/t/x')]])])
     await ann.must(each);
   assert.is(await ann.code(record), 'precondition-failed');
   assert.is(await ann.code(await append(world, '/b/f')), 'bad-request');
   await expire(world);
   assert.equal(world.machine.treeLeases(), []);
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a full journal rejects records until it is cleared', async () => {
@@ -88,7 +92,7 @@ test('a full journal rejects records until it is cleared', async () => {
   assert.is(await ann.code(record), 'busy');
   await ann.must(await append(world, undefined, 0));
   await ann.must(record);
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('journals require format level 5', async () => {
@@ -116,7 +120,7 @@ test("a journal is replayed with its user's permissions, even after the key is r
   await world.revoke(ann);
   await expire(state);
   const replay = (path: string) =>
-    codeOf(state, { user: 'ann', holder: leaseOf(state).holder }, told(state, [[mkdir(path)]]));
+    codeOf(state, { user: 'ann', holder: leaseOf(state).holder }, flushOf(state, [[mkdir(path)]]));
   assert.is(await replay('/home/ann/roots/x'), 'permission-denied');
   assert.is(await replay('/home/ann/x'), 'ok');
   const uidOf = async (path: string) => (await state.machine.queries.stat(path, 'never')).uid;

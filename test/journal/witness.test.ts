@@ -11,13 +11,13 @@ import { metaMachine, type TrackerRaft } from '../../src/roles/tracker/tracker-r
 import { journalTable } from '../../src/storage/meta/core/journal/records.ts';
 import type { TreeLease } from '../../src/storage/meta/core/records/records-leases.ts';
 import type { SimTracker } from '../sim/tracker.ts';
-import { chunkBytes, mounted } from './mounted.ts';
+import { chunkBytes, setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
 
 /** Sets up a mount that has synced one record, which opens the journal stream of `/d/large`. */
-async function syncing(trackers = 3) {
-  const { script, mount, play, kill, read } = await mounted(3 * chunkBytes, 'd', 2, trackers);
+async function withOpenStream(trackers = 3) {
+  const { script, mount, play, kill, read } = await setUpMount(3 * chunkBytes, 'd', 2, trackers);
   const { world, tracker: leader } = script;
   const file = await play(() => mount.open('large'));
   const sync = (text: string) => play(() => file.write(0, Buffer.from(text)).then(file.fsync));
@@ -27,9 +27,9 @@ async function syncing(trackers = 3) {
   const journal = () => machine().rows.get(journalTable, top);
   const { file: ino, opened } = journal()?.witnessed?.[0] ?? { file: 0 as Ino, opened: 0 as LogIndex };
   const send = world.requests.sendFrom(world.spawn('sender'));
-  const post = async (body: Uint8Array, as = holder) => {
+  const post = async (body: Uint8Array, holderId = holder) => {
     const message = { to: leader.url, method: 'POST', path: pathTo('witness'), body: [body] } as const;
-    return (await play(() => send({ ...message, headers: { [headerNames.holder]: as } }, signal))).status;
+    return (await play(() => send({ ...message, headers: { [headerNames.holder]: holderId } }, signal))).status;
   };
   return {
     script,
@@ -50,7 +50,7 @@ async function syncing(trackers = 3) {
 
 for (const trackers of [1, 3, 5]) {
   test(`records after the first bypass the log, and survive a power failure of all ${trackers} trackers`, async () => {
-    const { script, sync, kill, journal, readBack } = await syncing(trackers);
+    const { script, sync, kill, journal, readBack } = await withOpenStream(trackers);
     for (const text of ['second', 'third ', 'fourth']) await sync(text);
     assert.is(journal()?.streams[0]?.records, 1);
     kill();
@@ -60,14 +60,14 @@ for (const trackers of [1, 3, 5]) {
   });
 }
 
-for (const dead of [0, 1]) {
-  test(`a leader that was not a witness recovers the records with ${dead} of the witnesses down`, async () => {
-    const { script, leader, followers, sync, kill, readBack, blockWitnesses, journal } = await syncing();
+for (const downCount of [0, 1]) {
+  test(`a leader that was not a witness recovers the records with ${downCount} of the witnesses down`, async () => {
+    const { script, leader, followers, sync, kill, readBack, blockWitnesses, journal } = await withOpenStream();
     blockWitnesses(leader);
     await sync('second');
     assert.is(journal()?.streams[0]?.records, 1);
     kill();
-    for (const follower of followers.slice(0, dead)) follower.kill('machine');
+    for (const follower of followers.slice(0, downCount)) follower.kill('machine');
     const slow = script.world.requests.holdBack((_, { path }) => path === pathTo('witnessed'));
     script.world.later(limits.treeLeaseMs + 2000, slow.release);
     assert.is(await readBack(), 'second');
@@ -75,7 +75,7 @@ for (const dead of [0, 1]) {
 }
 
 test('a mount that reaches only one witness publishes the file instead, then falls back to the log', async () => {
-  const { leader, followers, sync, kill, readBack, blockWitnesses, journal } = await syncing();
+  const { leader, followers, sync, kill, readBack, blockWitnesses, journal } = await withOpenStream();
   blockWitnesses(...followers);
   await sync('second');
   assert.equal(journal()?.streams, []);
@@ -87,7 +87,7 @@ test('a mount that reaches only one witness publishes the file instead, then fal
 });
 
 test('the records survive the removal of all their witnesses', async () => {
-  const { script, leader, followers, sync, kill, readBack, blockWitnesses } = await syncing();
+  const { script, leader, followers, sync, kill, readBack, blockWitnesses } = await withOpenStream();
   blockWitnesses(leader);
   await sync('second');
   kill();
@@ -97,10 +97,10 @@ test('the records survive the removal of all their witnesses', async () => {
 });
 
 test('a backup includes the witnessed records, and the mount keeps working', async () => {
-  const { script, leader, sync, kill, readBack, journal } = await syncing();
+  const { script, leader, sync, kill, readBack, journal } = await withOpenStream();
   await sync('second');
-  const pieces = script.client().trackers.backup(signal)[Symbol.asyncIterator]();
-  const { value } = await script.play(pieces.next());
+  const backupParts = script.client().trackers.backup(signal)[Symbol.asyncIterator]();
+  const { value } = await script.play(backupParts.next());
   assert.is(value.tracker, leader.name);
   assert.equal([journal()?.streams[0]?.records, journal()?.witnessed], [2, undefined]);
   await sync('third ');
@@ -109,7 +109,7 @@ test('a backup includes the witnessed records, and the mount keeps working', asy
 });
 
 test('witnesses remove the records once the file is published', async () => {
-  const { script, sync } = await syncing();
+  const { script, sync } = await withOpenStream();
   const rows = () => script.world.trackers.flatMap(({ disk }) => disk.contentsOf('/data/witness'));
   const records = () => rows().filter(({ key }) => key[0] === 'w'.charCodeAt(0)).length;
   await sync('second');
@@ -119,7 +119,7 @@ test('witnesses remove the records once the file is published', async () => {
 });
 
 test('a witness that has deleted records can reopen its store after a power failure', async () => {
-  const { script, leader, sync, kill, readBack } = await syncing(1);
+  const { script, leader, sync, kill, readBack } = await withOpenStream(1);
   for (let round = 0; round < 10; round += 1) {
     await sync('second');
     await script.pass(2 * limits.mountTellMsMax);
@@ -133,29 +133,29 @@ test('a witness that has deleted records can reopen its store after a power fail
 });
 
 test('a witness rejects other clients, malformed bodies, and records that exceed the limits', async () => {
-  const { kill, post, record } = await syncing();
+  const { kill, post, record } = await withOpenStream();
   kill();
   assert.is(await post(record(1), 'f'.repeat(32)), 409);
   assert.is(await post(record(1).subarray(0, -1)), 400);
   assert.is(await post(record(1, 2 * limits.journalRecordBytesMax)), 413);
-  const fitting = limits.journalBytesMax / limits.journalRecordBytesMax;
-  for (let number = 1; number <= fitting; number += 1)
+  const recordsMax = limits.journalBytesMax / limits.journalRecordBytesMax;
+  for (let number = 1; number <= recordsMax; number += 1)
     assert.is(await post(record(number, limits.journalRecordBytesMax)), 200);
-  assert.is(await post(record(fitting + 1)), 409);
+  assert.is(await post(record(recordsMax + 1)), 409);
 });
 
 test('a full stream is recovered in several log entries', async () => {
-  const { script, kill, post, record, journal } = await syncing(1);
+  const { script, kill, post, record, journal } = await withOpenStream(1);
   kill();
-  const fitting = limits.journalBytesMax / limits.journalRecordBytesMax;
-  for (let number = 1; number <= fitting; number += 1) await post(record(number, limits.journalRecordBytesMax));
+  const recordsMax = limits.journalBytesMax / limits.journalRecordBytesMax;
+  for (let number = 1; number <= recordsMax; number += 1) await post(record(number, limits.journalRecordBytesMax));
   await script.play(script.client().trackers.backup(signal)[Symbol.asyncIterator]().next());
-  assert.is(journal()?.streams[0]?.records, 1 + fitting);
-  assert.is(await post(record(fitting + 1)), 409);
+  assert.is(journal()?.streams[0]?.records, 1 + recordsMax);
+  assert.is(await post(record(recordsMax + 1)), 409);
 });
 
 test('a stream rejects records once its authorization has expired', async () => {
-  const { script, kill, post, record } = await syncing();
+  const { script, kill, post, record } = await withOpenStream();
   kill();
   assert.is(await post(record(1)), 200);
   await script.pass(limits.witnessedStreamMs);

@@ -26,7 +26,7 @@ export const root: Actor = { name: 'root', uid: 0, gid: 0, groups: [0], scopes: 
 export class BucketWorld {
   readonly world: StateWorld;
 
-  static async make(level?: number): Promise<BucketWorld> {
+  static async create(level?: number): Promise<BucketWorld> {
     const world = await StateWorld.ready(undefined, level);
     await world.mkdir(`/s3/${bucket}`);
     return new BucketWorld(world);
@@ -58,12 +58,12 @@ export class BucketWorld {
   /** One transaction, as the S3 role sends it for root. */
   async asS3(operations: KeyChange['operations']): Promise<void> {
     const by = { kind: 's3', id: '', as: 'upkeep' } as const;
-    const together = { kind: 'together', operations } as const;
+    const transaction = { kind: 'together', operations } as const;
     const result = await this.world.command({
       kind: 'batch',
       operation: operationId,
       user: 'ann',
-      operations: [together],
+      operations: [transaction],
       by,
     });
     if (result.kind !== 'batch' || result.outcomes[0]?.ok !== true) throw new Error(JSON.stringify(result));
@@ -82,8 +82,8 @@ export class BucketWorld {
     }
   }
 
-  async put(key: string, text = '', { lock, ...labels }: ObjectRecord = {}): Promise<string | undefined> {
-    if (isFolderMarker(key)) return this.change(key, (state) => writeMarker(state, labels));
+  async put(key: string, text = '', { lock, ...metadata }: ObjectRecord = {}): Promise<string | undefined> {
+    if (isFolderMarker(key)) return this.change(key, (state) => writeMarker(state, metadata));
     const content = { kind: 'inline', bytes: Buffer.from(text) } as const;
     const path = `/id-${randomBytes(6).toString('hex')}`;
     const { contentId } = await this.world.must({
@@ -94,7 +94,7 @@ export class BucketWorld {
       parents: 'must-exist',
     });
     return this.change(key, (state, random) =>
-      writeObject(state, { content, record: { ...labels, content: contentId }, mode: 0o660, lock, uid: 0 }, random),
+      writeObject(state, { content, record: { ...metadata, content: contentId }, mode: 0o660, lock, uid: 0 }, random),
     );
   }
 

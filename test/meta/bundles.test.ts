@@ -36,7 +36,11 @@ async function mustBeConsistent(world: StateWorld): Promise<void> {
   assert.equal(audit(await StateRows.of(world.machine)), []);
 }
 
-async function placeOf(world: StateWorld, path: string, at?: LogIndex): Promise<readonly [string, number] | undefined> {
+async function locationOf(
+  world: StateWorld,
+  path: string,
+  at?: LogIndex,
+): Promise<readonly [string, number] | undefined> {
   const { body } = await world.machine.queries.manifest({ kind: 'path', path }, { fromPage: 0, pages: 1 }, at);
   return body.kind === 'bundled' ? [body.bundle.chunk, body.offset] : undefined;
 }
@@ -74,7 +78,7 @@ test('the files of a bundle share one chunk and use six rows each', async () => 
   const rows = (await StateRows.of(world.machine)).entries.filter(({ key }) => (key[3] ?? 0) > 2).length;
   const { classes, tree } = await world.machine.queries.totals();
   assert.equal([classes[0]?.chunks, tree.bytes], [1, 1000]);
-  assert.equal(await placeOf(world, '/3'), [chunkNamed('b'), 300]);
+  assert.equal(await locationOf(world, '/3'), [chunkNamed('b'), 300]);
   assert.ok(rows - before < 6 * 10 + 10, `${rows - before} rows`);
   await mustBeConsistent(world);
 });
@@ -96,9 +100,9 @@ test('a bundle stays live until its last file is deleted, including copies', asy
 
 test('relocating files to another bundle keeps their identity, and includes files in history', async () => {
   const world = await worldWithBundle();
-  const then = world.index;
+  const earlierIndex = world.index;
   const before = await world.machine.queries.stat('/4', 'never');
-  await world.must(bundledFile('/4', bundled('other', 0, then)));
+  await world.must(bundledFile('/4', bundled('other', 0, earlierIndex)));
   await deletePermanently(world, '/0', '/1');
   await world.must({ kind: 'remove', path: '/5', what: 'file' });
   const files = await filesIn(world);
@@ -111,7 +115,7 @@ test('relocating files to another bundle keeps their identity, and includes file
     files: moves,
   } as const;
   assert.equal(await world.command(command), { kind: 'counted', accepted: files.length, skipped: 0 });
-  assert.equal(await placeOf(world, '/7'), [
+  assert.equal(await locationOf(world, '/7'), [
     chunkNamed('new'),
     fileBytes * files.findIndex(({ offset }) => offset === 700),
   ]);
@@ -124,7 +128,7 @@ test('relocating files to another bundle keeps their identity, and includes file
   );
   const [removed] = (await world.machine.queries.removed({ limit: 1 })).nodes;
   await world.must({ kind: 'attach', ino: removed?.ino as never, path: '/5', replace: 'never' });
-  assert.is((await placeOf(world, '/5'))?.[0], chunkNamed('new'));
+  assert.is((await locationOf(world, '/5'))?.[0], chunkNamed('new'));
   assert.equal(
     (await world.machine.queries.condemnable(10, 'skipped')).map(({ chunk }) => chunk),
     [chunkNamed('b')],
@@ -160,7 +164,7 @@ test('a relocation is rejected if the stamp of the new bundle is stale', async (
     moves: [{ partition: 0, now: [1, 2, 4] as SeederId[] }],
   });
   assert.is(await relocate(later), 'reupload', 'the partition changed after the stamp');
-  assert.is((await placeOf(world, '/3'))?.[0], chunkNamed('b'));
+  assert.is((await locationOf(world, '/3'))?.[0], chunkNamed('b'));
   assert.is(await relocate(world.index), 'counted');
   await mustBeConsistent(world);
 });
@@ -186,8 +190,8 @@ test('a permanent delete makes its bundle due after the grace period or on reque
     (await queries.verdicts(copies3, [chunkNamed('b'), chunkNamed('new')])).map(({ kind }) => kind),
     ['condemned', 'live'],
   );
-  const { purgeThrough, due: left } = await queries.collection();
-  assert.equal([purgeThrough, left.chunks], [world.index, false]);
+  const { purgeThrough, due } = await queries.collection();
+  assert.equal([purgeThrough, due.chunks], [world.index, false]);
   await mustBeConsistent(world);
 });
 
@@ -218,7 +222,7 @@ test('a bundle whose bytes are all still referenced is kept, and is no longer du
   const command = { kind: 'relocate', classCode: copies3, bundle, stamp: world.index, files } as const;
   assert.equal(await world.command(command), { kind: 'counted', accepted: 10, skipped: 0 });
   assert.equal(await world.machine.queries.bundlesDue(10, Number.MAX_SAFE_INTEGER as never), []);
-  assert.equal(await placeOf(world, '/twin'), [chunkNamed('b'), 0]);
+  assert.equal(await locationOf(world, '/twin'), [chunkNamed('b'), 0]);
   await mustBeConsistent(world);
 });
 
@@ -272,26 +276,26 @@ test('small files with their own chunk are bundled, but deduplicated, larger and
     stamp: world.index,
     files: movesOf(unbundled),
   });
-  assert.equal([await placeOf(world, '/b'), await placeOf(world, '/c')], [[chunkNamed('new'), 100], undefined]);
+  assert.equal([await locationOf(world, '/b'), await locationOf(world, '/c')], [[chunkNamed('new'), 100], undefined]);
   assert.equal(await world.machine.queries.lonelyFiles(0), []);
   await mustBeConsistent(world);
 });
 
 test('a bundled file is rejected if it is out of bounds or too large, or if the layout or format level is missing', async () => {
   const world = await StateWorld.ready(1);
-  const right = bundled('b', 0, world.index);
-  assert.is(await world.code(bundledFile('/a', { ...right, offset: 950 })), 'bad-request');
+  const valid = bundled('b', 0, world.index);
+  assert.is(await world.code(bundledFile('/a', { ...valid, offset: 950 })), 'bad-request');
   assert.is(
     await world.code(
       bundledFile('/a', {
-        ...right,
+        ...valid,
         bytes: limits.bundledBytesMax + 1,
-        bundle: { ...right.bundle, bytes: limits.chunkBytesMax },
+        bundle: { ...valid.bundle, bytes: limits.chunkBytesMax },
       }),
     ),
     'bad-request',
   );
-  assert.is(await world.code(bundledFile('/a', { ...right, storageClass: 'copies=2' })), 'reupload', 'no layout');
+  assert.is(await world.code(bundledFile('/a', { ...valid, storageClass: 'copies=2' })), 'reupload', 'no layout');
   const older = await StateWorld.ready(1, 1);
   assert.is(await older.code(bundledFile('/a', bundled('b', 0, older.index))), 'version-unsupported');
 });
@@ -314,7 +318,7 @@ test('a valid file does not vouch for a later file that claims another stamp, le
 
 test('a bundle is referenced again after its first file was rolled back', async () => {
   const world = await StateWorld.ready(1);
-  const file = (path: string, place: number) => bundledFile(path, bundled('b', place, world.index));
+  const file = (path: string, position: number) => bundledFile(path, bundled('b', position, world.index));
   const outcomes = await world.run([
     { kind: 'together', operations: [file('/a', 0), file('/missing/b', 1)] },
     file('/c', 2),

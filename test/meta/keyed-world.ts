@@ -12,7 +12,7 @@ import { inlineFile, StateWorld } from './state-world.ts';
 const hash = '11'.repeat(32);
 
 /** Sends batches with one key or link. */
-export class Client {
+export class KeyedClient {
   readonly user: string;
   readonly by: Requester;
   readonly #state: StateWorld;
@@ -61,12 +61,12 @@ export class Client {
 export class KeyedWorld {
   readonly tracker: TrackerWorld;
   readonly state: StateWorld;
-  readonly root: Client;
-  #made = 0;
+  readonly root: KeyedClient;
+  #credentialCount = 0;
 
   static async ready(
     level?: number,
-  ): Promise<{ readonly world: KeyedWorld; readonly ann: Client; readonly bob: Client }> {
+  ): Promise<{ readonly world: KeyedWorld; readonly ann: KeyedClient; readonly bob: KeyedClient }> {
     const world = new KeyedWorld(new TrackerWorld(await StateWorld.ready(1, level)));
     const firstKey = { id: world.root.by.id, hash };
     const authority = { number: 1, key: '02'.repeat(33) };
@@ -77,10 +77,10 @@ export class KeyedWorld {
   constructor(tracker: TrackerWorld) {
     this.tracker = tracker;
     this.state = tracker.state;
-    this.root = new Client(this.state, 'root', { kind: 'key', id: 'A'.repeat(20) });
+    this.root = new KeyedClient(this.state, 'root', { kind: 'key', id: 'A'.repeat(20) });
   }
 
-  async user(name: string, groups: readonly string[] = []): Promise<Client> {
+  async user(name: string, groups: readonly string[] = []): Promise<KeyedClient> {
     await this.change({ kind: 'add-user', name, groups }, this.root);
     const { uid } = mustExist(this.state.machine.rows.get(userTable, name), 'the user was added');
     const path = `/home/${name}`;
@@ -89,24 +89,26 @@ export class KeyedWorld {
   }
 
   /** Creates a key for the user. If `rights` is given, the key has only these rights, on the whole tree. */
-  async key(user: string, rights?: readonly Right[]): Promise<Client> {
-    this.#made += 1;
-    const id = [...String(this.#made).padStart(20, '0')].map((digit) => 'ABCDEFGHIJ'[Number(digit)]).join('');
+  async key(user: string, rights?: readonly Right[]): Promise<KeyedClient> {
+    this.#credentialCount += 1;
+    const id = [...String(this.#credentialCount).padStart(20, '0')]
+      .map((digit) => 'ABCDEFGHIJ'[Number(digit)])
+      .join('');
     const scopes = rights === undefined ? [] : [{ ino: 1 as Ino, rights }];
     await this.change({ kind: 'add-key', key: { id, hash }, user, name: 'test', use: 'files', scopes }, this.root);
-    return new Client(this.state, user, { kind: 'key', id });
+    return new KeyedClient(this.state, user, { kind: 'key', id });
   }
 
-  async uploadLink(maker: Client): Promise<Client> {
-    this.#made += 1;
-    const id = String(this.#made).padStart(16, '0');
+  async uploadLink(creator: KeyedClient): Promise<KeyedClient> {
+    this.#credentialCount += 1;
+    const id = String(this.#credentialCount).padStart(16, '0');
     const ends = timeAfter(this.now(), 1e9);
-    const share = { kind: 'write', path: `/home/${maker.user}/inbox` } as const;
-    await this.change({ kind: 'add-link', id, hash, share, ends }, maker);
-    return new Client(this.state, maker.user, { kind: 'link', id });
+    const share = { kind: 'write', path: `/home/${creator.user}/inbox` } as const;
+    await this.change({ kind: 'add-link', id, hash, share, ends }, creator);
+    return new KeyedClient(this.state, creator.user, { kind: 'link', id });
   }
 
-  revoke(client: Client): Promise<void> {
+  revoke(client: KeyedClient): Promise<void> {
     return this.change({ kind: 'remove-key', id: client.by.id }, this.root);
   }
 
@@ -114,7 +116,7 @@ export class KeyedWorld {
     return { age: this.state.age, wallMs: this.state.wallMs } as LeaderTime;
   }
 
-  async change(change: AccessChange, client?: Client): Promise<void> {
+  async change(change: AccessChange, client?: KeyedClient): Promise<void> {
     const result = await this.state.command({
       kind: 'access',
       change,

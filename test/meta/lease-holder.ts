@@ -40,21 +40,21 @@ export class LeaseHolder {
     return result;
   }
 
-  async do(operation: Operation): Promise<Outcome> {
+  async run(operation: Operation): Promise<Outcome> {
     const result = await this.send([operation]);
     if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
     return mustExist(result.outcomes[0], 'each operation has an outcome');
   }
 
   async must(operation: Operation): Promise<Outcome & { readonly ok: true }> {
-    const outcome = await this.do(operation);
+    const outcome = await this.run(operation);
     if (!outcome.ok) throw new Error(`${operation.kind}: ${outcome.code} ${JSON.stringify(outcome.details)}`);
     return outcome;
   }
 
   /** Returns `ok` or the error code. */
   async code(operation: Operation): Promise<string> {
-    const outcome = await this.do(operation);
+    const outcome = await this.run(operation);
     return outcome.ok ? 'ok' : outcome.code;
   }
 
@@ -81,12 +81,12 @@ export function renewal({ machine }: StateWorld, { holder }: LeaseHolder, after?
  * Builds a flush of operations performed just now. Each operation is paired with the inode number that it creates, if
  * any.
  */
-export function told(world: StateWorld, each: readonly (readonly [GroupedOperation, number?])[]): Operation {
+export function flushOf(world: StateWorld, changes: readonly (readonly [GroupedOperation, number?])[]): Operation {
   const wallMs = world.wallMs as WallMillis;
   return {
     kind: 'together',
-    operations: each.map(([operation]) => operation),
-    done: each.map(([, ino]) => (ino === undefined ? { wallMs } : { wallMs, ino: ino as Ino })),
+    operations: changes.map(([operation]) => operation),
+    done: changes.map(([, ino]) => (ino === undefined ? { wallMs } : { wallMs, ino: ino as Ino })),
   };
 }
 
@@ -102,7 +102,7 @@ export async function leasedWorld(): Promise<{
 }
 
 /** Checks that the state passes the audit, and that a replica reaches the same state from the log. */
-export async function mustBeSound(world: StateWorld): Promise<void> {
+export async function mustBeConsistent(world: StateWorld): Promise<void> {
   assert.equal(audit(await StateRows.of(world.machine)), []);
   const replica = await openMachine(new MemoryKvDisk());
   await replica.apply(world.log);

@@ -13,7 +13,7 @@ test('current and historical reads reject a path through a symbolic link, but ca
   await world.put('/out/secret', 'secret');
   await world.must({ kind: 'symlink', path: '/in/way', target: '/out' });
   await world.must({ kind: 'symlink', path: '/in/link', target: '/out/secret' });
-  const then: LogIndex = world.index;
+  const earlierIndex: LogIndex = world.index;
   await world.must({ kind: 'remove', path: '/in', what: 'tree' });
   await world.must({ kind: 'take-back', change: { index: world.index, position: 0 }, conflicts: 'refuse' });
   const { queries } = world.machine;
@@ -21,7 +21,7 @@ test('current and historical reads reject a path through a symbolic link, but ca
   const page = { limit: 10, follow } as const;
   const range = { fromPage: 0, pages: 1 };
 
-  for (const at of [undefined, then]) {
+  for (const at of [undefined, earlierIndex]) {
     const code = async (query: Promise<unknown>): Promise<string> =>
       query.then(
         () => 'ok',
@@ -29,15 +29,15 @@ test('current and historical reads reject a path through a symbolic link, but ca
       );
     const open = (path: string): Promise<unknown> => queries.manifest({ kind: 'path', path, follow }, range, at);
     assert.is((await queries.stat('/in/link', follow, at)).kind, 'symlink');
-    const refused = [
+    const rejected = [
       queries.stat('/in/way/secret', follow, at),
       queries.list('/in/way', page, at),
       open('/in/link'),
       open('/in/way/secret'),
     ];
     assert.equal(
-      await Promise.all(refused.map(code)),
-      refused.map(() => 'symlink-in-path'),
+      await Promise.all(rejected.map(code)),
+      rejected.map(() => 'symlink-in-path'),
       String(at),
     );
     const allowed = [queries.list('/in/deep', page, at), open('/out/secret'), queries.stat('/out/secret', follow, at)];

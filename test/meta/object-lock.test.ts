@@ -13,8 +13,8 @@ const file = '/s3/bucket/d/k';
 const relock = (lock: ObjectLock): Operation =>
   setExtendedOperation(file, toAttribute(s3Attributes.lock, formatLock(lock)));
 
-async function locked(mode: ObjectLock['mode']) {
-  const bucket = await BucketWorld.make();
+async function withLockedObject(mode: ObjectLock['mode']) {
+  const bucket = await BucketWorld.create();
   const { world } = bucket;
   await world.must(setExtendedOperation('/s3/bucket', toAttribute(s3Attributes.lock, '')));
   const lockEnabledIndex = world.index;
@@ -28,8 +28,8 @@ async function locked(mode: ObjectLock['mode']) {
 }
 
 test('no operation can remove or modify a locked file, or move it out of its bucket', async () => {
-  const { world, lock, lockEnabledIndex, writtenIndex } = await locked('COMPLIANCE');
-  const above = ['/s3/bucket/d', '/s3/bucket', '/s3'];
+  const { world, lock, lockEnabledIndex, writtenIndex } = await withLockedObject('COMPLIANCE');
+  const ancestors = ['/s3/bucket/d', '/s3/bucket', '/s3'];
   const attacks: readonly Operation[] = [
     inlineFile(file, 'other'),
     { kind: 'copy', from: '/other', to: file, replace: 'allowed' },
@@ -37,7 +37,7 @@ test('no operation can remove or modify a locked file, or move it out of its buc
     { kind: 'rename', from: '/other', to: file, replace: 'allowed' },
     { kind: 'rename', from: '/other', to: file, replace: 'exchange' },
     { kind: 'rename', from: file, to: '/s3/bucket/.s3~uploads/k', replace: 'never' },
-    ...[file, ...above].flatMap((path): Operation[] => [
+    ...[file, ...ancestors].flatMap((path): Operation[] => [
       { kind: 'remove', path, what: 'tree' },
       { kind: 'rename', from: path, to: '/away', replace: 'never' },
     ]),
@@ -53,7 +53,7 @@ test('no operation can remove or modify a locked file, or move it out of its buc
 });
 
 test('a locked object can get new versions and a longer lock, and can be removed once the lock expires', async () => {
-  const { bucket, world, lock } = await locked('COMPLIANCE');
+  const { bucket, world, lock } = await withLockedObject('COMPLIANCE');
   await world.must(relock({ ...lock, untilMs: lock.untilMs + day }));
   await bucket.put('d/k', 'newer');
   const removal: Operation = { kind: 'remove', path: (await bucket.state('d/k')).older[0]?.path ?? '', what: 'file' };
@@ -64,7 +64,7 @@ test('a locked object can get new versions and a longer lock, and can be removed
 });
 
 test('a governance lock can be lifted, and a copy outside the bucket is not locked', async () => {
-  const { world } = await locked('GOVERNANCE');
+  const { world } = await withLockedObject('GOVERNANCE');
   await world.must({ kind: 'copy', from: file, to: '/copy', replace: 'never' });
   await world.must({ kind: 'remove', path: '/copy', what: 'file' });
   await world.must(setExtendedOperation(file, { name: s3Attributes.lock }));

@@ -10,22 +10,22 @@ import { StateRows } from './state-rows.ts';
 import { chunkedFile, entriesOf, StateWorld } from './state-world.ts';
 
 /** Runs thinning to completion, as the leader does, and counts the discarded versions. */
-async function thin(world: StateWorld, from?: ThinningCursors): Promise<{ count: number; places: ThinningCursors }> {
+async function thin(world: StateWorld, from?: ThinningCursors): Promise<{ count: number; cursors: ThinningCursors }> {
   let count = 0;
-  let places = from;
+  let cursors = from;
   for (;;) {
-    const { versions, files, next, rest } = await world.machine.queries.thinnable(places, world.age as never);
-    places = next;
+    const { versions, files, next, rest } = await world.machine.queries.thinnable(cursors, world.age as never);
+    cursors = next;
     if (versions.length + files.length > 0) {
       const result = await world.command({ kind: 'thin', versions, files });
       assert.equal(result, { kind: 'counted', accepted: versions.length + files.length, skipped: 0 });
       count += versions.length + files.length;
     }
-    if (rest === 'none') return { count, places };
+    if (rest === 'none') return { count, cursors };
   }
 }
 
-async function commits(world: StateWorld, path: string, count: number): Promise<number[]> {
+async function writeVersions(world: StateWorld, path: string, count: number): Promise<number[]> {
   const indexes: number[] = [];
   for (let i = 0; i < count; i += 1) {
     indexes.push((await world.must(chunkedFile(path, entriesOf(`${path} ${i}`), world.index))).index);
@@ -34,7 +34,7 @@ async function commits(world: StateWorld, path: string, count: number): Promise<
   return indexes;
 }
 
-async function readable(world: StateWorld, path: string, at: number): Promise<boolean> {
+async function isReadable(world: StateWorld, path: string, at: number): Promise<boolean> {
   const range = { fromPage: 0, pages: 1 };
   return world.machine.queries.manifest({ kind: 'path', path }, range, at as never).then(
     () => true,
@@ -44,13 +44,13 @@ async function readable(world: StateWorld, path: string, at: number): Promise<bo
 
 test('after ten minutes, one version per minute is kept and the chunks of the others are condemned', async () => {
   const world = await StateWorld.ready();
-  await commits(world, '/db', 150);
+  await writeVersions(world, '/db', 150);
   assert.is((await thin(world)).count, 0);
   world.age += 10 * minute;
-  const { count, places } = await thin(world);
+  const { count, cursors } = await thin(world);
   // The versions at 60 s and 120 s are kept, as is the current version.
   assert.is(count, 150 - 3);
-  assert.is((await thin(world, places)).count, 0);
+  assert.is((await thin(world, cursors)).count, 0);
   assert.equal(audit(await StateRows.of(world.machine)), []);
   const { events } = await world.machine.queries.feed(0 as never, 1000, 1 as never);
   assert.is(events.filter(({ liveness }) => liveness === 'condemned').length, 147);
@@ -60,14 +60,14 @@ test('versions beyond the version limit are thinned to one per minute, and their
   const world = await StateWorld.ready();
   const setting = { name: 'history-versions', value: '1000' } as const;
   await world.command({ kind: 'set-config', setting });
-  const indexes = await commits(world, '/db', 1100);
+  const indexes = await writeVersions(world, '/db', 1100);
   const { versions } = await world.machine.queries.outOfTurn({}, world.age as never);
   // The oldest hundred versions, except the versions that were current at 0 s and 60 s.
   const result = await world.command({ kind: 'give-up', versions });
   assert.equal(result, { kind: 'counted', accepted: versions.length, skipped: 0 });
   assert.ok(versions.length >= 90 && versions.length < 100);
-  assert.ok(await readable(world, '/db', indexes[59] ?? 0));
-  assert.not(await readable(world, '/db', indexes[30] ?? 0));
+  assert.ok(await isReadable(world, '/db', indexes[59] ?? 0));
+  assert.not(await isReadable(world, '/db', indexes[30] ?? 0));
   assert.equal(audit(await StateRows.of(world.machine)), []);
   const { events } = await world.machine.queries.feed(0 as never, 5000, 1 as never);
   assert.is(events.filter(({ liveness }) => liveness === 'condemned').length, versions.length);
@@ -103,17 +103,17 @@ test('thinning respects snapshots and the retention settings of directories', as
   const world = await StateWorld.ready();
   await world.mkdir('/kept');
   await world.must({ kind: 'set-retention', path: '/kept', retention: { versions: 500 } });
-  await commits(world, '/kept/db', 20);
-  const [, , third = 0] = await commits(world, '/db', 20);
+  await writeVersions(world, '/kept/db', 20);
+  const [, , third = 0] = await writeVersions(world, '/db', 20);
   await world.must({ kind: 'make-snapshot', name: 'now-and-then', at: third as never });
   world.age += 10 * minute;
   assert.is((await thin(world)).count, 20 - 2);
-  assert.ok(await readable(world, '/db', third));
+  assert.ok(await isReadable(world, '/db', third));
 });
 
 test('nothing is thinned at level 1, or when thinning is off', async () => {
   const old = await StateWorld.ready(4, 1);
-  await commits(old, '/db', 20);
+  await writeVersions(old, '/db', 20);
   old.age += 10 * minute;
   assert.is((await thin(old)).count, 0);
   const setting = { name: 'history-thinning', value: 'off' } as const;

@@ -12,7 +12,7 @@ import { Draft } from '../../src/storage/meta/core/draft.ts';
 import { fromBytes } from '../../src/storage/meta/core/records/key.ts';
 import { allocatorsFact } from '../../src/storage/meta/core/records/records-facts.ts';
 import type { TreeLease } from '../../src/storage/meta/core/records/records-leases.ts';
-import { isLeased, leasedWorld, mkdir, mustBeSound, renewal, told } from './lease-holder.ts';
+import { isLeased, leasedWorld, mkdir, mustBeConsistent, renewal, flushOf } from './lease-holder.ts';
 import { StateRows } from './state-rows.ts';
 import { inlineFile, sha256, StateWorld } from './state-world.ts';
 
@@ -25,14 +25,14 @@ test('a lease reserves an exclusive range of inode numbers, and a renewal can re
   const other = await world.put('/b/f', 'x');
   assert.is(other.ino, Number(first.ino) + leasedInos);
 
-  const again = await ann.must(renewal(world, ann));
-  assert.equal([again.version, again.ino], [first.version, undefined]);
-  for (const why of ['a renewal reserves a new range', 'a retry returns the same range']) {
+  const renewed = await ann.must(renewal(world, ann));
+  assert.equal([renewed.version, renewed.ino], [first.version, undefined]);
+  for (const message of ['a renewal reserves a new range', 'a retry returns the same range']) {
     const more = await ann.must(renewal(world, ann, Number(other.ino) - 1));
-    assert.equal([more.version, more.ino], [first.version, Number(other.ino) + 1], why);
+    assert.equal([more.version, more.ino], [first.version, Number(other.ino) + 1], message);
   }
   assert.is(world.machine.treeLeases().length, 1);
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a holder can reserve only a limited number of unused inode ranges', async () => {
@@ -44,7 +44,7 @@ test('a holder can reserve only a limited number of unused inode ranges', async 
   }
   assert.is(ino, undefined);
   assert.is(world.machine.treeLeases()[0]?.numbers.length, limits.leaseInoRangesMax);
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test("a lease is denied if it overlaps another client's lease or is subject to a quota", async () => {
@@ -60,7 +60,7 @@ test("a lease is denied if it overlaps another client's lease or is subject to a
   await world.mkdir('/q/below');
   await world.must({ kind: 'set-quota', path: '/q', quota });
   for (const path of ['/q', '/q/below']) assert.is(await bob.code({ kind: 'take-lease', path }), 'locked', path);
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a lease requires a directory, a path without symbolic links, and a holder id', async () => {
@@ -92,10 +92,10 @@ test('the number of leases is limited, and expired leases are evicted at the lim
     await ann.must({ kind: 'renew-lease', top, granted });
   world.age += limits.treeLeaseMs - 1;
   await bob.take('/a');
-  const left = world.machine.treeLeases();
-  assert.equal([left.length, left.includes(first as TreeLease)], [limits.treeLeasesMax, false]);
-  assert.is(left.at(-1)?.holder, bob.holder);
-  await mustBeSound(world);
+  const remaining = world.machine.treeLeases();
+  assert.equal([remaining.length, remaining.includes(first as TreeLease)], [limits.treeLeasesMax, false]);
+  assert.is(remaining.at(-1)?.holder, bob.holder);
+  await mustBeConsistent(world);
 });
 
 test('flushed changes keep the inode numbers and timestamps that the holder assigned', async () => {
@@ -103,8 +103,8 @@ test('flushed changes keep the inode numbers and timestamps that the holder assi
   const ino = await ann.take('/a/t');
   const grantedMs = world.wallMs;
   world.wallMs += 5000;
-  const done = {
-    ...told(world, [
+  const flush = {
+    ...flushOf(world, [
       [mkdir('/a/t/new'), ino],
       [inlineFile('/a/t/new/f', 'text'), ino + 5],
       [{ kind: 'rename', from: '/a/t/new/f', to: '/a/t/g', replace: 'never' }],
@@ -112,8 +112,8 @@ test('flushed changes keep the inode numbers and timestamps that the holder assi
   } as Operation & { kind: 'together' };
   const times = [grantedMs + 1000, grantedMs - 1000, grantedMs + 99_000] as WallMillis[];
   const outcome = await ann.must({
-    ...done,
-    done: (done.done ?? []).map((each, at) => ({ ...each, wallMs: times[at] ?? each.wallMs })),
+    ...flush,
+    done: (flush.done ?? []).map((each, at) => ({ ...each, wallMs: times[at] ?? each.wallMs })),
   });
   const { queries } = world.machine;
   const [directory, file] = [await queries.stat('/a/t/new', 'never'), await queries.stat('/a/t/g', 'never')];
@@ -127,13 +127,13 @@ test('flushed changes keep the inode numbers and timestamps that the holder assi
     (await queries.log({ limit: 3, each: 'change' })).changes.every(({ wallMs }) => wallMs === world.wallMs),
     'the log must record the commit time',
   );
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a whole flush is rejected if an operation reaches outside the tree or removes its root', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
-  await ann.must(told(world, [[{ kind: 'symlink', path: '/a/t/out', target: '/b' }, ino]]));
+  await ann.must(flushOf(world, [[{ kind: 'symlink', path: '/a/t/out', target: '/b' }, ino]]));
   const outside: readonly GroupedOperation[] = [
     mkdir('/b/x'),
     inlineFile('/a/t/out/x', 'x'),
@@ -143,7 +143,7 @@ test('a whole flush is rejected if an operation reaches outside the tree or remo
   ];
   for (const operation of outside)
     assert.is(
-      await ann.code(told(world, [[mkdir('/a/t/x'), world.index + ino], [operation]])),
+      await ann.code(flushOf(world, [[mkdir('/a/t/x'), world.index + ino], [operation]])),
       'lease-lost',
       JSON.stringify(operation),
     );
@@ -152,29 +152,31 @@ test('a whole flush is rejected if an operation reaches outside the tree or remo
     () => undefined,
   );
   assert.is(
-    await ann.code(told(world, [[{ kind: 'set-attributes', path: '/a/t', change: { mode: 0o700 }, follow: 'never' }]])),
+    await ann.code(
+      flushOf(world, [[{ kind: 'set-attributes', path: '/a/t', change: { mode: 0o700 }, follow: 'never' }]]),
+    ),
     'ok',
     'a lease covers its root directory',
   );
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a failed flush identifies the rejected operation and changes nothing', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
-  const outcome = await ann.do(
-    told(world, [[mkdir('/a/t/x'), ino], [{ kind: 'remove', path: '/a/t/none', what: 'file' }]]),
+  const outcome = await ann.run(
+    flushOf(world, [[mkdir('/a/t/x'), ino], [{ kind: 'remove', path: '/a/t/none', what: 'file' }]]),
   );
   assert.equal(outcome, { ok: false, code: 'not-found', details: { path: '/a/t/none', refused: 1 } });
-  assert.is((await ann.must(told(world, [[mkdir('/a/t/x'), ino]]))).ino, ino, 'the inode is still unused');
+  assert.is((await ann.must(flushOf(world, [[mkdir('/a/t/x'), ino]]))).ino, ino, 'the inode is still unused');
 });
 
 test('each reserved inode number can be used once, in increasing order, and only by its holder', async () => {
   const { world, ann, bob } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const foreign = await bob.take('/b');
-  await ann.must(told(world, [[mkdir('/a/t/1'), ino + 3]]));
-  const wrong: readonly (readonly [GroupedOperation, number])[] = [
+  await ann.must(flushOf(world, [[mkdir('/a/t/1'), ino + 3]]));
+  const invalid: readonly (readonly [GroupedOperation, number])[] = [
     [mkdir('/a/t/2'), ino + 3],
     [mkdir('/a/t/2'), ino],
     [mkdir('/a/t/2'), foreign],
@@ -184,28 +186,29 @@ test('each reserved inode number can be used once, in increasing order, and only
     [{ kind: 'remove', path: '/a/t/1', what: 'tree' }, ino + 4],
     [{ kind: 'make-directory', path: '/a/t/2/3', mode: 0o755, parents: 'make' }, ino + 4],
   ];
-  for (const each of wrong) assert.is(await ann.code(told(world, [each])), 'bad-request', JSON.stringify(each));
+  for (const each of invalid) assert.is(await ann.code(flushOf(world, [each])), 'bad-request', JSON.stringify(each));
   assert.is(
-    (await ann.must(told(world, [[mkdir('/a/t/2')]]))).ino,
+    (await ann.must(flushOf(world, [[mkdir('/a/t/2')]]))).ino,
     foreign + leasedInos,
     'the trackers allocate an inode number if the holder supplies none',
   );
-  await ann.must(told(world, [[mkdir('/a/t/3'), ino + leasedInos - 1]]));
+  await ann.must(flushOf(world, [[mkdir('/a/t/3'), ino + leasedInos - 1]]));
   assert.equal(world.machine.treeLeases().find(({ holder }) => holder === ann.holder)?.numbers, []);
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a flush requires a session, and cannot contain an undo, an attach or a quota change', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
-  const { session: _session, ...without } = ann.batch([told(world, [[mkdir('/a/t/x'), ino]])]);
-  assert.match(JSON.stringify(await world.command(without)), 'bad-request');
-  const others: readonly GroupedOperation[] = [
+  const { session: _session, ...sessionless } = ann.batch([flushOf(world, [[mkdir('/a/t/x'), ino]])]);
+  assert.match(JSON.stringify(await world.command(sessionless)), 'bad-request');
+  const forbidden: readonly GroupedOperation[] = [
     { kind: 'take-back', change: { index: 2 as LogIndex, position: 0 }, conflicts: 'refuse' },
     { kind: 'attach', ino: 9 as Ino, path: '/a/t/x', replace: 'never' },
     { kind: 'set-quota', path: '/a/t/d', quota },
   ];
-  for (const operation of others) assert.is(await ann.code(told(world, [[operation]])), 'bad-request', operation.kind);
+  for (const operation of forbidden)
+    assert.is(await ann.code(flushOf(world, [[operation]])), 'bad-request', operation.kind);
 });
 
 test('a holder can resume an expired lease if no other client has entered the tree', async () => {
@@ -214,11 +217,11 @@ test('a holder can resume an expired lease if no other client has entered the tr
   const [{ granted } = { granted: 0 }] = world.machine.treeLeases();
   world.age += 5 * limits.treeLeaseMs;
   await world.put('/b/f', 'elsewhere');
-  await ann.must(told(world, [[mkdir('/a/t/1'), ino]]));
+  await ann.must(flushOf(world, [[mkdir('/a/t/1'), ino]]));
   world.age += 5 * limits.treeLeaseMs;
   assert.is((await ann.must(renewal(world, ann))).version, granted);
-  await ann.must(told(world, [[mkdir('/a/t/2'), ino + 1]]));
-  await mustBeSound(world);
+  await ann.must(flushOf(world, [[mkdir('/a/t/2'), ino + 1]]));
+  await mustBeConsistent(world);
 });
 
 test('other clients are blocked until the expiry of a lease is committed, which is final', async () => {
@@ -226,19 +229,19 @@ test('other clients are blocked until the expiry of a lease is committed, which 
   const ino = await ann.take('/a/t');
   const renew = renewal(world, ann);
   const expire: Command = { kind: 'expire-leases', tops: world.machine.treeLeases().map(({ top }) => top) };
-  const theirs = inlineFile('/a/t/theirs', 'x');
+  const otherWrite = inlineFile('/a/t/theirs', 'x');
   world.age += limits.treeLeaseMs - 1;
   assert.equal(await world.command(expire), { kind: 'counted', accepted: 0, skipped: 1 });
   world.age += 1;
-  assert.ok(isLeased(await bob.send([theirs])), 'the expiry is not committed yet');
+  assert.ok(isLeased(await bob.send([otherWrite])), 'the expiry is not committed yet');
   assert.equal(await world.command(expire), { kind: 'counted', accepted: 1, skipped: 0 });
-  await bob.must(theirs);
+  await bob.must(otherWrite);
   assert.is(await ann.code(renew), 'lease-lost');
-  assert.is(await ann.code(told(world, [[mkdir('/a/t/late'), ino]])), 'lease-lost');
+  assert.is(await ann.code(flushOf(world, [[mkdir('/a/t/late'), ino]])), 'lease-lost');
   await ann.take('/a/t');
   assert.is(await ann.code(renew), 'lease-lost', 'a stale renewal must not match the new lease');
-  assert.is(await ann.code(told(world, [[mkdir('/a/t/late'), ino]])), 'bad-request', 'stale inode number');
-  await mustBeSound(world);
+  assert.is(await ann.code(flushOf(world, [[mkdir('/a/t/late'), ino]])), 'bad-request', 'stale inode number');
+  await mustBeConsistent(world);
 });
 
 test('a new lease immediately replaces an expired lease that it overlaps', async () => {
@@ -246,12 +249,12 @@ test('a new lease immediately replaces an expired lease that it overlaps', async
   const ino = await ann.take('/a/t');
   world.age += limits.treeLeaseMs;
   await bob.take('/a');
-  assert.is(await ann.code(told(world, [[mkdir('/a/t/late'), ino]])), 'lease-lost');
+  assert.is(await ann.code(flushOf(world, [[mkdir('/a/t/late'), ino]])), 'lease-lost');
   assert.equal(
     world.machine.treeLeases().map(({ holder }) => holder),
     [bob.holder],
   );
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('leases cannot exhaust the inode numbers', async () => {
@@ -277,7 +280,7 @@ test('leases cannot exhaust the inode numbers', async () => {
 test('a delayed flush that its client has abandoned is not applied under the next lease', async () => {
   const { world, ann } = await leasedWorld();
   await ann.take('/a/t');
-  const late = ann.batch([told(world, [[{ kind: 'remove', path: '/a/t/d', what: 'tree' }]])]);
+  const late = ann.batch([flushOf(world, [[{ kind: 'remove', path: '/a/t/d', what: 'tree' }]])]);
   ann.sequence += 1;
   world.age += limits.treeLeaseMs;
   await ann.take('/a/t');
@@ -297,14 +300,14 @@ test('a recalled lease expires after a fixed time, however often it is renewed',
   const expire: Command = { kind: 'expire-leases', tops };
   for (let at = 0; world.age < recalledAge + limits.treeRecallMs - 5000; at += 1) {
     world.age += 5000;
-    await ann.must(at % 2 === 0 ? renewal(world, ann) : told(world, [[mkdir(`/a/t/${at}`), ino + at]]));
+    await ann.must(at % 2 === 0 ? renewal(world, ann) : flushOf(world, [[mkdir(`/a/t/${at}`), ino + at]]));
     assert.equal(await world.command(expire), { kind: 'counted', accepted: 0, skipped: 1 });
   }
   world.age = recalledAge + limits.treeRecallMs;
   await ann.must(renewal(world, ann));
   assert.equal(await world.command(expire), { kind: 'counted', accepted: 1, skipped: 0 });
   assert.equal(world.machine.treeLeases(), []);
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a holder cannot take an overlapping lease until its recalled lease is released or has expired', async () => {
@@ -323,14 +326,14 @@ test('a holder cannot take an overlapping lease until its recalled lease is rele
   world.age += limits.treeLeaseMs;
   await ann.take('/a/t');
   assert.is(world.machine.treeLeases().at(-1)?.recalled, undefined, 'an expired lease must be replaced');
-  await mustBeSound(world);
+  await mustBeConsistent(world);
 });
 
 test('a state that is restored from a backup has no leases', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
   await world.command({ kind: 'restored', from: (world.index - 1) as LogIndex });
-  assert.is(await ann.code(told(world, [[mkdir('/a/t/x'), ino]])), 'lease-lost');
+  assert.is(await ann.code(flushOf(world, [[mkdir('/a/t/x'), ino]])), 'lease-lost');
   assert.equal(world.machine.treeLeases(), []);
 });
 

@@ -65,30 +65,32 @@ while (defined(my $line = <STDIN>)) {
 export class FileWorker {
   readonly #child: ChildProcessWithoutNullStreams;
   #received: Buffer = Buffer.alloc(0);
-  #waiting: { readonly settle: (answer: CallResult) => void; readonly fail: (error: Error) => void } | undefined;
+  #pending: { readonly resolve: (response: CallResult) => void; readonly reject: (error: Error) => void } | undefined;
 
-  constructor(folder: string) {
+  constructor(directory: string) {
     const numbers = systemCalls[process.arch];
     if (numbers === undefined) throw new Error(`unknown system call numbers for ${process.arch}`);
-    this.#child = spawn('perl', ['-e', program, ...numbers.map(String)], { cwd: folder });
+    this.#child = spawn('perl', ['-e', program, ...numbers.map(String)], { cwd: directory });
     this.#child.stdout.on('data', (part: Buffer) => this.#receive(part));
     this.#child.stderr.pipe(process.stderr);
-    this.#child.once('exit', (code) => this.#waiting?.fail(new Error(`the worker exited with ${code} during a call`)));
+    this.#child.once('exit', (code) =>
+      this.#pending?.reject(new Error(`the worker exited with ${code} during a call`)),
+    );
   }
 
-  call(words: readonly (string | number)[], bytes: Uint8Array = new Uint8Array(0)): Promise<CallResult> {
-    return new Promise((settle, fail) => {
-      this.#waiting = { settle, fail };
-      this.#child.stdin.write(`${words.join(' ')} ${bytes.length}\n`);
+  call(args: readonly (string | number)[], bytes: Uint8Array = new Uint8Array(0)): Promise<CallResult> {
+    return new Promise((resolve, reject) => {
+      this.#pending = { resolve, reject };
+      this.#child.stdin.write(`${args.join(' ')} ${bytes.length}\n`);
       if (bytes.length > 0) this.#child.stdin.write(bytes);
     });
   }
 
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     if (this.#child.exitCode !== null) return;
-    const ended = new Promise((settle) => this.#child.once('exit', settle));
+    const exited = new Promise((resolve) => this.#child.once('exit', resolve));
     this.#child.stdin.end();
-    await ended;
+    await exited;
   }
 
   #receive(part: Buffer): void {
@@ -100,6 +102,6 @@ export class FileWorker {
     if (this.#received.length < end) return;
     const bytes = Buffer.from(this.#received.subarray(line + 1, end));
     this.#received = this.#received.subarray(end);
-    this.#waiting?.settle({ result, bytes });
+    this.#pending?.resolve({ result, bytes });
   }
 }

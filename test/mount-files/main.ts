@@ -5,7 +5,7 @@ import { bash, MountedCluster, whyNoMount } from '../support/mounted-cluster.ts'
 import { processClient } from '../support/process-client.ts';
 import { toldOptions, whole, wrongUse } from '../support/told-options.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
-import { playSeed } from './play-seed.ts';
+import { runSeed } from './run-seed.ts';
 
 const name = 'mount-files';
 const about = 'Reads, writes, maps, truncates and syncs a file on a mount and on a local disk, and compares them.';
@@ -13,20 +13,21 @@ const { seeds, seed, steps } = toldOptions(
   { name, about },
   { seeds: whole(50, 'number of seeds'), seed: whole(1, 'the first seed'), steps: whole(120, 'calls per seed') },
 );
-const why = whyNoMount();
-if (why !== undefined) wrongUse(name, why);
+const skipReason = whyNoMount();
+if (skipReason !== undefined) wrongUse(name, skipReason);
 
 const starting = MountedCluster.up();
 await unlessTold(
   async () => {
     const mounted = await starting;
     const client = processClient(mounted.cluster.trackerUrls);
-    const places = { mounted: mounted.mnt, local: mounted.local, remote: client.files };
+    const targets = { mounted: mounted.mnt, local: mounted.local, remote: client.files };
     try {
-      for (let played = seed; played < seed + seeds; played += 1) {
+      for (let currentSeed = seed; currentSeed < seed + seeds; currentSeed += 1) {
         // Each seed starts with a new mount.
-        await mounted.whileMounted([], () => playSeed(played, steps, places));
-        if ((played - seed) % 10 === 9) process.stdout.write(`seeds ${seed} to ${played} behave as on a local disk\n`);
+        await mounted.whileMounted([], () => runSeed(currentSeed, steps, targets));
+        if ((currentSeed - seed) % 10 === 9)
+          process.stdout.write(`seeds ${seed} to ${currentSeed} behave as on a local disk\n`);
       }
     } finally {
       await client.close();

@@ -9,7 +9,7 @@ export interface Step {
   readonly bytes?: Uint8Array;
 }
 
-export const programs = 3;
+export const programCount = 3;
 export const fileName = 'file';
 
 const KiB = 1024;
@@ -27,20 +27,20 @@ interface Program {
 
 export class RandomSteps {
   readonly #rng: Rng;
-  readonly #programs: readonly Program[] = Array.from({ length: programs }, () => ({ open: 'no', mapped: 0 }));
+  readonly #programs: readonly Program[] = Array.from({ length: programCount }, () => ({ open: 'no', mapped: 0 }));
 
   constructor(rng: Rng) {
     this.#rng = rng;
   }
 
   next(): Step {
-    const number = this.#int(0, programs - 1);
+    const number = this.#int(0, programCount - 1);
     const program = this.#programs[number] as Program;
     return { program: number, ...(program.open === 'no' ? this.#withoutFile(program) : this.#withFile(program)) };
   }
 
   /** The final steps, which unmap and close the file in every process. */
-  *last(): Generator<Step> {
+  *finalSteps(): Generator<Step> {
     for (const [number, program] of this.#programs.entries()) {
       if (program.mapped > 0) yield { program: number, call: ['unmap'] };
       if (program.open !== 'no') yield { program: number, call: ['close'] };
@@ -51,8 +51,8 @@ export class RandomSteps {
     if (this.#int(0, 5) === 0) return { call: ['truncate-path', fileName, this.#offset()] };
     program.open = this.#int(0, 4) === 0 ? 'read' : 'write';
     if (program.open === 'read') return { call: ['open', fileName, flags.read] };
-    const more = this.#pick([0, 0, 0, flags.append, flags.truncate]);
-    return { call: ['open', fileName, flags.readWrite | flags.create | more] };
+    const extraFlags = this.#pick([0, 0, 0, flags.append, flags.truncate]);
+    return { call: ['open', fileName, flags.readWrite | flags.create | extraFlags] };
   }
 
   #withFile(program: Program): Omit<Step, 'program'> {
@@ -73,7 +73,7 @@ export class RandomSteps {
       case 'map':
         return this.#withMap(program);
       case 'close':
-        if (program.mapped > 0) return this.#unmapped(program);
+        if (program.mapped > 0) return this.#unmap(program);
         program.open = 'no';
         return { call: ['close'] };
     }
@@ -87,13 +87,13 @@ export class RandomSteps {
     const from = this.#int(0, program.mapped - 1);
     const length = Math.min(program.mapped - from, this.#pick(lengths));
     const kind = this.#int(0, 5);
-    if (kind === 0) return this.#unmapped(program);
+    if (kind === 0) return this.#unmap(program);
     if (kind === 1) return { call: ['map-sync'] };
     if (kind <= 3) return { call: ['map-read', from, length] };
     return { call: ['map-write', from], bytes: this.#bytes().subarray(0, length) };
   }
 
-  #unmapped(program: Program): Omit<Step, 'program'> {
+  #unmap(program: Program): Omit<Step, 'program'> {
     program.mapped = 0;
     return { call: ['unmap'] };
   }

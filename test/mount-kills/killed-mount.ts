@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { randomInt, seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
-import { differences, listRemoteTree } from '../mount-steps/facts.ts';
+import { differences, listRemoteTree } from '../mount-steps/tree-listing.ts';
 import { predict } from '../mount-steps/file-tree.ts';
 import type { Mounts } from '../mount-steps/mounts.ts';
 import { RandomSteps } from '../mount-steps/random-steps.ts';
 import { isSync, formatStep } from '../mount-steps/step.ts';
-import { CrashStates } from '../mount-steps/trail.ts';
-import { machineTime } from '../support/machine-time.ts';
+import { CrashStates } from '../mount-steps/crash-states.ts';
+import { loadAdjustedClock } from '../support/load-adjusted-clock.ts';
 
 export interface KillDeps {
   readonly mounts: Mounts;
@@ -19,13 +19,13 @@ export interface KillDeps {
   /** A client that accesses the cluster directly. */
   readonly files: RemoteFiles;
   /** The directory in which to create mount points. */
-  readonly folder: string;
+  readonly mountsDir: string;
 }
 
 /** The history of a workload whose mount was killed. */
 export interface KilledRun {
   readonly seed: number;
-  readonly top: string;
+  readonly root: string;
   readonly crashStates: CrashStates;
   readonly steps: number;
   /** Every step and its result. The last step failed because the mount was killed. */
@@ -35,23 +35,23 @@ export interface KilledRun {
 /** A mount flushes once per second, so some are killed before their first flush and others after several. */
 const lifetimeMsMax = 2500;
 /** The errors that system calls return once the mount process has died. */
-const goneErrors = /^(?:\w+-)?(?:ENOTCONN|ECONNABORTED)$/;
+const disconnectedErrors = /^(?:\w+-)?(?:ENOTCONN|ECONNABORTED)$/;
 const recheckDelayMs = 5000;
 const traceStepsMax = 80;
 
-export async function workAndKill(seed: number, { mounts, trackers, files, folder }: KillDeps): Promise<KilledRun> {
+export async function workAndKill(seed: number, { mounts, trackers, files, mountsDir }: KillDeps): Promise<KilledRun> {
   const rng = seededRng(seed);
-  const top = `/killed-${seed}`;
+  const root = `/killed-${seed}`;
   const { signal } = new AbortController();
-  await files.run([{ kind: 'make-directory', path: top, mode: 0o755, parents: 'must-exist' }], { signal });
-  const mount = await mounts.start({ trackers, directory: join(folder, `mnt-${seed}`) });
-  const program = mounts.program(join(mount.directory, top));
+  await files.run([{ kind: 'make-directory', path: root, mode: 0o755, parents: 'must-exist' }], { signal });
+  const mount = await mounts.start({ trackers, directory: join(mountsDir, `mnt-${seed}`) });
+  const program = mounts.startProgram(join(mount.directory, root));
   // Rare syncs leave many changes at risk, and frequent syncs make a kill close to a sync likely.
   const steps = new RandomSteps({
     rng,
     tag: String(seed),
-    syncsOneOf: [20, 200, 2000][randomInt(rng, 0, 2)] as number,
-    readsOneOf: 20,
+    syncOneIn: [20, 200, 2000][randomInt(rng, 0, 2)] as number,
+    readOneIn: 20,
   });
   const crashStates = new CrashStates();
   const trace: string[] = [];
@@ -61,46 +61,46 @@ export async function workAndKill(seed: number, { mounts, trackers, files, folde
     return mounts.kill(mount);
   });
   for (;;) {
-    const step = steps.next(crashStates.now);
-    const expected = predict(crashStates.now, step);
-    const { result, seen } = await program.run(step);
+    const step = steps.next(crashStates.latest);
+    const expected = predict(crashStates.latest, step);
+    const { result, output } = await program.run(step);
     trace.push(`${formatStep(step)}: ${result}`);
     // Record the states before checking the result, because an interrupted step may be partly applied.
-    crashStates.take(expected.states);
-    if (killed.signal.aborted && goneErrors.test(result)) break;
+    crashStates.add(expected.states);
+    if (killed.signal.aborted && disconnectedErrors.test(result)) break;
     if (result !== expected.result) throw new Error(`expected ${expected.result}\n${formatTrace(seed, trace)}`);
-    if (expected.seen !== undefined && !seen.equals(expected.seen)) {
+    if (expected.output !== undefined && !output.equals(expected.output)) {
       throw new Error(
-        `read ${seen.subarray(0, 200)}, expected ${expected.seen.subarray(0, 200)}\n${formatTrace(seed, trace)}`,
+        `read ${output.subarray(0, 200)}, expected ${expected.output.subarray(0, 200)}\n${formatTrace(seed, trace)}`,
       );
     }
-    if (isSync(step) && result === 'ok') crashStates.synced();
+    if (isSync(step) && result === 'ok') crashStates.markSynced();
   }
   await killing;
-  await mounts.endProgram(program);
-  return { seed, top, crashStates, steps: trace.length, trace };
+  await mounts.stopProgram(program);
+  return { seed, root, crashStates, steps: trace.length, trace };
 }
 
 /** Waits in load-adjusted time, so that the mount does a similar amount of work on a busy machine. */
 async function waitLoadAdjusted(ms: number): Promise<void> {
-  const passedMs = machineTime();
-  for (let left = ms; left > 0; left = ms - passedMs()) await wait(Math.min(left, 50));
+  const elapsedMs = loadAdjustedClock();
+  for (let remainingMs = ms; remainingMs > 0; remainingMs = ms - elapsedMs()) await wait(Math.min(remainingMs, 50));
 }
 
 /** Verifies the tree from another client, whose first read blocks until the dead mount's lease expires. */
-export async function verifyRecovery({ seed, top, crashStates, trace }: KilledRun, files: RemoteFiles): Promise<void> {
-  const found = await listRemoteTree(files, top);
+export async function verifyRecovery({ seed, root, crashStates, trace }: KilledRun, files: RemoteFiles): Promise<void> {
+  const found = await listRemoteTree(files, root);
   if (crashStates.find(found) === undefined) {
     throw new Error(
-      `the recovered tree matches no state since the last sync: ${crashStates.nearest(found)}\n${formatTrace(seed, trace)}`,
+      `the recovered tree matches no state since the last sync: ${crashStates.describeClosest(found)}\n${formatTrace(seed, trace)}`,
     );
   }
   await wait(recheckDelayMs);
-  const late = differences(await listRemoteTree(files, top), found);
-  if (late.length > 0)
-    throw new Error(`the tree changed after recovery: ${late.join('\n')}\n${formatTrace(seed, trace)}`);
+  const lateChanges = differences(await listRemoteTree(files, root), found);
+  if (lateChanges.length > 0)
+    throw new Error(`the tree changed after recovery: ${lateChanges.join('\n')}\n${formatTrace(seed, trace)}`);
   const { signal } = new AbortController();
-  await files.run([{ kind: 'remove', path: top, what: 'tree' }], { signal });
+  await files.run([{ kind: 'remove', path: root, what: 'tree' }], { signal });
 }
 
 function formatTrace(seed: number, trace: readonly string[]): string {

@@ -20,34 +20,34 @@ const { times, seed, lanes } = toldOptions(
     lanes: whole(3, 'number of concurrent mounts', 1, 8),
   },
 );
-const why = whyNoMount();
-if (why !== undefined) wrongUse(name, why);
+const skipReason = whyNoMount();
+if (skipReason !== undefined) wrongUse(name, skipReason);
 
 const totals = { passed: 0, steps: 0, states: 0 };
 const failures: string[] = [];
 
-async function killAll(deps: KillDeps, over: AbortSignal): Promise<void> {
+async function killAll(deps: KillDeps, stopSignal: AbortSignal): Promise<void> {
   const startMs = performance.now();
   const verifications = new Set<Promise<void>>();
-  const note = (error: unknown): void => {
-    if (!over.aborted) failures.push(error instanceof Error ? error.message : String(error));
+  const recordFailure = (error: unknown): void => {
+    if (!stopSignal.aborted) failures.push(error instanceof Error ? error.message : String(error));
   };
   let next = seed;
   await Promise.all(
     Array.from({ length: lanes }, async () => {
-      while (next < seed + times && failures.length === 0 && !over.aborted) {
-        const played = next;
+      while (next < seed + times && failures.length === 0 && !stopSignal.aborted) {
+        const currentSeed = next;
         next += 1;
-        const left = await workAndKill(played, deps).catch(note);
-        if (left === undefined) return;
-        totals.steps += left.steps;
-        totals.states += left.crashStates.length - 1;
+        const killedRun = await workAndKill(currentSeed, deps).catch(recordFailure);
+        if (killedRun === undefined) return;
+        totals.steps += killedRun.steps;
+        totals.states += killedRun.crashStates.length - 1;
         // Verification waits 10 s for the lease to expire, so it runs in the background while the next seeds start.
-        const verification = verifyRecovery(left, deps.files)
+        const verification = verifyRecovery(killedRun, deps.files)
           .then(() => {
             totals.passed += 1;
             if (totals.passed % 50 === 0) print(`${totals.passed} mounts killed`, startMs);
-          }, note)
+          }, recordFailure)
           .finally(() => verifications.delete(verification));
         verifications.add(verification);
       }
@@ -64,11 +64,11 @@ function print(what: string, startMs: number): void {
 const starting = LiveCluster.up({ trackers: 1, seeders: 2 });
 const mounts = new Mounts();
 await unlessTold(
-  async (over) => {
+  async (stopSignal) => {
     const cluster = await starting;
     const { trackerUrls: trackers } = cluster;
     const client = processClient(trackers);
-    await killAll({ mounts, trackers, files: client.files, folder: cluster.path('mounts') }, over);
+    await killAll({ mounts, trackers, files: client.files, mountsDir: cluster.path('mounts') }, stopSignal);
     await client.close();
     if (failures.length > 0) cluster.keep();
   },

@@ -1,7 +1,7 @@
 // A reference model of POSIX file operations on immutable trees. A step that is not atomic yields each of its
 // intermediate states.
 
-import { type TreeListing, hashOf, formatAttributes } from './facts.ts';
+import { type TreeListing, hashOf, formatAttributes } from './tree-listing.ts';
 import { bytesOf, type Step } from './step.ts';
 
 interface Directory {
@@ -9,7 +9,7 @@ interface Directory {
   readonly mode: number;
 }
 
-interface FileName {
+interface FileEntry {
   readonly kind: 'file';
   /** Identifies the file. Hard links share this value. */
   readonly file: string;
@@ -23,7 +23,7 @@ interface FileState {
 
 export interface FileTree {
   /** Keyed by path, excluding the root. */
-  readonly places: ReadonlyMap<string, Directory | FileName>;
+  readonly entries: ReadonlyMap<string, Directory | FileEntry>;
   readonly files: ReadonlyMap<string, FileState>;
 }
 
@@ -33,11 +33,11 @@ export interface Prediction {
   /** The states that other clients may observe, ending with the final one. Empty if the step changes nothing. */
   readonly states: readonly FileTree[];
   /** The expected output of a `read`, `list` or `stat` step. */
-  readonly seen?: Buffer;
+  readonly output?: Buffer;
 }
 
-export const emptyTree: FileTree = { places: new Map(), files: new Map() };
-const top: Directory = { kind: 'directory', mode: 0o755 };
+export const emptyTree: FileTree = { entries: new Map(), files: new Map() };
+const defaultDirectory: Directory = { kind: 'directory', mode: 0o755 };
 
 class ErrnoError extends Error {
   readonly errno: string;
@@ -50,41 +50,45 @@ class ErrnoError extends Error {
 
 export function predict(tree: FileTree, step: Step): Prediction {
   try {
-    const seen = outputOf(tree, step);
-    return { result: 'ok', states: changesOf(tree, step), ...(seen === undefined ? {} : { seen }) };
+    const output = outputOf(tree, step);
+    return { result: 'ok', states: changesOf(tree, step), ...(output === undefined ? {} : { output }) };
   } catch (error) {
     if (!(error instanceof ErrnoError)) throw error;
     return { result: error.errno, states: [] };
   }
 }
 
-export function listModelTree({ places, files }: FileTree): TreeListing {
+export function listModelTree({ entries, files }: FileTree): TreeListing {
   const first = new Map<string, string>();
-  const links = linksIn(places);
+  const links = linksIn(entries);
   return new Map(
-    [...places.keys()].sort().map((path) => {
-      const place = places.get(path);
-      if (place?.kind !== 'file') return [path, formatAttributes({ ...(place ?? top), links: 1, bytes: 0 })];
-      const state = files.get(place.file) as FileState;
-      const name = first.get(place.file) ?? path;
-      first.set(place.file, name);
-      return [path, `${fileFacts(state, links.get(place.file))} ${state.hash}${name === path ? '' : ` is ${name}`}`];
+    [...entries.keys()].sort().map((path) => {
+      const entry = entries.get(path);
+      if (entry?.kind !== 'file')
+        return [path, formatAttributes({ ...(entry ?? defaultDirectory), links: 1, bytes: 0 })];
+      const state = files.get(entry.file) as FileState;
+      const name = first.get(entry.file) ?? path;
+      first.set(entry.file, name);
+      return [
+        path,
+        `${fileAttributes(state, links.get(entry.file))} ${state.hash}${name === path ? '' : ` is ${name}`}`,
+      ];
     }),
   );
 }
 
 /** Merges trees that have no path in common. */
-export function joined(trees: readonly FileTree[]): FileTree {
+export function mergeTrees(trees: readonly FileTree[]): FileTree {
   return {
-    places: new Map(trees.flatMap(({ places }) => [...places])),
+    entries: new Map(trees.flatMap(({ entries }) => [...entries])),
     files: new Map(trees.flatMap(({ files }) => [...files])),
   };
 }
 
 /** Returns a tree that contains the given tree as its directory `name`. */
-export function inDirectory(name: string, { places, files }: FileTree): FileTree {
-  const below = [...places].map(([path, place]) => [`${name}/${path}`, place] as const);
-  return { places: new Map([[name, top] as const, ...below]), files };
+export function inDirectory(name: string, { entries, files }: FileTree): FileTree {
+  const descendants = [...entries].map(([path, entry]) => [`${name}/${path}`, entry] as const);
+  return { entries: new Map([[name, defaultDirectory] as const, ...descendants]), files };
 }
 
 /** Returns a copy of the tree in which the file has the given content. */
@@ -105,9 +109,9 @@ function outputOf(tree: FileTree, step: Step): Buffer | undefined {
       if (mustFind(tree, step.path).kind === 'file') throw new ErrnoError('ENOTDIR');
       return Buffer.from(namesIn(tree, step.path).join('\n'));
     case 'stat': {
-      const place = mustFind(tree, step.path);
-      if (place.kind === 'directory') return Buffer.from(formatAttributes({ ...place, links: 1, bytes: 0 }));
-      return Buffer.from(fileFacts(tree.files.get(place.file), linksIn(tree.places).get(place.file)));
+      const entry = mustFind(tree, step.path);
+      if (entry.kind === 'directory') return Buffer.from(formatAttributes({ ...entry, links: 1, bytes: 0 }));
+      return Buffer.from(fileAttributes(tree.files.get(entry.file), linksIn(tree.entries).get(entry.file)));
     }
     default:
       return undefined;
@@ -118,10 +122,10 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
   switch (step.kind) {
     case 'create':
     case 'hold':
-      mustBeFree(tree, step.path);
-      return created(tree, step);
+      mustNotExist(tree, step.path);
+      return applyCreate(tree, step);
     case 'write':
-      if (placeAt(tree, step.path) === undefined) return created(tree, step);
+      if (entryAt(tree, step.path) === undefined) return applyCreate(tree, step);
       return [withBody(tree, step.path, bytesOf(step.text))];
     case 'append':
     case 'close-held':
@@ -132,28 +136,28 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
       return [withBody(tree, step.path, body)];
     }
     case 'chmod': {
-      const place = mustFind(tree, step.path);
+      const entry = mustFind(tree, step.path);
       const { mode } = step;
-      if (place.kind === 'directory') return [withPlace(tree, step.path, { kind: 'directory', mode })];
-      return [withFile(tree, place.file, { ...(tree.files.get(place.file) as FileState), mode })];
+      if (entry.kind === 'directory') return [withEntry(tree, step.path, { kind: 'directory', mode })];
+      return [withFile(tree, entry.file, { ...(tree.files.get(entry.file) as FileState), mode })];
     }
     case 'mkdir':
-      mustBeFree(tree, step.path);
-      return [withPlace(tree, step.path, top)];
+      mustNotExist(tree, step.path);
+      return [withEntry(tree, step.path, defaultDirectory)];
     case 'rmdir':
       if (mustFind(tree, step.path).kind === 'file') throw new ErrnoError('ENOTDIR');
       if (namesIn(tree, step.path).length > 0) throw new ErrnoError('ENOTEMPTY');
-      return [withPlace(tree, step.path, undefined)];
+      return [withEntry(tree, step.path, undefined)];
     case 'remove':
       if (mustFind(tree, step.path).kind === 'directory') throw new ErrnoError('EISDIR');
-      return [withPlace(tree, step.path, undefined)];
+      return [withEntry(tree, step.path, undefined)];
     case 'rename':
-      return renamed(tree, step);
+      return applyRename(tree, step);
     case 'link': {
-      const place = mustFind(tree, step.from);
-      mustBeFree(tree, step.to);
-      if (place.kind === 'directory') throw new ErrnoError('EPERM');
-      return [withPlace(tree, step.to, place)];
+      const entry = mustFind(tree, step.from);
+      mustNotExist(tree, step.to);
+      if (entry.kind === 'directory') throw new ErrnoError('EPERM');
+      return [withEntry(tree, step.to, entry)];
     }
     case 'sync':
     case 'read':
@@ -167,27 +171,30 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
 }
 
 /** The checks are in the same order as in Linux, so that the same errno is returned when several apply. */
-function renamed(tree: FileTree, { from, to }: { readonly from: string; readonly to: string }): readonly FileTree[] {
+function applyRename(
+  tree: FileTree,
+  { from, to }: { readonly from: string; readonly to: string },
+): readonly FileTree[] {
   mustHaveParent(tree, from);
-  const replaced = placeAt(tree, to);
-  const place = mustFind(tree, from);
+  const replaced = entryAt(tree, to);
+  const entry = mustFind(tree, from);
   if (to.startsWith(`${from}/`)) throw new ErrnoError('EINVAL');
   if (from.startsWith(`${to}/`)) throw new ErrnoError('ENOTEMPTY');
-  if (from === to || (place.kind === 'file' && replaced?.kind === 'file' && replaced.file === place.file)) return [];
-  if (place.kind === 'directory' && replaced?.kind === 'file') throw new ErrnoError('ENOTDIR');
-  if (place.kind === 'file' && replaced?.kind === 'directory') throw new ErrnoError('EISDIR');
+  if (from === to || (entry.kind === 'file' && replaced?.kind === 'file' && replaced.file === entry.file)) return [];
+  if (entry.kind === 'directory' && replaced?.kind === 'file') throw new ErrnoError('ENOTDIR');
+  if (entry.kind === 'file' && replaced?.kind === 'directory') throw new ErrnoError('EISDIR');
   if (replaced?.kind === 'directory' && namesIn(tree, to).length > 0) throw new ErrnoError('ENOTEMPTY');
-  const places = [...tree.places].flatMap(([path, each]) => {
+  const entries = [...tree.entries].flatMap(([path, each]) => {
     if (path === to) return [];
     const isMoved = path === from || path.startsWith(`${from}/`);
     return [[isMoved ? `${to}${path.slice(from.length)}` : path, each] as const];
   });
-  return [withoutUnlinked({ places: new Map(places), files: tree.files })];
+  return [withoutUnlinked({ entries: new Map(entries), files: tree.files })];
 }
 
 /** Other clients can see a new file while it is still empty. */
-function created(tree: FileTree, { path, text }: Extract<Step, { readonly text: unknown }>): readonly FileTree[] {
-  const empty = withFile(withPlace(tree, path, { kind: 'file', file: text.tag }), text.tag, {
+function applyCreate(tree: FileTree, { path, text }: Extract<Step, { readonly text: unknown }>): readonly FileTree[] {
+  const empty = withFile(withEntry(tree, path, { kind: 'file', file: text.tag }), text.tag, {
     mode: 0o644,
     body: Buffer.alloc(0),
     hash: hashOf(Buffer.alloc(0)),
@@ -196,66 +203,68 @@ function created(tree: FileTree, { path, text }: Extract<Step, { readonly text: 
 }
 
 function withFile(tree: FileTree, file: string, state: FileState): FileTree {
-  return { places: tree.places, files: new Map(tree.files).set(file, state) };
+  return { entries: tree.entries, files: new Map(tree.files).set(file, state) };
 }
 
-function withPlace(tree: FileTree, path: string, place: Directory | FileName | undefined): FileTree {
-  const places = new Map(tree.places);
-  if (place !== undefined) return { places: places.set(path, place), files: tree.files };
-  places.delete(path);
-  return withoutUnlinked({ places, files: tree.files });
+function withEntry(tree: FileTree, path: string, entry: Directory | FileEntry | undefined): FileTree {
+  const entries = new Map(tree.entries);
+  if (entry !== undefined) return { entries: entries.set(path, entry), files: tree.files };
+  entries.delete(path);
+  return withoutUnlinked({ entries, files: tree.files });
 }
 
 /** Drops files whose link count is zero. */
-function withoutUnlinked({ places, files }: FileTree): FileTree {
-  const links = linksIn(places);
-  return { places, files: new Map([...files].filter(([file]) => links.has(file))) };
+function withoutUnlinked({ entries, files }: FileTree): FileTree {
+  const links = linksIn(entries);
+  return { entries, files: new Map([...files].filter(([file]) => links.has(file))) };
 }
 
-function linksIn(places: FileTree['places']): ReadonlyMap<string, number> {
+function linksIn(entries: FileTree['entries']): ReadonlyMap<string, number> {
   const links = new Map<string, number>();
-  for (const place of places.values())
-    if (place.kind === 'file') links.set(place.file, (links.get(place.file) ?? 0) + 1);
+  for (const entry of entries.values())
+    if (entry.kind === 'file') links.set(entry.file, (links.get(entry.file) ?? 0) + 1);
   return links;
 }
 
-function namesIn({ places }: FileTree, path: string): readonly string[] {
-  const above = path === '.' ? '' : `${path}/`;
-  const below = [...places.keys()].filter((each) => each.startsWith(above)).map((each) => each.slice(above.length));
-  return below.filter((name) => !name.includes('/')).sort();
+function namesIn({ entries }: FileTree, path: string): readonly string[] {
+  const prefix = path === '.' ? '' : `${path}/`;
+  const descendants = [...entries.keys()]
+    .filter((each) => each.startsWith(prefix))
+    .map((each) => each.slice(prefix.length));
+  return descendants.filter((name) => !name.includes('/')).sort();
 }
 
-function placeAt(tree: FileTree, path: string): Directory | FileName | undefined {
-  if (path === '.') return top;
+function entryAt(tree: FileTree, path: string): Directory | FileEntry | undefined {
+  if (path === '.') return defaultDirectory;
   mustHaveParent(tree, path);
-  return tree.places.get(path);
+  return tree.entries.get(path);
 }
 
-function mustHaveParent({ places }: FileTree, path: string): void {
+function mustHaveParent({ entries }: FileTree, path: string): void {
   for (let end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
-    const above = places.get(path.slice(0, end));
-    if (above === undefined) throw new ErrnoError('ENOENT');
-    if (above.kind === 'file') throw new ErrnoError('ENOTDIR');
+    const parent = entries.get(path.slice(0, end));
+    if (parent === undefined) throw new ErrnoError('ENOENT');
+    if (parent.kind === 'file') throw new ErrnoError('ENOTDIR');
   }
 }
 
-function mustFind(tree: FileTree, path: string): Directory | FileName {
-  const place = placeAt(tree, path);
-  if (place === undefined) throw new ErrnoError('ENOENT');
-  return place;
+function mustFind(tree: FileTree, path: string): Directory | FileEntry {
+  const entry = entryAt(tree, path);
+  if (entry === undefined) throw new ErrnoError('ENOENT');
+  return entry;
 }
 
 function fileAt(tree: FileTree, path: string): string {
-  const place = mustFind(tree, path);
-  if (place.kind === 'directory') throw new ErrnoError('EISDIR');
-  return place.file;
+  const entry = mustFind(tree, path);
+  if (entry.kind === 'directory') throw new ErrnoError('EISDIR');
+  return entry.file;
 }
 
-function mustBeFree(tree: FileTree, path: string): void {
-  if (placeAt(tree, path) !== undefined) throw new ErrnoError('EEXIST');
+function mustNotExist(tree: FileTree, path: string): void {
+  if (entryAt(tree, path) !== undefined) throw new ErrnoError('EEXIST');
 }
 
-function fileFacts(state: FileState | undefined, links = 1): string {
+function fileAttributes(state: FileState | undefined, links = 1): string {
   const { mode = 0, body = Buffer.alloc(0) } = state ?? {};
   return formatAttributes({ kind: 'file', mode, links, bytes: body.length });
 }

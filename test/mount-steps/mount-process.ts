@@ -29,14 +29,14 @@ export class MountProcess {
   /** Resolves once the mount is ready. */
   static async start({ trackers, directory, options = [] }: MountOptions): Promise<MountProcess> {
     await mkdir(directory, { recursive: true });
-    const words = ['mount', ...options.flatMap((option) => ['-o', option]), directory];
+    const args = ['mount', ...options.flatMap((option) => ['-o', option]), directory];
     const env = { OFFSHORE_TRACKER: trackers.join(',') };
-    const started = startOffshore(words, { env, timeoutMs: noTimeoutMs });
-    const isReady = new Promise<boolean>((settle) => {
+    const started = startOffshore(args, { env, timeoutMs: noTimeoutMs });
+    const isReady = new Promise<boolean>((resolve) => {
       started.child.stderr?.on('data', (part: Buffer) => {
-        if (part.includes('The cluster is mounted at')) settle(true);
+        if (part.includes('The cluster is mounted at')) resolve(true);
       });
-      void started.done.then(() => settle(false));
+      void started.done.then(() => resolve(false));
     });
     if (!(await isReady)) throw new Error(`the mount exited during startup: ${(await started.done).stderr}`);
     return new MountProcess(directory, started);
@@ -50,23 +50,23 @@ export class MountProcess {
   async kill(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#done;
-    await new Promise<void>((settle) => execFile('umount', ['-i', '-l', this.directory], () => settle()));
+    await new Promise<void>((resolve) => execFile('umount', ['-i', '-l', this.directory], () => resolve()));
   }
 
-  /** Simulates a suspended machine until `wake` is called. */
-  sleep(): void {
+  /** Simulates a suspended machine until `resume` is called. */
+  suspend(): void {
     this.#child.kill('SIGSTOP');
   }
 
-  wake(): void {
+  resume(): void {
     this.#child.kill('SIGCONT');
   }
 
   /** Sends SIGTERM, as at shutdown, so that the mount flushes its changes. Returns its standard error. */
-  async end(): Promise<string> {
+  async stop(): Promise<string> {
     this.#child.kill('SIGTERM');
     const { code, stderr } = await this.#done;
-    await new Promise<void>((settle) => execFile('umount', ['-i', '-l', this.directory], () => settle()));
+    await new Promise<void>((resolve) => execFile('umount', ['-i', '-l', this.directory], () => resolve()));
     if (code !== 143) throw new Error(`the mount exited with ${code}: ${stderr}`);
     return stderr;
   }

@@ -19,15 +19,15 @@ export class Mounts {
     return starting.finally(() => this.#starting.delete(starting));
   }
 
-  /** Starts a workload process in `folder`. */
-  program(folder: string): StepProgram {
-    const program = new StepProgram(folder);
+  /** Starts a workload process in `directory`. */
+  startProgram(directory: string): StepProgram {
+    const program = new StepProgram(directory);
     this.#programs.add(program);
     return program;
   }
 
-  async endProgram(program: StepProgram): Promise<void> {
-    await program.end();
+  async stopProgram(program: StepProgram): Promise<void> {
+    await program.stop();
     this.#programs.delete(program);
   }
 
@@ -36,8 +36,8 @@ export class Mounts {
     this.#mounts.delete(mount);
   }
 
-  async end(mount: MountProcess): Promise<void> {
-    await mount.end();
+  async stop(mount: MountProcess): Promise<void> {
+    await mount.stop();
     this.#mounts.delete(mount);
   }
 
@@ -47,6 +47,6 @@ export class Mounts {
     await Promise.allSettled(this.#starting);
     // Kill the mounts first, because a process that is blocked on a mount cannot exit until then.
     await Promise.all([...this.#mounts].map((mount) => mount.kill()));
-    await Promise.all([...this.#programs].map((program) => program.end()));
+    await Promise.all([...this.#programs].map((program) => program.stop()));
   }
 }

@@ -2,14 +2,14 @@
 // in Perl, like the worker in `test/mount-files`.
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { type TreeListing, toListing, type SeenNode } from './facts.ts';
+import { type TreeListing, toListing, type ListedNode } from './tree-listing.ts';
 import { type Step, formatStep } from './step.ts';
 
 export interface StepResult {
   /** `ok`, or the errno name. An error from write, fsync or close is prefixed with the call, as in `fsync-EIO`. */
   readonly result: string;
   /** The output of a read-only step. */
-  readonly seen: Buffer;
+  readonly output: Buffer;
   /** The duration of the step's slowest system call, in whole seconds. */
   readonly longestSeconds: number;
 }
@@ -105,32 +105,34 @@ while (defined(my $line = <STDIN>)) {
 }
 `;
 
-interface Waiting {
-  readonly settle: (answer: StepResult) => void;
-  readonly fail: (error: Error) => void;
+interface PendingRequest {
+  readonly resolve: (response: StepResult) => void;
+  readonly reject: (error: Error) => void;
   readonly timer: NodeJS.Timeout;
 }
 
 export class StepProgram {
   readonly #child: ChildProcessWithoutNullStreams;
-  readonly #ended: Promise<void>;
+  readonly #exited: Promise<void>;
   #received: Buffer[] = [];
-  #waiting: Waiting | undefined;
+  #pending: PendingRequest | undefined;
 
-  constructor(folder: string) {
+  constructor(directory: string) {
     const fsync = syncCalls[process.arch];
     if (fsync === undefined) throw new Error(`unknown system call number for fsync(2) on ${process.arch}`);
-    this.#child = spawn('perl', ['-e', program, String(fsync)], { cwd: folder });
+    this.#child = spawn('perl', ['-e', program, String(fsync)], { cwd: directory });
     this.#child.stdout.on('data', (part: Buffer) => this.#receive(part));
     this.#child.stderr.pipe(process.stderr, { end: false });
     this.#child.stdin.on('error', () => undefined);
-    this.#ended = new Promise((settle) => {
+    this.#exited = new Promise((resolve) => {
       const end = (error: Error): void => {
-        this.#waiting?.fail(error);
-        settle();
+        this.#pending?.reject(error);
+        resolve();
       };
       this.#child.once('error', end);
-      this.#child.once('exit', (code, signal) => end(new Error(`the workload process exited unexpectedly (${signal ?? code})`)));
+      this.#child.once('exit', (code, signal) =>
+        end(new Error(`the workload process exited unexpectedly (${signal ?? code})`)),
+      );
     });
   }
 
@@ -141,23 +143,26 @@ export class StepProgram {
 
   /** Describes the whole tree below the working directory. Throws if it cannot be read. */
   async tree(): Promise<TreeListing> {
-    const { result, seen } = await this.#request('tree');
-    if (result !== 'ok') throw new Error(`the tree cannot be read: ${seen}: ${result}`);
-    return toListing(nodesIn(seen));
+    const { result, output } = await this.#request('tree');
+    if (result !== 'ok') throw new Error(`the tree cannot be read: ${output}: ${result}`);
+    return toListing(parseNodes(output));
   }
 
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     this.#child.kill('SIGKILL');
-    await this.#ended;
+    await this.#exited;
   }
 
   #request(line: string): Promise<StepResult> {
-    return new Promise((settle, fail) => {
+    return new Promise((resolve, reject) => {
       const timer = setTimeout(
-        () => this.#settle(({ fail: giveUp }) => giveUp(new Error(`the workload process timed out in: ${line}`))),
+        () =>
+          this.#settle(({ reject: rejectPending }) =>
+            rejectPending(new Error(`the workload process timed out in: ${line}`)),
+          ),
         responseMsMax,
       );
-      this.#waiting = { settle, fail, timer };
+      this.#pending = { resolve, reject, timer };
       this.#child.stdin.write(`${line}\n`);
     });
   }
@@ -170,28 +175,28 @@ export class StepProgram {
     const [result = '', seconds, length] = first.subarray(0, line).toString().split(' ');
     const end = line + 1 + Number(length);
     if (this.#received.reduce((sum, each) => sum + each.length, 0) < end) return;
-    const seen = Buffer.concat(this.#received).subarray(line + 1, end);
+    const output = Buffer.concat(this.#received).subarray(line + 1, end);
     this.#received = [];
-    this.#settle(({ settle }) => settle({ result, seen, longestSeconds: Number(seconds) }));
+    this.#settle(({ resolve }) => resolve({ result, output, longestSeconds: Number(seconds) }));
   }
 
-  #settle(how: (waiting: Waiting) => void): void {
-    const waiting = this.#waiting;
-    this.#waiting = undefined;
-    if (waiting === undefined) return;
-    clearTimeout(waiting.timer);
-    how(waiting);
+  #settle(complete: (pending: PendingRequest) => void): void {
+    const pending = this.#pending;
+    this.#pending = undefined;
+    if (pending === undefined) return;
+    clearTimeout(pending.timer);
+    complete(pending);
   }
 }
 
-function nodesIn(seen: Buffer): readonly SeenNode[] {
-  const nodes: SeenNode[] = [];
-  for (let at = 0; at < seen.length; ) {
-    const line = seen.indexOf('\n', at);
-    const [path = '', ino = '', facts = '', length] = seen.subarray(at, line).toString().split('\t');
+function parseNodes(output: Buffer): readonly ListedNode[] {
+  const nodes: ListedNode[] = [];
+  for (let at = 0; at < output.length; ) {
+    const line = output.indexOf('\n', at);
+    const [path = '', ino = '', attributes = '', length] = output.subarray(at, line).toString().split('\t');
     at = line + 1 + Number(length);
-    const bytes = seen.subarray(line + 1, at);
-    nodes.push(facts.startsWith('directory') ? { path, facts } : { path, facts, file: { ino, bytes } });
+    const bytes = output.subarray(line + 1, at);
+    nodes.push(attributes.startsWith('directory') ? { path, attributes } : { path, attributes, file: { ino, bytes } });
   }
   return nodes;
 }

@@ -6,7 +6,7 @@ export interface Text {
   readonly bytes: number;
 }
 
-interface Written {
+interface WriteArguments {
   readonly path: string;
   readonly text: Text;
 }
@@ -16,9 +16,9 @@ export type Step =
    * `create` opens with O_CREAT | O_EXCL, `write` with O_CREAT | O_TRUNC, and `append` with O_APPEND. `synced` calls
    * fsync(2) before closing.
    */
-  | (Written & { readonly kind: 'create' | 'write' | 'append'; readonly closeMode: 'closed' | 'synced' })
+  | (WriteArguments & { readonly kind: 'create' | 'write' | 'append'; readonly closeMode: 'closed' | 'synced' })
   /** `hold` creates and syncs a file and keeps it open, `append-held` appends to it, and `close-held` closes it. */
-  | (Written & { readonly kind: 'hold' | 'append-held' | 'close-held' })
+  | (WriteArguments & { readonly kind: 'hold' | 'append-held' | 'close-held' })
   | { readonly kind: 'truncate'; readonly path: string; readonly bytes: number }
   | { readonly kind: 'chmod'; readonly path: string; readonly mode: number }
   | { readonly kind: 'mkdir' | 'rmdir' | 'remove' | 'sync'; readonly path: string }

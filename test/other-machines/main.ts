@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
 import { toldOptions } from '../support/told-options.ts';
 import { Machine } from '../three-pcs/home-network.ts';
-import { inOwnNetwork } from '../three-pcs/own-network.ts';
+import { inIsolatedNetwork } from '../three-pcs/isolated-network.ts';
 
 toldOptions(
   {
@@ -21,17 +21,24 @@ toldOptions(
 
 const project = resolve('.');
 const address = '192.168.1.11';
-const word = (): string => randomBytes(8).toString('hex');
+const randomMarker = (): string => randomBytes(8).toString('hex');
 /** Markers that must not appear in the capture. */
-const hidden = { name: word(), small: word(), large: word(), ofAlice: word(), nameOfAlice: word(), byMount: word() };
+const hidden = {
+  name: randomMarker(),
+  small: randomMarker(),
+  large: randomMarker(),
+  ofAlice: randomMarker(),
+  nameOfAlice: randomMarker(),
+  byMount: randomMarker(),
+};
 /** A positive control, deliberately sent in plaintext to show that the search works. */
-const visible = word();
+const visible = randomMarker();
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-async function mustRefuse(machine: Machine, command: string): Promise<void> {
+async function mustBeDenied(machine: Machine, command: string): Promise<void> {
   const { code, text } = await machine.run(command);
   assert.ok(
     code !== 0 && /Permission denied|Operation not permitted|403/.test(text),
@@ -78,13 +85,13 @@ systemd-analyze verify /etc/systemd/system/offshore-seeder-attic.service`);
 }
 
 async function addUser(owner: Machine, laptop: Machine): Promise<void> {
-  await mustRefuse(laptop, `offshore --tracker http://${address}:7001 ls /`);
+  await mustBeDenied(laptop, `offshore --tracker http://${address}:7001 ls /`);
   await laptop.must(`offshore login <<< ${(await owner.must('offshore user add alice 2>/dev/null')).trim()}`);
   await mustPrint(laptop, `offshore whoami; offshore cat /public/${hidden.name}`, `alice\n${hidden.small}\n`);
   await mustPrint(laptop, `offshore cat /public/four | grep -cx ${hidden.large}2`, '500000\n');
   await laptop.must(`yes ${hidden.ofAlice} | head -c 5000000 | offshore put - /home/alice/${hidden.nameOfAlice}`);
-  for (const words of ['cat /private/plan', 'ls /private', 'rm /public/large', 'mkdir /mine', 'user add eve'])
-    await mustRefuse(laptop, `offshore ${words}`);
+  for (const command of ['cat /private/plan', 'ls /private', 'rm /public/large', 'mkdir /mine', 'user add eve'])
+    await mustBeDenied(laptop, `offshore ${command}`);
   print('shell: the second user can access only the files that their modes permit');
 
   await laptop.must('mkdir /cluster; offshore mount --detach /cluster');
@@ -93,39 +100,39 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
     `set -e; cd /cluster/home/alice; mkdir -p a/b; yes ${hidden.byMount} | head -c 300000 > a/b/c; mv a/b/c a/d; sync a/d`,
   );
   await mustPrint(owner, "offshore stat -c '%U %s' /home/alice/a/d", 'alice 300000\n');
-  for (const words of [
+  for (const command of [
     'cat /cluster/private/plan',
     'ls /cluster/private',
     'rm -f /cluster/public/large',
     'touch /cluster/public/mine',
     'echo x >> /cluster/public/large',
   ])
-    await mustRefuse(laptop, words);
+    await mustBeDenied(laptop, command);
   await laptop.must('offshore umount /cluster');
   print('mount: the same permissions apply');
 
-  await mustRefuse(laptop, 'offshore share /private/plan');
+  await mustBeDenied(laptop, 'offshore share /private/plan');
   await laptop.must(
     `set -e; echo ${visible} | offshore put - /home/alice/shared; offshore share /home/alice/shared > link`,
   );
   await mustPrint(laptop, 'curl -sSf "$(cat link)"', `${visible}\n`);
   assert.not.match((await laptop.run('curl -sS --path-as-is "$(cat link)/../../../private/plan"')).text, 'closed');
   await owner.must('offshore chown root /home/alice/shared; offshore chmod 600 /home/alice/shared');
-  await mustRefuse(laptop, 'curl -sSf "$(cat link)"');
+  await mustBeDenied(laptop, 'curl -sSf "$(cat link)"');
   print('link: it serves only what its creator can currently read');
 }
 
-await inOwnNetwork(async (folder) => {
-  const capture = join(folder, 'network.pcap');
+await inIsolatedNetwork(async (directory) => {
+  const capture = join(directory, 'network.pcap');
   const tcpdump = spawn('tcpdump', ['-i', 'home', '-Z', 'root', '-U', '-B', '65536', '-w', capture], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   await new Promise((resolve, reject) => tcpdump.once('error', reject).stderr.once('data', resolve));
-  const owner = new Machine('owner', address, folder);
-  const attic = new Machine('attic', '192.168.1.12', folder);
-  const laptop = new Machine('laptop', '192.168.1.20', folder);
+  const owner = new Machine('owner', address, directory);
+  const attic = new Machine('attic', '192.168.1.12', directory);
+  const laptop = new Machine('laptop', '192.168.1.20', directory);
   for (const machine of [owner, attic, laptop]) {
-    await machine.switchOn();
+    await machine.powerOn();
     await machine.must(`cp -r ${project}/dist /opt/offshore; ln -s /opt/offshore/offshore /usr/local/bin/offshore`);
   }
   await createCluster(owner);

@@ -17,11 +17,11 @@ const files = [
 
 for (const file of files) {
   test(`the stop timeout in ${file} equals limits.nodeStopMsMax`, () => {
-    const given = [...readFileSync(file, 'utf8').matchAll(/^\s*(?:TimeoutStopSec=|stop_grace_period: )(.*)$/gm)].map(
+    const timeouts = [...readFileSync(file, 'utf8').matchAll(/^\s*(?:TimeoutStopSec=|stop_grace_period: )(.*)$/gm)].map(
       ([, time]) => time,
     );
 
-    assert.equal(given, [`${limits.nodeStopMsMax / 1000}s`]);
+    assert.equal(timeouts, [`${limits.nodeStopMsMax / 1000}s`]);
   });
 }
 

@@ -6,10 +6,10 @@ import * as fs from 'node:fs';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import { randomInt, seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { type ProcessClient, processClient } from '../support/process-client.ts';
-import type { Missing } from '../support/skip.ts';
+import type { MissingRequirement } from '../support/skip.ts';
 import { type Account, randomStep, type Step } from './steps.ts';
 
 const { signal } = new AbortController();
@@ -24,7 +24,7 @@ export interface ComparisonResult {
 
 type Actor = Account & { readonly client: ProcessClient };
 
-export function missingForComparison(): Missing | undefined {
+export function missingForComparison(): MissingRequirement | undefined {
   if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'acting as other users requires root' };
   return fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8') === '1\n'
     ? undefined
@@ -62,7 +62,8 @@ export function comparePermissions(options: {
         if (localResult.startsWith('done')) counts.done += 1;
         if (localResult === 'denied') counts.denied += 1;
         if (isEquivalent(localResult, remoteResult) && after[0] === after[1]) continue;
-        const trees = after[0] === after[1] ? '' : `\nresulting tree on the disk:\n${after[0]}\nin the cluster:\n${after[1]}`;
+        const trees =
+          after[0] === after[1] ? '' : `\nresulting tree on the disk:\n${after[0]}\nin the cluster:\n${after[1]}`;
         differences.push(
           `${actor.name} (${actor.groups}): ${step.text}: "${localResult}" on the disk, "${remoteResult}" in the cluster; tree before the step:\n${before.join('\n')}${trees}`,
         );
@@ -81,7 +82,7 @@ async function createActors(cluster: LiveCluster): Promise<[Actor, ...Actor[]]> 
     { name: 'root', uid: 0, groups: [0], client: processClient(cluster.trackerUrls) },
   ];
   for (const [name, groups] of Object.entries(groupsOf)) {
-    const { credential } = await Person.add(cluster, name, '--group', groups.join());
+    const { credential } = await ShellUser.add(cluster, name, '--group', groups.join());
     const client = processClient(cluster.trackerUrls, { credential });
     const me = await client.files.access.me(signal);
     actors.push({ name, uid: me?.uid ?? 0, groups: me?.groups ?? [], client });
@@ -98,25 +99,25 @@ function isEquivalent(localResult: string, remoteResult: string): boolean {
   );
 }
 
-function runOnDisk(step: Step, { uid, groups }: Account, top: string): string {
-  const own = process.getgroups?.() ?? [];
+function runOnDisk(step: Step, { uid, groups }: Account, root: string): string {
+  const originalGroups = process.getgroups?.() ?? [];
   process.setgroups?.([...groups]);
   process.setegid?.(uid);
   process.seteuid?.(uid);
   try {
-    return `done ${step.local(top) ?? ''}`;
+    return `done ${step.local(root) ?? ''}`;
   } catch (error) {
     return ['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '') ? 'denied' : 'failed';
   } finally {
     process.seteuid?.(0);
     process.setegid?.(0);
-    process.setgroups?.(own);
+    process.setgroups?.(originalGroups);
   }
 }
 
-async function runInCluster(step: Step, { client }: Actor, top: string): Promise<string> {
+async function runInCluster(step: Step, { client }: Actor, root: string): Promise<string> {
   try {
-    return `done ${(await step.remote(client.files, top)) ?? ''}`;
+    return `done ${(await step.remote(client.files, root)) ?? ''}`;
   } catch (error) {
     if (!isOffshoreError(error) || error.code === 'internal') throw error;
     return error.code === 'permission-denied' ? 'denied' : 'failed';
@@ -124,25 +125,25 @@ async function runInCluster(step: Step, { client }: Actor, top: string): Promise
 }
 
 /** Returns one line for each file or directory. Directory paths end with a slash. */
-function localTree(top: string, below = '/'): string[] {
+function localTree(root: string, relativePath = '/'): string[] {
   return fs
-    .readdirSync(top + below)
+    .readdirSync(root + relativePath)
     .sort()
     .flatMap((name) => {
-      const node = fs.lstatSync(top + below + name);
-      const path = `${below}${name}${node.isDirectory() ? '/' : ''}`;
+      const node = fs.lstatSync(root + relativePath + name);
+      const path = `${relativePath}${name}${node.isDirectory() ? '/' : ''}`;
       const line = `${path} ${(node.mode & 0o7777).toString(8)} ${node.uid}:${node.gid} ${node.isDirectory() ? '' : node.size}`;
-      return [line, ...(node.isDirectory() ? localTree(top, path) : [])];
+      return [line, ...(node.isDirectory() ? localTree(root, path) : [])];
     });
 }
 
-async function remoteTree(files: RemoteFiles, top: string, below = '/'): Promise<string[]> {
+async function remoteTree(files: RemoteFiles, root: string, relativePath = '/'): Promise<string[]> {
   const lines = [];
-  for await (const { name, node } of files.list((top + below).slice(0, -1), signal)) {
+  for await (const { name, node } of files.list((root + relativePath).slice(0, -1), signal)) {
     const isDirectory = node.kind === 'directory';
-    const path = `${below}${name}${isDirectory ? '/' : ''}`;
+    const path = `${relativePath}${name}${isDirectory ? '/' : ''}`;
     lines.push(`${path} ${node.mode.toString(8)} ${node.uid}:${node.gid} ${isDirectory ? '' : node.bytes}`);
-    if (isDirectory) lines.push(...(await remoteTree(files, top, path)));
+    if (isDirectory) lines.push(...(await remoteTree(files, root, path)));
   }
   return lines;
 }

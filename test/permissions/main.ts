@@ -13,5 +13,7 @@ const missingReason = missingForComparison()?.reason;
 if (missingReason !== undefined) wrongUse(name, missingReason);
 const { done, denied, differences } = await comparePermissions(options);
 for (const difference of differences) process.stdout.write(`${difference}\n\n`);
-process.stdout.write(`${options.steps} steps: ${done} succeeded, ${denied} denied, ${differences.length} differences\n`);
+process.stdout.write(
+  `${options.steps} steps: ${done} succeeded, ${denied} denied, ${differences.length} differences\n`,
+);
 process.exitCode = differences.length === 0 ? 0 : 1;

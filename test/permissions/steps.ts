@@ -16,9 +16,9 @@ export interface Account {
 
 export interface Step {
   readonly text: string;
-  /** Paths are relative to `top`. Both implementations return the data that they read, if any. */
-  local(top: string): string | undefined;
-  remote(files: RemoteFiles, top: string): Promise<string | undefined>;
+  /** Paths are relative to `root`. Both implementations return the data that they read, if any. */
+  local(root: string): string | undefined;
+  remote(files: RemoteFiles, root: string): Promise<string | undefined>;
 }
 
 const { signal } = new AbortController();
@@ -42,35 +42,35 @@ export function randomStep(rng: Rng, accounts: readonly Account[], paths: readon
     paths.length === 0 || rng() < 0.1 ? randomChildPath() : pick(paths).replace(/\/$/, '');
   const mode = rng() < 0.25 ? randomInt(rng, 0, 0o1777) : pick(modes);
   const bytes = Buffer.from(String(randomInt(rng, 0, 999_999)));
-  const [path, fresh, second] = [
+  const [path, newPath, destination] = [
     likelyExistingPath(),
     randomChildPath(),
     rng() < 0.3 ? likelyExistingPath() : randomChildPath(),
   ];
   const { uid } = pick(accounts);
   const gid = pick(accounts.flatMap(({ groups }) => groups));
-  const change = (top: string, wanted: object): Operation => ({
+  const setAttributes = (root: string, change: object): Operation => ({
     kind: 'set-attributes',
-    path: top + path,
-    change: wanted,
+    path: root + path,
+    change,
     follow: 'never',
   });
   const octal = mode.toString(8);
   const fileMode = mode & 0o777;
   const steps: readonly Step[] = [
     {
-      text: `mkdir ${fresh} ${octal}`,
-      local: (top) => void fs.mkdirSync(top + fresh, mode & 0o1777),
-      remote: (files, top) =>
-        run(files, { kind: 'make-directory', path: top + fresh, mode: mode & 0o1777, parents: 'must-exist' }),
+      text: `mkdir ${newPath} ${octal}`,
+      local: (root) => void fs.mkdirSync(root + newPath, mode & 0o1777),
+      remote: (files, root) =>
+        run(files, { kind: 'make-directory', path: root + newPath, mode: mode & 0o1777, parents: 'must-exist' }),
     },
     {
-      text: `create ${fresh} ${octal}`,
-      local: (top) => void fs.writeFileSync(top + fresh, bytes, { flag: 'wx', mode: fileMode }),
-      remote: (files, top) =>
+      text: `create ${newPath} ${octal}`,
+      local: (root) => void fs.writeFileSync(root + newPath, bytes, { flag: 'wx', mode: fileMode }),
+      remote: (files, root) =>
         run(files, {
           kind: 'publish',
-          path: top + fresh,
+          path: root + newPath,
           content: { kind: 'inline', bytes },
           attributes: { mode: fileMode },
           parents: 'must-exist',
@@ -79,15 +79,15 @@ export function randomStep(rng: Rng, accounts: readonly Account[], paths: readon
     },
     {
       text: `append ${path}`,
-      local: (top) => {
-        const file = fs.openSync(top + path, fs.constants.O_RDWR | fs.constants.O_APPEND);
+      local: (root) => {
+        const file = fs.openSync(root + path, fs.constants.O_RDWR | fs.constants.O_APPEND);
         fs.writeSync(file, bytes);
         return void fs.closeSync(file);
       },
-      remote: async (files, top) => {
-        await files.stat(top + path, 'never', signal);
+      remote: async (files, root) => {
+        await files.stat(root + path, 'never', signal);
         await files.edit(
-          top + path,
+          root + path,
           { kind: 'write', at: 'end', source: { kind: 'stream', stream: Readable.from([bytes]) } },
           { signal },
         );
@@ -96,10 +96,10 @@ export function randomStep(rng: Rng, accounts: readonly Account[], paths: readon
     },
     {
       text: `read ${path}`,
-      local: (top) => fs.readFileSync(top + path, 'utf8'),
-      remote: async (files, top) => {
+      local: (root) => fs.readFileSync(root + path, 'utf8'),
+      remote: async (files, root) => {
         const parts = [];
-        const file = await files.open(top + path, signal);
+        const file = await files.open(root + path, signal);
         for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal }))
           parts.push(Buffer.from(part));
         return Buffer.concat(parts).toString();
@@ -109,57 +109,58 @@ export function randomStep(rng: Rng, accounts: readonly Account[], paths: readon
       text: `list ${path}`,
       // A cluster listing includes attributes, like `ls -l`, so it also requires search permission. `/.` makes the
       // local call require it too.
-      local: (top) => fs.readdirSync(`${top}${path}/.`).sort().join(),
-      remote: async (files, top) => {
+      local: (root) => fs.readdirSync(`${root}${path}/.`).sort().join(),
+      remote: async (files, root) => {
         const names = [];
-        for await (const { name } of files.list(top + path, signal)) names.push(name);
+        for await (const { name } of files.list(root + path, signal)) names.push(name);
         return names.join();
       },
     },
     {
       text: `stat ${path}`,
-      local: (top) => String(fs.lstatSync(top + path).uid),
-      remote: async (files, top) => String((await files.stat(top + path, 'never', signal)).uid),
+      local: (root) => String(fs.lstatSync(root + path).uid),
+      remote: async (files, root) => String((await files.stat(root + path, 'never', signal)).uid),
     },
     {
       text: `unlink ${path}`,
-      local: (top) => void fs.unlinkSync(top + path),
-      remote: (files, top) => run(files, { kind: 'remove', path: top + path, what: 'file' }),
+      local: (root) => void fs.unlinkSync(root + path),
+      remote: (files, root) => run(files, { kind: 'remove', path: root + path, what: 'file' }),
     },
     {
       text: `rmdir ${path}`,
-      local: (top) => void fs.rmdirSync(top + path),
-      remote: (files, top) => run(files, { kind: 'remove', path: top + path, what: 'empty-directory' }),
+      local: (root) => void fs.rmdirSync(root + path),
+      remote: (files, root) => run(files, { kind: 'remove', path: root + path, what: 'empty-directory' }),
     },
     {
-      text: `rename ${path} ${second}`,
-      local: (top) => void fs.renameSync(top + path, top + second),
-      remote: (files, top) => run(files, { kind: 'rename', from: top + path, to: top + second, replace: 'allowed' }),
+      text: `rename ${path} ${destination}`,
+      local: (root) => void fs.renameSync(root + path, root + destination),
+      remote: (files, root) =>
+        run(files, { kind: 'rename', from: root + path, to: root + destination, replace: 'allowed' }),
     },
     {
-      text: `link ${path} ${fresh}`,
-      local: (top) => void fs.linkSync(top + path, top + fresh),
-      remote: (files, top) => run(files, { kind: 'link', from: top + path, to: top + fresh, replace: 'never' }),
+      text: `link ${path} ${newPath}`,
+      local: (root) => void fs.linkSync(root + path, root + newPath),
+      remote: (files, root) => run(files, { kind: 'link', from: root + path, to: root + newPath, replace: 'never' }),
     },
     {
       text: `chmod ${octal} ${path}`,
-      local: (top) => void fs.chmodSync(top + path, mode),
-      remote: (files, top) => run(files, change(top, { mode })),
+      local: (root) => void fs.chmodSync(root + path, mode),
+      remote: (files, root) => run(files, setAttributes(root, { mode })),
     },
     {
       text: `chown ${uid} ${path}`,
-      local: (top) => void fs.chownSync(top + path, uid, -1),
-      remote: (files, top) => run(files, change(top, { uid })),
+      local: (root) => void fs.chownSync(root + path, uid, -1),
+      remote: (files, root) => run(files, setAttributes(root, { uid })),
     },
     {
       text: `chgrp ${gid} ${path}`,
-      local: (top) => void fs.chownSync(top + path, -1, gid),
-      remote: (files, top) => run(files, change(top, { gid })),
+      local: (root) => void fs.chownSync(root + path, -1, gid),
+      remote: (files, root) => run(files, setAttributes(root, { gid })),
     },
     {
       text: `touch -t ${path}`,
-      local: (top) => void fs.utimesSync(top + path, 1e9, 1e9),
-      remote: (files, top) => run(files, change(top, { mtimeMs: 1e12 })),
+      local: (root) => void fs.utimesSync(root + path, 1e9, 1e9),
+      remote: (files, root) => run(files, setAttributes(root, { mtimeMs: 1e12 })),
     },
   ];
   return pick([...steps, ...steps.slice(0, 2)]);

@@ -9,8 +9,8 @@ import { MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
 import { text, toldOptions, whole, wrongUse, flag } from '../support/told-options.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 import { exceptionsIn } from './exceptions.ts';
-import { parseTap, type Verdict } from './tap.ts';
-import { asOrdinaryUser, ordinaryUid, type Verdicts } from './ordinary-user.ts';
+import { parseTap, type TapResult } from './tap.ts';
+import { asOrdinaryUser, ordinaryUid, type TapResults } from './ordinary-user.ts';
 
 const name = 'posix';
 const fileMsMax = 20 * 60_000;
@@ -18,24 +18,24 @@ const fileMsMax = 20 * 60_000;
 const messageLengthMax = 200;
 
 interface Suite {
-  readonly folder: string;
+  readonly suiteDir: string;
   /** The test directories, one per system call. */
   readonly areas: readonly string[];
 }
 
-function suiteIn(folder: string): Suite {
+function suiteIn(suiteDir: string): Suite {
   try {
-    accessSync(join(folder, 'pjdfstest'), constants.X_OK);
-    const found = readdirSync(join(folder, 'tests'), { withFileTypes: true });
-    return { folder, areas: found.flatMap((entry) => (entry.isDirectory() ? [entry.name] : [])).sort() };
+    accessSync(join(suiteDir, 'pjdfstest'), constants.X_OK);
+    const found = readdirSync(join(suiteDir, 'tests'), { withFileTypes: true });
+    return { suiteDir, areas: found.flatMap((entry) => (entry.isDirectory() ? [entry.name] : [])).sort() };
   } catch {
-    return wrongUse(name, `${folder} does not contain a pjdfstest executable; see its README for build instructions`);
+    return wrongUse(name, `${suiteDir} does not contain a pjdfstest executable; see its README for build instructions`);
   }
 }
 
 async function main([first = '--help', ...others]: readonly string[]): Promise<number> {
-  const isFolder = !first.startsWith('-');
-  const suite = isFolder ? suiteIn(resolve(first)) : { folder: '', areas: [] };
+  const hasDirectory = !first.startsWith('-');
+  const suite = hasDirectory ? suiteIn(resolve(first)) : { directory: '', areas: [] };
   const args = toldOptions(
     {
       name,
@@ -47,70 +47,70 @@ async function main([first = '--help', ...others]: readonly string[]): Promise<n
       user: flag('run as an unprivileged user, and require the same results as on the local disk'),
       on: text(undefined, 'run in this directory instead of on a mount, for example on a local disk'),
     },
-    isFolder ? others : [first, ...others],
+    hasDirectory ? others : [first, ...others],
   );
-  if (!isFolder) return wrongUse(name, 'the first argument must be the pjdfstest directory');
-  const why = whyNoMount();
-  if (why !== undefined) return wrongUse(name, why);
+  if (!hasDirectory) return wrongUse(name, 'the first argument must be the pjdfstest directory');
+  const skipReason = whyNoMount();
+  if (skipReason !== undefined) return wrongUse(name, skipReason);
 
   const files = args.names.flatMap((area) => testsOf(suite, area));
   if (args.on !== undefined) {
     const directory = resolve(args.on);
-    const tried = unlessTold(
-      (over) => runAll(suite, { files, directory, jobs: args.jobs, over }),
+    const running = unlessTold(
+      (stopSignal) => runAll(suite, { files, directory, jobs: args.jobs, stopSignal }),
       async () => undefined,
     );
-    return report(await tried, new Set());
+    return report(await running, new Set());
   }
   const starting = MountedCluster.up();
   if (args.user) {
-    const compare = async (over: AbortSignal) =>
+    const compare = async (stopSignal: AbortSignal) =>
       asOrdinaryUser(await starting, (directory) =>
-        runAll(suite, { files, directory, jobs: args.jobs, over, uid: ordinaryUid }),
+        runAll(suite, { files, directory, jobs: args.jobs, stopSignal, uid: ordinaryUid }),
       );
     return report(
       await unlessTold(compare, () => starting.then((cluster) => cluster.down())),
       exceptionsIn(readFileSync('docs/mount.md', 'utf8')),
     );
   }
-  const tried = unlessTold(
-    async (over) => {
-      let verdicts: Verdicts = new Map();
+  const running = unlessTold(
+    async (stopSignal) => {
+      let results: TapResults = new Map();
       await (await starting).whileMounted(['-o', 'allow_other'], async (directory) => {
-        verdicts = await runAll(suite, { files, directory, jobs: args.jobs, over });
+        results = await runAll(suite, { files, directory, jobs: args.jobs, stopSignal });
       });
-      return verdicts;
+      return results;
     },
     () => starting.then((cluster) => cluster.down()),
   );
-  return report(await tried, exceptionsIn(readFileSync('docs/mount.md', 'utf8')));
+  return report(await running, exceptionsIn(readFileSync('docs/mount.md', 'utf8')));
 }
 
-function testsOf({ folder }: Suite, area: string): readonly string[] {
-  const names = readdirSync(join(folder, 'tests', area)).filter((each) => each.endsWith('.t'));
+function testsOf({ suiteDir }: Suite, area: string): readonly string[] {
+  const names = readdirSync(join(suiteDir, 'tests', area)).filter((each) => each.endsWith('.t'));
   return names.sort().map((each) => `${area}/${each}`);
 }
 
 async function runAll(
-  { folder }: Suite,
+  { suiteDir }: Suite,
   work: {
     readonly files: readonly string[];
     readonly directory: string;
     readonly jobs: number;
-    readonly over: AbortSignal;
+    readonly stopSignal: AbortSignal;
     readonly uid?: number;
   },
-): Promise<Verdicts> {
-  const verdicts = new Map<string, Verdict>();
-  const waiting = [...work.files];
+): Promise<TapResults> {
+  const results = new Map<string, TapResult>();
+  const queue = [...work.files];
   const next = async (): Promise<void> => {
-    for (let file = waiting.shift(); file !== undefined && !work.over.aborted; file = waiting.shift()) {
+    for (let file = queue.shift(); file !== undefined && !work.stopSignal.aborted; file = queue.shift()) {
       // All tests share the root directory, because some create paths of the maximum length. They use random names.
-      verdicts.set(file, parseTap(await run(join(folder, 'tests', file), work.directory, work.uid)));
+      results.set(file, parseTap(await run(join(suiteDir, 'tests', file), work.directory, work.uid)));
     }
   };
   await Promise.all(Array.from({ length: work.jobs }, next));
-  return verdicts;
+  return results;
 }
 
 function run(file: string, cwd: string, uid: number | undefined): Promise<string> {
@@ -123,9 +123,9 @@ function run(file: string, cwd: string, uid: number | undefined): Promise<string
 }
 
 /** Prints the results and returns the exit code. */
-function report(verdicts: Verdicts, exceptions: ReadonlySet<string>): number {
+function report(results: TapResults, exceptions: ReadonlySet<string>): number {
   const areas = new Map<string, { passed: number; known: number; failures: string[] }>();
-  for (const [file, { passed, failed }] of [...verdicts].sort(([left], [right]) => (left < right ? -1 : 1))) {
+  for (const [file, { passed, failed }] of [...results].sort(([left], [right]) => (left < right ? -1 : 1))) {
     const area = areas.get(areaOf(file)) ?? { passed: 0, known: 0, failures: [] };
     areas.set(areaOf(file), area);
     area.passed += passed;
@@ -134,21 +134,21 @@ function report(verdicts: Verdicts, exceptions: ReadonlySet<string>): number {
       else area.failures.push(`${file}:${number} ${message.slice(0, messageLengthMax)}`);
     }
     for (const check of exceptions) {
-      const [of, number] = check.split(':');
-      if (of !== file || failed.has(Number(number))) continue;
+      const [checkFile, number] = check.split(':');
+      if (checkFile !== file || failed.has(Number(number))) continue;
       area.failures.push(`${check} passes: remove it from the exceptions in docs/mount.md`);
     }
   }
-  const sums = { passed: 0, failed: 0 };
+  const totals = { passed: 0, failed: 0 };
   for (const [area, { passed, known, failures }] of areas) {
     const exempt = known === 0 ? '' : `, ${known} known exceptions`;
     process.stdout.write(`${area}: ${passed} passed, ${failures.length} failed${exempt}\n`);
     for (const failure of failures) process.stdout.write(`  ${failure}\n`);
-    sums.passed += passed;
-    sums.failed += failures.length;
+    totals.passed += passed;
+    totals.failed += failures.length;
   }
-  process.stdout.write(`${sums.passed} passed, ${sums.failed} failed\n`);
-  return sums.failed === 0 ? 0 : 1;
+  process.stdout.write(`${totals.passed} passed, ${totals.failed} failed\n`);
+  return totals.failed === 0 ? 0 : 1;
 }
 
 function areaOf(file: string): string {

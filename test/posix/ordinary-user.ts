@@ -2,20 +2,20 @@
 // require root, so the requirement is that the same checks fail in both places.
 
 import { chmodSync, chownSync } from 'node:fs';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import type { MountedCluster } from '../support/mounted-cluster.ts';
-import type { Verdict } from './tap.ts';
+import type { TapResult } from './tap.ts';
 
-export type Verdicts = ReadonlyMap<string, Verdict>;
+export type TapResults = ReadonlyMap<string, TapResult>;
 
 export const ordinaryUid = 1000;
 
 /** Returns the mount's results. A check counts as failed only if its result differs from the local disk. */
 export async function asOrdinaryUser(
   { cluster, mnt, local }: MountedCluster,
-  runAll: (directory: string) => Promise<Verdicts>,
-): Promise<Verdicts> {
-  const alice = await Person.add(cluster, 'alice');
+  runAll: (directory: string) => Promise<TapResults>,
+): Promise<TapResults> {
+  const alice = await ShellUser.add(cluster, 'alice');
   chmodSync(cluster.path(''), 0o755);
   await cluster.must(['chown', 'alice:alice', '/']);
   chownSync(local, ordinaryUid, ordinaryUid);
@@ -27,10 +27,10 @@ export async function asOrdinaryUser(
   const mounted = await runAll(mnt).finally(() => cluster.must(['umount', mnt]));
   return new Map(
     [...mounted].map(([file, { passed, failed }]) => {
-      const there = onDisk.get(file)?.failed ?? new Map<number, string>();
+      const localFailures = onDisk.get(file)?.failed ?? new Map<number, string>();
       const differing = [
-        ...[...failed].filter(([number]) => !there.has(number)),
-        ...[...there]
+        ...[...failed].filter(([number]) => !localFailures.has(number)),
+        ...[...localFailures]
           // The suite skips some test files on file system types that it does not recognize.
           .filter(([number]) => !failed.has(number) && number <= passed + failed.size)
           .map(([number, message]) => [number, `fails on the local disk only: ${message}`] as const),

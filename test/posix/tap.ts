@@ -1,6 +1,6 @@
 // Parses Test Anything Protocol output (testanything.org): a plan, and one line per check.
 
-export interface Verdict {
+export interface TapResult {
   readonly passed: number;
   /** The message of each failed check, by number. Includes planned checks that did not run. */
   readonly failed: ReadonlyMap<number, string>;
@@ -9,7 +9,7 @@ export interface Verdict {
 /** Matches the two TAP directives, which mark a check as skipped or as expected to fail. */
 const directive = /# [A-Z]{4}\b/;
 
-export function parseTap(output: string): Verdict {
+export function parseTap(output: string): TapResult {
   const planned = Number(/^1\.\.(\d+)/m.exec(output)?.[1] ?? Number.NaN);
   const failed = new Map<number, string>();
   const seen = new Set<number>();

@@ -22,8 +22,8 @@ const { names, files, seconds, minutes } = toldOptions(
     minutes: whole(180, 'timeout for each program, in minutes'),
   },
 );
-const why = whyNoMount();
-if (why !== undefined) wrongUse('programs', why);
+const skipReason = whyNoMount();
+if (skipReason !== undefined) wrongUse('programs', skipReason);
 
 const localSecondsMax = 20;
 
@@ -36,45 +36,45 @@ interface ScriptResult {
 function runScript(
   name: ProgramName,
   part: 'prepare' | 'work',
-  kit: string,
+  inputDir: string,
   cwd: string,
-  over: AbortSignal,
-  secondsLong = seconds,
+  stopSignal: AbortSignal,
+  durationSeconds = seconds,
 ): Promise<ScriptResult> {
   const script = `set -euo pipefail; . "$PROJECT/test/programs/${name}.sh"; ${part}`;
   const env = {
     ...process.env,
     LC_ALL: 'C.UTF-8',
     TZ: 'UTC',
-    KIT: kit,
+    KIT: inputDir,
     PROJECT: resolve('.'),
     FILES: String(files),
-    SECONDS_LONG: String(secondsLong),
+    SECONDS_LONG: String(durationSeconds),
   };
-  const began = performance.now();
+  const startMs = performance.now();
   const child = spawn('bash', ['-c', script], { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (part: Buffer) => (output += part.toString()));
-  const end = (): void => {
+  const killGroup = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
     } catch {
       // The process group has already exited.
     }
   };
-  over.addEventListener('abort', end, { once: true });
+  stopSignal.addEventListener('abort', killGroup, { once: true });
   const timer = setTimeout(() => {
     output += `timed out after ${minutes} minutes\n`;
-    end();
+    killGroup();
   }, minutes * 60_000);
   return new Promise((settle) => {
     child.on('exit', (code) => {
       clearTimeout(timer);
-      over.removeEventListener('abort', end);
-      end();
+      stopSignal.removeEventListener('abort', killGroup);
+      killGroup();
       // Output from child processes may still be in the pipes.
       setTimeout(
-        () => settle({ output: `${output}exit ${code ?? 'by a signal'}\n`, ms: performance.now() - began }),
+        () => settle({ output: `${output}exit ${code ?? 'by a signal'}\n`, ms: performance.now() - startMs }),
         200,
       );
     });
@@ -84,15 +84,15 @@ function runScript(
 /** Describes the first difference, or returns undefined if the outputs are equal. */
 function difference(local: string, mounted: string): string | undefined {
   if (local === mounted) return undefined;
-  const [here, there] = [local.split('\n'), mounted.split('\n')];
-  const at = here.findIndex((line, n) => line !== there[n]);
-  const from = at < 0 ? here.length : at;
-  return `line ${from + 1}\n  local: ${here.slice(from, from + 5).join('\n         ')}\n  mount: ${there.slice(from, from + 5).join('\n         ')}`;
+  const [localLines, mountLines] = [local.split('\n'), mounted.split('\n')];
+  const at = localLines.findIndex((line, n) => line !== mountLines[n]);
+  const from = at < 0 ? localLines.length : at;
+  return `line ${from + 1}\n  local: ${localLines.slice(from, from + 5).join('\n         ')}\n  mount: ${mountLines.slice(from, from + 5).join('\n         ')}`;
 }
 
 type Verdict = 'same' | 'different' | 'skipped';
 
-async function testProgram(name: ProgramName, mounted: MountedCluster, over: AbortSignal): Promise<Verdict> {
+async function testProgram(name: ProgramName, mounted: MountedCluster, stopSignal: AbortSignal): Promise<Verdict> {
   const print = (text: string): void => void process.stdout.write(`${name.padEnd(10)}${text}\n`);
   try {
     installPackages(programs[name].packages, print);
@@ -101,38 +101,38 @@ async function testProgram(name: ProgramName, mounted: MountedCluster, over: Abo
     print(`SKIPPED: ${error.message}`);
     return 'skipped';
   }
-  const kit = mounted.cluster.path(`kit-${name}`);
-  await mkdir(kit);
-  const prepared = await runScript(name, 'prepare', kit, kit, over);
+  const inputDir = mounted.cluster.path(`kit-${name}`);
+  await mkdir(inputDir);
+  const prepared = await runScript(name, 'prepare', inputDir, inputDir, stopSignal);
   if (!prepared.output.endsWith('exit 0\n')) throw new Error(`${name} cannot be prepared: ${prepared.output}`);
-  const ran: ScriptResult[] = [];
+  const results: ScriptResult[] = [];
   for (const parent of [mounted.local, mounted.mnt]) {
     const cwd = join(parent, name);
     await mkdir(cwd);
     // The local run only provides the reference output, so it can be short.
-    const secondsLong = parent === mounted.local ? Math.min(seconds, localSecondsMax) : seconds;
-    const { output, ms } = await runScript(name, 'work', kit, cwd, over, secondsLong);
-    ran.push({ output: output.replaceAll(cwd, 'HERE'), ms });
+    const durationSeconds = parent === mounted.local ? Math.min(seconds, localSecondsMax) : seconds;
+    const { output, ms } = await runScript(name, 'work', inputDir, cwd, stopSignal, durationSeconds);
+    results.push({ output: output.replaceAll(cwd, 'HERE'), ms });
   }
-  const [local, mount] = ran;
+  const [local, mount] = results;
   if (local === undefined || mount === undefined) throw new Error('expected a local result and a mount result');
-  const found =
+  const mismatch =
     difference(local.output, mount.output) ??
     (local.output.endsWith('exit 0\n') ? undefined : `both fail: ${local.output}`);
   const times = `${(local.ms / 1000).toFixed(1)} s on a local disk, ${(mount.ms / 1000).toFixed(1)} s on the mount`;
-  print(found === undefined ? `same output, ${times}` : `DIFFERENT (${times}) from ${found}`);
-  return found === undefined ? 'same' : 'different';
+  print(mismatch === undefined ? `same output, ${times}` : `DIFFERENT (${times}) from ${mismatch}`);
+  return mismatch === undefined ? 'same' : 'different';
 }
 
 const starting = MountedCluster.up();
 await unlessTold(
-  async (over) => {
+  async (stopSignal) => {
     const mounted = await starting;
-    const serving = await mounted.mount(['-o', 'allow_other']);
+    const mountProcess = await mounted.mount(['-o', 'allow_other']);
     const verdicts: Verdict[] = [];
-    for (const name of names) verdicts.push(await testProgram(name, mounted, over));
+    for (const name of names) verdicts.push(await testProgram(name, mounted, stopSignal));
     await mounted.cluster.must(['umount', mounted.mnt]);
-    await serving.done;
+    await mountProcess.done;
     const counts = (['same', 'different', 'skipped'] as const).map(
       (verdict) => `${verdicts.filter((each) => each === verdict).length} ${verdict}`,
     );

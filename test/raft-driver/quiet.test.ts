@@ -58,13 +58,13 @@ test('reads are served in quiet mode, and a write wakes every member', async () 
 /** Advances one tick while the leader has a read that no follower has confirmed yet. */
 async function tickDuringRead(cluster: RaftCluster): Promise<void> {
   const { node } = await cluster.leader();
-  const held: (() => void)[] = [];
-  cluster.network.carry = (deliver) => held.push(deliver);
+  const delayed: (() => void)[] = [];
+  cluster.network.carry = (deliver) => delayed.push(deliver);
   const read = node.readBarrier(signal);
   await settle();
   await cluster.tick(1);
   cluster.network.carry = setImmediate;
-  for (const deliver of held) deliver();
+  for (const deliver of delayed) deliver();
   await read;
   await settle();
 }
@@ -89,44 +89,52 @@ test('reads that overlap the periodic heartbeat do not wake the group', async ()
   }
 });
 
-for (const [what, wake] of [
+for (const [trigger, wake] of [
   ['a client queries a follower for the leader', (node) => node.endQuiet()],
   ['a read waits at a follower', (node) => void node.readBarrier(signal).catch(() => undefined)],
 ] as const satisfies readonly (readonly [string, (node: ReturnType<RaftCluster['seat']>['node']) => void])[]) {
-  test(`an unreachable leader is replaced within the normal election time once ${what}`, async () => {
+  test(`an unreachable leader is replaced within the normal election time once ${trigger}`, async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       await using cluster = await quietCluster(seed);
-      const [old, follower] = [await cluster.leader(), await cluster.follower()];
-      cluster.network.silence(old.url);
+      const [oldLeader, follower] = [await cluster.leader(), await cluster.follower()];
+      cluster.network.silence(oldLeader.url);
       await cluster.tick(2 * electionTicks);
       assert.is(quietCount(cluster), 3);
 
       wake(follower.node);
-      await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another node leads', 4 * electionTicks);
+      await cluster.until(
+        () => cluster.leaders().some((member) => member !== oldLeader),
+        'another node leads',
+        4 * electionTicks,
+      );
     }
   });
 }
 
 test('without any request, followers detect an overdue heartbeat and the isolated leader steps down', async () => {
   await using cluster = await quietCluster();
-  const old = await cluster.leader();
+  const oldLeader = await cluster.leader();
   await cluster.tick(1);
-  cluster.network.silence(old.url);
+  cluster.network.silence(oldLeader.url);
 
   await cluster.until(
-    () => cluster.leaders().some((seat) => seat !== old),
+    () => cluster.leaders().some((member) => member !== oldLeader),
     'another node leads',
     periodTicks + 5 * electionTicks,
   );
-  await cluster.until(() => !old.node.isLeader(), 'the old leader steps down', periodTicks + 3 * electionTicks);
+  await cluster.until(() => !oldLeader.node.isLeader(), 'the old leader steps down', periodTicks + 3 * electionTicks);
 });
 
 test('a killed leader is replaced without waiting for the quiet period', async () => {
   await using cluster = await quietCluster();
-  const old = await cluster.leader();
-  await cluster.kill(old.name);
+  const oldLeader = await cluster.leader();
+  await cluster.kill(oldLeader.name);
 
-  await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another node leads', 4 * electionTicks);
+  await cluster.until(
+    () => cluster.leaders().some((member) => member !== oldLeader),
+    'another node leads',
+    4 * electionTicks,
+  );
 });
 
 test('the group stays awake while a follower is unreachable, and returns to quiet mode when it reconnects', async () => {
@@ -143,8 +151,8 @@ test('the group stays awake while a follower is unreachable, and returns to quie
 
 test('a quiet leader transfers leadership when it shuts down', async () => {
   await using cluster = await quietCluster();
-  const old = await cluster.leader();
-  await cluster.while(old.node.stop());
+  const oldLeader = await cluster.leader();
+  await cluster.while(oldLeader.node.stop());
 
   assert.is(cluster.leaders().length, 1);
 });

@@ -5,7 +5,7 @@ import type { Machine } from '../three-pcs/home-network.ts';
 import type { RunOptions, Site } from './site.ts';
 
 export async function createCluster(site: Site): Promise<void> {
-  await makeSecret(site);
+  await createSecret(site);
   for (const on of site.servers) await site.block('start-tracker', withOwnIdentity(on));
   await untilTrackersReady(site);
   const [foreground, service] = site.manual.block('join');
@@ -22,7 +22,7 @@ async function startGateway(site: Site): Promise<void> {
   await site.until('curl -sf http://10.0.0.9:7000/readyz');
 }
 
-export async function makeSecret(site: Site): Promise<void> {
+export async function createSecret(site: Site): Promise<void> {
   await site.block('make-secret');
   await site.distribute('offshore.secret');
 }
@@ -33,8 +33,11 @@ export function numberOf(machine: Machine): string {
 
 /** Adapts an example for the first machine to another machine. */
 export function withOwnIdentity(on: Machine, fill: RunOptions['fill'] = {}): RunOptions {
-  const own = ['--id=tracker-', '--id=pc', '--listen=10.0.0.'].map((start) => [`${start}1`, start + numberOf(on)]);
-  return { on, fill: { ...Object.fromEntries(own), ...fill } };
+  const replacements = ['--id=tracker-', '--id=pc', '--listen=10.0.0.'].map((start) => [
+    `${start}1`,
+    start + numberOf(on),
+  ]);
+  return { on, fill: { ...Object.fromEntries(replacements), ...fill } };
 }
 
 export async function untilTrackersReady(site: Site): Promise<void> {

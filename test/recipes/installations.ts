@@ -5,7 +5,7 @@ import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import type { Machine } from '../three-pcs/home-network.ts';
 import {
   checkCluster,
-  makeSecret,
+  createSecret,
   numberOf,
   storeSample,
   untilSeedersUp,
@@ -15,7 +15,7 @@ import {
 import type { Site } from './site.ts';
 
 export async function systemd(site: Site, programs: { readonly from: string; readonly to: string }): Promise<void> {
-  await makeSecret(site);
+  await createSecret(site);
   for (const on of site.servers) {
     await site.download(programs.from, on);
     await site.block('install', { on });
@@ -66,7 +66,7 @@ async function upgrade(site: Site, program: string): Promise<void> {
 }
 
 export async function severalRoles(site: Site): Promise<void> {
-  await makeSecret(site);
+  await createSecret(site);
   const trackerOnly = { 'tracker,seeder': 'tracker', '/var/lib/offshore': '/var/lib/offshore/tracker' };
   for (const on of site.servers) {
     await site.run(site.manual.block('start-tracker')[0], { on });

@@ -3,7 +3,7 @@
 // with a reason.
 
 import { text, toldOptions } from '../support/told-options.ts';
-import { inOwnNetwork } from '../three-pcs/own-network.ts';
+import { inIsolatedNetwork } from '../three-pcs/isolated-network.ts';
 import { gateway, users } from './access.ts';
 import { backups, oldBackup } from './backups.ts';
 import { createCluster } from './cluster.ts';
@@ -34,9 +34,9 @@ const { names, from } = toldOptions(
   { from: text(program, 'the dist/offshore from which the scenario systemd upgrades') },
 );
 
-await inOwnNetwork(async (folder) => {
+await inIsolatedNetwork(async (directory) => {
   const manual = new Manual(pages);
-  const site = new Site(manual, folder);
+  const site = new Site(manual, directory);
   const failures: string[] = [];
   let hasCluster = false;
   for (const name of names) {

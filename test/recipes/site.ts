@@ -29,8 +29,8 @@ export class Site {
   readonly gateway: Machine;
   readonly #all: readonly Machine[];
 
-  constructor(manual: Manual, folder: string) {
-    const machine = (number: number): Machine => new Machine(`pc${number}`, `10.0.0.${number}`, folder);
+  constructor(manual: Manual, directory: string) {
+    const machine = (number: number): Machine => new Machine(`pc${number}`, `10.0.0.${number}`, directory);
     this.manual = manual;
     this.admin = machine(1);
     this.servers = [this.admin, machine(2), machine(3)];
@@ -41,10 +41,10 @@ export class Site {
 
   /** Boots every machine with an empty disk, and installs the program. */
   async reset(program: string): Promise<void> {
-    for (const machine of this.#all) await machine.switchOff();
+    for (const machine of this.#all) await machine.powerOff();
     for (const on of this.#all) {
-      on.loseDisk();
-      await on.switchOn();
+      on.wipeDisk();
+      await on.powerOn();
       await on.must(`set -e; hostname ${on.name}; : > exports; rm -rf .config/offshore
 mkdir -p /run/systemd/system /backups /media/usb /media/stick; cp -r ${shellWord(resolve('packaging'))} .`);
       await this.download(program, on);
@@ -104,7 +104,8 @@ sha256sum offshore-linux-x64 > SHA256SUMS`,
   async shell(commands: string, on = this.admin): Promise<string> {
     const script = shellWord(`${prelude}\n${commands}`);
     const { code, text } = await on.run(`timeout ${waitMsMax / 1000} bash -c ${script} 2> stderr`);
-    if (code !== 0) throw new Error(`${on.name}: exit code ${code} from\n${commands}\n${text}${await on.must('cat stderr')}`);
+    if (code !== 0)
+      throw new Error(`${on.name}: exit code ${code} from\n${commands}\n${text}${await on.must('cat stderr')}`);
     return text.trim();
   }
 

@@ -5,10 +5,10 @@ import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MiB } from '../../src/base/limits.ts';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { until } from '../cluster/cluster-status.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
-import { addS3Key, S3User, textsIn, versioning } from './s3-user.ts';
+import { addS3Key, S3User, elementTexts, versioning } from './s3-user.ts';
 
 let cluster: LiveCluster;
 let [ann, bob, anonymous] = [] as unknown as [S3User, S3User, S3User];
@@ -28,7 +28,7 @@ const statusesOf = (user: S3User, ...requests: readonly string[]): Promise<strin
   Promise.all(
     requests
       .map((each) => each.split(' '))
-      .map(async ([method = '', path = '']) => String((await user.ask(method, path)).status)),
+      .map(async ([method = '', path = '']) => String((await user.request(method, path)).status)),
   );
 const annWithNewKey = async (...options: readonly string[]): Promise<S3User> =>
   new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', ...options));
@@ -110,9 +110,12 @@ test('a policy grants access only to its prefix, and deleting it takes effect im
     '403',
     '403',
   ]);
-  assert.is((await bob.ask('PUT', '/site/in/copy', { headers: { 'x-amz-copy-source': '/site/secret' } })).status, 403);
+  assert.is(
+    (await bob.request('PUT', '/site/in/copy', { headers: { 'x-amz-copy-source': '/site/secret' } })).status,
+    403,
+  );
   assert.equal(
-    textsIn(
+    elementTexts(
       (await bob.must('POST', '/site?delete', { body: '<Delete><Object><Key>secret</Key></Object></Delete>' })).text,
       'Code',
     ),
@@ -129,7 +132,7 @@ test('a write-only key scoped to one directory can create versions and multipart
   const writer = await annWithNewKey('--path', '/s3/backups/db', '--rights', 'write');
   const { id, body } = await writer.uploadParts('/backups/db/k', [Buffer.from('second')]);
   await writer.must('POST', `/backups/db/k?uploadId=${id}`, { body });
-  const versions = textsIn((await ann.must('GET', '/backups?versions&prefix=db')).text, 'VersionId');
+  const versions = elementTexts((await ann.must('GET', '/backups?versions&prefix=db')).text, 'VersionId');
   assert.is((await ann.must('GET', `/backups/db/k?versionId=${versions[1]}`)).text, 'first');
   const refused = [
     'GET /backups/db/k',
@@ -146,16 +149,16 @@ test('a write-only key scoped to one directory can create versions and multipart
     await statusesOf(writer, ...refused),
     refused.map(() => '403'),
   );
-  assert.equal(textsIn((await writer.must('GET', '/')).text, 'Name'), ['backups']);
+  assert.equal(elementTexts((await writer.must('GET', '/')).text, 'Name'), ['backups']);
 });
 
 test('revoked keys and non-S3 keys are rejected, and S3 keys survive a secret rotation', async () => {
   const [revoked, plain] = [await annWithNewKey(), JSON.parse((await cluster.must(['key', 'add', '--json'])).stdout)];
   await revoked.must('GET', '/team');
   await script(`key remove ${revoked.key?.id}\nsecret rotate --yes\ntracker backup state.backup`);
-  assert.is((await revoked.ask('GET', '/team')).told, '403 InvalidAccessKeyId');
+  assert.is((await revoked.request('GET', '/team')).statusAndCode, '403 InvalidAccessKeyId');
   assert.is(
-    (await new S3User(ann.url, { id: plain.id, secret: 'any' }).ask('GET', '/team')).told,
+    (await new S3User(ann.url, { id: plain.id, secret: 'any' }).request('GET', '/team')).statusAndCode,
     '403 InvalidAccessKeyId',
   );
   for (const verb of ['kill', 'start'] as const) await cluster.cluster(verb, 's3-1', 'tracker-1');
@@ -172,7 +175,7 @@ test('S3 does not follow symbolic links, and object metadata is hidden from user
     ['404', '404', '400', '400'],
   );
   assert.not.match(
-    (await (await Person.add(cluster, 'eve')).must(['stat', '--json', '/s3/links/k'])).stdout,
+    (await (await ShellUser.add(cluster, 'eve')).must(['stat', '--json', '/s3/links/k'])).stdout,
     'offshore.s3',
   );
 });
@@ -204,12 +207,12 @@ test('completing and copying an upload add no chunks, completion is idempotent, 
   const chunks = async (): Promise<string> => / (\d+) chunks, /.exec((await cluster.run(['status'])).stdout)?.[1] ?? '';
   const before = await chunks();
   const complete = async (): Promise<string[]> =>
-    textsIn((await ann.must('POST', `/parts/k?uploadId=${id}`, { body })).text, 'ETag');
+    elementTexts((await ann.must('POST', `/parts/k?uploadId=${id}`, { body })).text, 'ETag');
   const etag = `&quot;${hash('md5', Buffer.concat(parts.map((part) => hash('md5', part, 'buffer'))))}-3&quot;`;
   assert.equal([...(await Promise.all([complete(), complete()])), await complete()], [[etag], [etag], [etag]]);
-  const copying = { headers: { 'x-amz-copy-source': '/parts/k' } };
-  assert.is((await ann.ask('PUT', '/parts/copy', copying)).told, '403 QuotaExceeded');
-  await ann.must('PUT', '/both/copy', copying);
+  const copyOptions = { headers: { 'x-amz-copy-source': '/parts/k' } };
+  assert.is((await ann.request('PUT', '/parts/copy', copyOptions)).statusAndCode, '403 QuotaExceeded');
+  await ann.must('PUT', '/both/copy', copyOptions);
   assert.ok((await ann.must('GET', '/both/copy')).bytes.equals(Buffer.concat(parts)));
   assert.equal([before, await chunks()], ['5', '5']);
 });
@@ -219,12 +222,12 @@ test('exactly one of a concurrent completion and abort succeeds', async () => {
     const path = `/both/race-${round}`;
     const { id, body } = await ann.uploadParts(path, [Buffer.from('text')]);
     const abort = new Promise((resolve) => setTimeout(resolve, 2 * round)).then(() =>
-      ann.ask('DELETE', `${path}?uploadId=${id}`),
+      ann.request('DELETE', `${path}?uploadId=${id}`),
     );
     const outcome = [
-      (await ann.ask('POST', `${path}?uploadId=${id}`, { body })).status < 300,
+      (await ann.request('POST', `${path}?uploadId=${id}`, { body })).status < 300,
       (await abort).status < 300,
-      (await ann.ask('HEAD', path)).status,
+      (await ann.request('HEAD', path)).status,
     ];
     assert.ok(['true,false,200', 'false,true,404'].includes(outcome.join()), outcome.join());
   }
@@ -237,18 +240,18 @@ test('root cannot remove a locked object in the shell, and a key without the rem
     'x-amz-object-lock-retain-until-date': '2100-01-01T00:00:00Z',
   };
   const version = (await ann.must('PUT', '/locked/k', { headers: lock })).headers['x-amz-version-id'];
-  for (const words of ['rm /s3/locked/k', 'rm -r /s3/locked', 'mv /s3 /away'])
-    assert.match((await cluster.run(words.split(' '))).stderr, 'Permission denied', words);
+  for (const command of ['rm /s3/locked/k', 'rm -r /s3/locked', 'mv /s3 /away'])
+    assert.match((await cluster.run(command.split(' '))).stderr, 'Permission denied', command);
   const bypass = { headers: { 'x-amz-bypass-governance-retention': 'true' } };
   assert.is(
     (
       await (
         await annWithNewKey('--rights', 'read,write,list')
-      ).ask('PUT', '/locked/k?retention', { ...bypass, body: '<Retention/>' })
+      ).request('PUT', '/locked/k?retention', { ...bypass, body: '<Retention/>' })
     ).status,
     403,
   );
-  assert.is((await ann.ask('DELETE', `/locked/k?versionId=${version}`)).status, 403);
+  assert.is((await ann.request('DELETE', `/locked/k?versionId=${version}`)).status, 403);
   await ann.must('DELETE', `/locked/k?versionId=${version}`, bypass);
   await ann.must('DELETE', '/locked');
 });

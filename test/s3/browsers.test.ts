@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LiveCluster } from '../cluster/live-cluster.ts';
-import { S3User, textsIn, versioning } from './s3-user.ts';
+import { S3User, elementTexts, versioning } from './s3-user.ts';
 
 let cluster: LiveCluster;
 let [ann, browser] = [] as unknown as [S3User, S3User];
@@ -23,7 +23,7 @@ const tagging = (...pairs: readonly string[]): string =>
 
 async function tagsAt(path: string): Promise<string[]> {
   const { text } = await ann.must('GET', path);
-  return textsIn(text, 'Key').map((key, at) => `${key}=${textsIn(text, 'Value')[at]}`);
+  return elementTexts(text, 'Key').map((key, at) => `${key}=${elementTexts(text, 'Value')[at]}`);
 }
 
 test('a presigned URL authorizes one method on one key until it expires', async () => {
@@ -32,15 +32,15 @@ test('a presigned URL authorizes one method on one key until it expires', async 
   const { text, headers } = await browser.must('GET', url);
   assert.equal([text, headers['x-amz-meta-by'], headers['content-disposition']], ['text', 'url', 'attachment']);
   const refused = await Promise.all([
-    browser.ask('DELETE', url),
-    browser.ask('GET', url.replace('/k?', '/other?')),
-    browser.ask('GET', `${url}&versionId=null`),
-    browser.ask('GET', ann.presigned('GET', '/web/k', {}, Date.now() - 7_200_000)),
-    browser.ask('GET', ann.presigned('GET', '/web/k', { 'X-Amz-Expires': '604801' })),
-    browser.ask('PUT', ann.presigned('PUT', '/web/k'), { headers: { 'x-amz-acl': 'public-read' } }),
+    browser.request('DELETE', url),
+    browser.request('GET', url.replace('/k?', '/other?')),
+    browser.request('GET', `${url}&versionId=null`),
+    browser.request('GET', ann.presigned('GET', '/web/k', {}, Date.now() - 7_200_000)),
+    browser.request('GET', ann.presigned('GET', '/web/k', { 'X-Amz-Expires': '604801' })),
+    browser.request('PUT', ann.presigned('PUT', '/web/k'), { headers: { 'x-amz-acl': 'public-read' } }),
   ]);
   assert.equal(
-    refused.map(({ told }) => told),
+    refused.map(({ statusAndCode }) => statusAndCode),
     [...Array(3).fill('403 SignatureDoesNotMatch'), ...Array(3).fill('403 AccessDenied')],
   );
 });
@@ -48,7 +48,7 @@ test('a presigned URL authorizes one method on one key until it expires', async 
 test('a presigned checksum must match the body, unless it is the placeholder that SDKs send', async () => {
   const url = ann.presigned('PUT', '/web/summed', { 'x-amz-checksum-sha256': hash('sha256', 'wanted', 'base64') });
   await browser.must('PUT', url, { body: 'wanted' });
-  assert.is((await browser.ask('PUT', url, { body: 'other' })).told, '400 BadDigest');
+  assert.is((await browser.request('PUT', url, { body: 'other' })).statusAndCode, '400 BadDigest');
   assert.is((await ann.must('GET', '/web/summed')).text, 'wanted');
   const placeholder = { 'x-amz-checksum-crc32': 'AAAAAA==', 'x-amz-sdk-checksum-algorithm': 'CRC32' };
   await browser.must('PUT', ann.presigned('PUT', '/web/summed', placeholder), { body: 'other' });
@@ -70,7 +70,7 @@ test('a POST form must satisfy its policy, and returns the URL of the stored obj
   };
   const { status, text, headers } = await browser.postForm('web', fields, 'picture');
   const url = `${ann.url}/web/in/my%20file.txt`;
-  assert.equal([status, headers.location, textsIn(text, 'Location')], [201, url, [url]]);
+  assert.equal([status, headers.location, elementTexts(text, 'Location')], [201, url, [url]]);
   for (const [changed, file, expected] of [
     [{ key: 'out' }, 'other', '403 AccessDenied'],
     [{ 'Content-Type': 'text/html' }, 'other', '403 AccessDenied'],
@@ -83,16 +83,20 @@ test('a POST form must satisfy its policy, and returns the URL of the stored obj
     [{}, 'far too many bytes', '400 EntityTooLarge'],
     [{}, 'x', '400 EntityTooSmall'],
   ] as const)
-    assert.is((await browser.postForm('web', { ...fields, ...changed }, file)).told, expected, JSON.stringify(changed));
+    assert.is(
+      (await browser.postForm('web', { ...fields, ...changed }, file)).statusAndCode,
+      expected,
+      JSON.stringify(changed),
+    );
   const stored = await ann.must('GET', '/web/in/my%20file.txt');
   assert.equal([stored.text, stored.headers['content-type']], ['picture', 'image/png']);
 });
 
 test('a POST form can set tags and redirect, and an unsigned form is rejected', async () => {
-  const named = { key: 'tagged', tagging: tagging('a=1'), success_action_redirect: 'https://example.org/done' };
+  const fields = { key: 'tagged', tagging: tagging('a=1'), success_action_redirect: 'https://example.org/done' };
   const { status, headers } = await browser.postForm(
     'web',
-    { ...ann.formFields([{ bucket: 'web' }, named]), ...named },
+    { ...ann.formFields([{ bucket: 'web' }, fields]), ...fields },
     'text',
   );
   assert.equal(
@@ -100,7 +104,7 @@ test('a POST form can set tags and redirect, and an unsigned form is rejected', 
     [303, `https://example.org/done?bucket=web&key=tagged&etag=%22${hash('md5', 'text')}%22`],
   );
   assert.equal(await tagsAt('/web/tagged?tagging'), ['a=1']);
-  assert.is((await browser.postForm('web', { key: 'unsigned' }, 'text')).told, '403 AccessDenied');
+  assert.is((await browser.postForm('web', { key: 'unsigned' }, 'text')).statusAndCode, '403 AccessDenied');
 });
 
 test('the filename variable is also substituted in metadata fields', async () => {
@@ -111,7 +115,7 @@ test('the filename variable is also substituted in metadata fields', async () =>
 
 test('CORS rules apply to preflight requests and to response headers, including on errors', async () => {
   const preflight = (origin: string, method: string, names = 'x-amz-meta-a') =>
-    browser.ask('OPTIONS', '/web/k', {
+    browser.request('OPTIONS', '/web/k', {
       headers: { origin, 'access-control-request-method': method, 'access-control-request-headers': names },
     });
   const origin = 'https://app.example.org';
@@ -137,20 +141,20 @@ test('CORS rules apply to preflight requests and to response headers, including 
     (await Promise.all(refused)).map((each) => each.status),
     [403, 403, 403],
   );
-  const seenFrom = async (path: string, from: string): Promise<unknown[]> => {
-    const response = await browser.ask('GET', path, { headers: { origin: from } });
+  const corsResponse = async (path: string, from: string): Promise<unknown[]> => {
+    const response = await browser.request('GET', path, { headers: { origin: from } });
     return [
       response.status,
       response.headers['access-control-allow-origin'],
       response.headers['access-control-expose-headers'],
     ];
   };
-  assert.equal(await seenFrom(ann.presigned('GET', '/web/k'), origin), [200, origin, 'ETag']);
-  assert.equal(await seenFrom('/web/k', origin), [403, origin, 'ETag']);
-  assert.equal(await seenFrom(ann.presigned('GET', '/web/k'), 'https://example.com'), [200, undefined, undefined]);
+  assert.equal(await corsResponse(ann.presigned('GET', '/web/k'), origin), [200, origin, 'ETag']);
+  assert.equal(await corsResponse('/web/k', origin), [403, origin, 'ETag']);
+  assert.equal(await corsResponse(ann.presigned('GET', '/web/k'), 'https://example.com'), [200, undefined, undefined]);
   await ann.must('DELETE', '/web?cors');
   assert.equal(
-    [(await preflight(origin, 'PUT')).status, (await ann.ask('GET', '/web?cors')).told],
+    [(await preflight(origin, 'PUT')).status, (await ann.request('GET', '/web?cors')).statusAndCode],
     [403, '404 NoSuchCORSConfiguration'],
   );
 });
@@ -181,7 +185,10 @@ test('tags belong to one version, and a copy inherits them unless it replaces th
     [],
   ]);
   for (const pairs of [['a=1', 'a=2'], [...'abcdefghijk'].map((key) => `${key}=1`)])
-    assert.is((await ann.ask('PUT', '/tags/k?tagging', { body: tagging(...pairs) })).told, '400 InvalidTag');
+    assert.is(
+      (await ann.request('PUT', '/tags/k?tagging', { body: tagging(...pairs) })).statusAndCode,
+      '400 InvalidTag',
+    );
 });
 
 test('a bucket keeps its initial tags until they are replaced or deleted', async () => {
@@ -192,7 +199,7 @@ test('a bucket keeps its initial tags until they are replaced or deleted', async
   await ann.must('PUT', '/labelled?tagging', { body: tagging('cost=1') });
   assert.equal(await tagsAt('/labelled?tagging'), ['cost=1']);
   await ann.must('DELETE', '/labelled?tagging');
-  assert.is((await ann.ask('GET', '/labelled?tagging')).told, '404 NoSuchTagSet');
+  assert.is((await ann.request('GET', '/labelled?tagging')).statusAndCode, '404 NoSuchTagSet');
 });
 
 test.run();

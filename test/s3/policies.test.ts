@@ -2,23 +2,23 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { MountClient } from '../interfaces/clients/mount.ts';
 import { missingForMount } from '../support/mounted-cluster.ts';
-import { savedForms } from '../support/saved-forms.ts';
+import { textEncodings } from '../support/text-encodings.ts';
 import { skipIf } from '../support/skip.ts';
-import { addS3Key, S3User, textsIn } from './s3-user.ts';
+import { addS3Key, S3User, elementTexts } from './s3-user.ts';
 
 let cluster: LiveCluster;
 let [ann, bob, anonymous] = [] as unknown as [S3User, S3User, S3User];
-let bobsShell: Person;
+let bobsShell: ShellUser;
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, gateways: 1, capacity: '512M' });
   ann = await S3User.add(cluster, 'ann', '--group', 'staff');
-  bobsShell = await Person.add(cluster, 'bob', '--group', 'staff');
+  bobsShell = await ShellUser.add(cluster, 'bob', '--group', 'staff');
   bob = new S3User(ann.url, await addS3Key(cluster, '--user', 'bob'));
   anonymous = new S3User(ann.url);
 });
@@ -39,17 +39,17 @@ async function setPolicy(bucket: string, ...Statement: readonly object[]): Promi
   await ann.must('PUT', `/${bucket}?policy`, { body: JSON.stringify({ Version: '2012-10-17', Statement }) });
 }
 
-async function makeBucket(bucket: string, keys: readonly string[], headers = {}): Promise<void> {
+async function createBucket(bucket: string, keys: readonly string[], headers = {}): Promise<void> {
   await ann.must('PUT', `/${bucket}`, { headers });
   for (const key of keys) await ann.must('PUT', `/${bucket}/${key}`, { body: key });
 }
 
 /** Each line is the expected status, the method and the path. */
 async function assertStatuses(user: S3User, ...lines: readonly string[]): Promise<void> {
-  const seen: string[] = [];
+  const actual: string[] = [];
   for (const [, method = '', path = ''] of lines.map((line) => line.split(' ')))
-    seen.push(`${(await user.ask(method, path)).status} ${method} ${path}`);
-  assert.equal(seen, lines);
+    actual.push(`${(await user.request(method, path)).status} ${method} ${path}`);
+  assert.equal(actual, lines);
 }
 
 const lockEnabled = { 'x-amz-bucket-object-lock-enabled': 'true' };
@@ -60,7 +60,7 @@ const retention = {
 const bypass = { 'x-amz-bypass-governance-retention': 'true' };
 
 test('the policy of `mc anonymous set download` grants access only to its prefix', async () => {
-  await makeBucket('site', ['pub/a', 'secret']);
+  await createBucket('site', ['pub/a', 'secret']);
   await setPolicy(
     'site',
     statement('Allow', '*', 's3:GetBucketLocation', 'site'),
@@ -81,16 +81,16 @@ test('the policy of `mc anonymous set download` grants access only to its prefix
 
 test('a policy has the same effect in every text encoding', async () => {
   const text = JSON.stringify({ Statement: statement('Allow', '*', 's3:GetObject', 'site/secre?') }, undefined, 2);
-  for (const [name, save] of Object.entries(savedForms)) {
+  for (const [name, encode] of Object.entries(textEncodings)) {
     await ann.must('DELETE', '/site?policy');
-    await ann.must('PUT', '/site?policy', { body: save(`${text}\n`) });
-    assert.is((await anonymous.ask('GET', '/site/secret')).status, 200, name);
+    await ann.must('PUT', '/site?policy', { body: encode(`${text}\n`) });
+    assert.is((await anonymous.request('GET', '/site/secret')).status, 200, name);
     assert.equal(JSON.parse((await ann.must('GET', '/site?policy')).text), JSON.parse(text), name);
   }
 });
 
 test('a Deny overrides an Allow and file permissions, including in batch deletes and copies', async () => {
-  await makeBucket('mixed', ['a', 'private/b']);
+  await createBucket('mixed', ['a', 'private/b']);
   await setPolicy(
     'mixed',
     statement('Allow', '*', 's3:GetObject', 'mixed/*'),
@@ -105,11 +105,11 @@ test('a Deny overrides an Allow and file permissions, including in batch deletes
       '403 DELETE /mixed/private/b?versionId=null',
     );
   assert.is(
-    (await ann.ask('PUT', '/mixed/copy', { headers: { 'x-amz-copy-source': '/mixed/private%2Fb' } })).status,
+    (await ann.request('PUT', '/mixed/copy', { headers: { 'x-amz-copy-source': '/mixed/private%2Fb' } })).status,
     403,
   );
   const body = '<Delete><Object><Key>a</Key></Object><Object><Key>private/b</Key></Object></Delete>';
-  assert.equal(textsIn((await ann.must('POST', '/mixed?delete', { body })).text, 'Message'), [
+  assert.equal(elementTexts((await ann.must('POST', '/mixed?delete', { body })).text, 'Message'), [
     'The bucket policy denies s3:DeleteObject',
   ]);
   assert.equal(await ann.list('mixed'), ['private/b']);
@@ -153,22 +153,22 @@ test('conditions use the source address and the headers of CreateMultipartUpload
 });
 
 test('setting an ACL, tags or a lock on a new object requires the matching action, however it is created', async () => {
-  await makeBucket('inbox', ['source'], lockEnabled);
+  await createBucket('inbox', ['source'], lockEnabled);
   const createAll = async (headers: Record<string, string>): Promise<number[]> => {
     const { 'x-amz-acl': acl, ...rest } = headers;
     const fields = { key: 'form', ...rest, ...(acl === undefined ? {} : { acl }) };
     const responses = await Promise.all([
-      bob.ask('PUT', '/inbox/put', { headers }),
-      bob.ask('PUT', '/inbox/copy', {
+      bob.request('PUT', '/inbox/put', { headers }),
+      bob.request('PUT', '/inbox/copy', {
         headers: { ...headers, 'x-amz-copy-source': '/inbox/source', 'x-amz-tagging-directive': 'REPLACE' },
       }),
-      bob.ask('POST', '/inbox/parts?uploads', { headers }),
+      bob.request('POST', '/inbox/parts?uploads', { headers }),
       bob.postForm('inbox', { ...bob.formFields([{ bucket: 'inbox' }, fields]), ...fields }, 'text'),
     ]);
     return responses.map(({ status }) => status);
   };
-  const allow = (...more: readonly string[]) =>
-    setPolicy('inbox', statement('Allow', 'bob', ['s3:PutObject', 's3:GetObject', ...more], 'inbox/*'));
+  const allow = (...actions: readonly string[]) =>
+    setPolicy('inbox', statement('Allow', 'bob', ['s3:PutObject', 's3:GetObject', ...actions], 'inbox/*'));
   for (const [action, headers] of [
     ['s3:PutObjectAcl', { 'x-amz-acl': 'public-read-write' }],
     ['s3:PutObjectTagging', { 'x-amz-tagging': 'a=1' }],
@@ -184,7 +184,10 @@ test('setting an ACL, tags or a lock on a new object requires the matching actio
   assert.equal(await createAll({ 'x-amz-acl': 'private' }), [200, 200, 200, 204]);
   await ann.must('PUT', '/inbox/tagged', { headers: { 'x-amz-tagging': 'a=1' } });
   await allow('s3:PutObjectTagging');
-  assert.is((await bob.ask('PUT', '/inbox/copy', { headers: { 'x-amz-copy-source': '/inbox/tagged' } })).status, 403);
+  assert.is(
+    (await bob.request('PUT', '/inbox/copy', { headers: { 'x-amz-copy-source': '/inbox/tagged' } })).status,
+    403,
+  );
 });
 
 test('an Allow does not let another user remove a lock or publish an unreadable object, and a Deny binds the owner', async () => {
@@ -197,11 +200,11 @@ test('an Allow does not let another user remove a lock or publish an unreadable 
     statement('Deny', 'ann', 's3:BypassGovernanceRetention', 'inbox/*'),
   );
   const responses = await Promise.all([
-    bob.ask('PUT', '/inbox/held?legal-hold', { body: '<LegalHold><Status>OFF</Status></LegalHold>' }),
-    bob.ask('PUT', '/inbox/kept?acl', { headers: { 'x-amz-acl': 'public-read' } }),
+    bob.request('PUT', '/inbox/held?legal-hold', { body: '<LegalHold><Status>OFF</Status></LegalHold>' }),
+    bob.request('PUT', '/inbox/kept?acl', { headers: { 'x-amz-acl': 'public-read' } }),
     ...[bob, ann].flatMap((user) => [
-      user.ask('PUT', '/inbox/kept?retention', { headers: bypass, body: '<Retention/>' }),
-      user.ask('DELETE', `/inbox/kept?versionId=${version}`, { headers: bypass }),
+      user.request('PUT', '/inbox/kept?retention', { headers: bypass, body: '<Retention/>' }),
+      user.request('DELETE', `/inbox/kept?versionId=${version}`, { headers: bypass }),
     ]),
   ]);
   assert.equal(
@@ -211,22 +214,22 @@ test('an Allow does not let another user remove a lock or publish an unreadable 
 });
 
 test('write access granted by the bucket ACL does not allow locking objects', async () => {
-  await makeBucket('dropbox', [], { ...lockEnabled, 'x-amz-acl': 'public-read-write' });
+  await createBucket('dropbox', [], { ...lockEnabled, 'x-amz-acl': 'public-read-write' });
   await bob.must('PUT', '/dropbox/k');
-  assert.is((await bob.ask('PUT', '/dropbox/k', { headers: retention })).status, 403);
+  assert.is((await bob.request('PUT', '/dropbox/k', { headers: retention })).status, 403);
 });
 
 test('a write-only key can create a public object, but cannot make a private object public', async () => {
-  await makeBucket('backups', ['dump']);
+  await createBucket('backups', ['dump']);
   const writer = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--rights', 'write'));
-  const seen: number[] = [];
+  const actual: number[] = [];
   for (const path of ['new', 'new', 'dump', 'dump?acl'])
-    seen.push((await writer.ask('PUT', `/backups/${path}`, { headers: { 'x-amz-acl': 'public-read' } })).status);
-  assert.equal(seen, [200, 200, 403, 403]);
+    actual.push((await writer.request('PUT', `/backups/${path}`, { headers: { 'x-amz-acl': 'public-read' } })).status);
+  assert.equal(actual, [200, 200, 403, 403]);
 });
 
 test('an Allow does not reduce access where the bucket owner has fewer permissions than the caller', async () => {
-  await makeBucket('shared', ['anns/a', 'both']);
+  await createBucket('shared', ['anns/a', 'both']);
   await cluster.must(['shell', '--fail-fast'], { stdin: 'chgrp -R staff /s3/shared\nchmod 700 /s3/shared/anns' });
   await bobsShell.script(
     'mkdir -m 700 /s3/shared/bobs\ntouch /s3/shared/bobs/b /s3/shared/own\nchmod 600 /s3/shared/own',
@@ -247,7 +250,7 @@ test('an Allow does not reduce access where the bucket owner has fewer permissio
 });
 
 test('a Deny is enforced by WebDAV, the shell and links, but only for its user and prefix', async () => {
-  await makeBucket('team', ['open/a', 'hr/pay/b', 'fixed/c']);
+  await createBucket('team', ['open/a', 'hr/pay/b', 'fixed/c']);
   await cluster.must(['chgrp', '-R', 'staff', '/s3/team']);
   const link = (await bobsShell.must(['share', '/s3/team/hr/pay/b'])).stdout.trim();
   assert.is((await fetch(link)).status, 200);
@@ -273,7 +276,7 @@ test('a Deny is enforced by WebDAV, the shell and links, but only for its user a
     [201, 'MOVE', 'open', 'renamed'],
     [201, 'PUT', 'renamed/new'],
   ] as const)
-    await dav.gets(status, method, `/dav/s3/team/${path}`, {
+    await dav.expectStatus(status, method, `/dav/s3/team/${path}`, {
       ...(method === 'PROPFIND' ? { depth: '1' } : {}),
       ...(destination === undefined ? {} : { destination: `/dav/s3/team/${destination}` }),
     });
@@ -286,22 +289,22 @@ test('a Deny is enforced by WebDAV, the shell and links, but only for its user a
     '--rights',
     'list,write,remove',
   );
-  await nonReader.gets(403, 'MOVE', '/dav/s3/team/hr/pay/b', { destination: '/dav/s3/team/renamed/b' });
-  await nonReader.gets(201, 'MOVE', '/dav/s3/team/renamed/new', { destination: '/dav/s3/team/new' });
+  await nonReader.expectStatus(403, 'MOVE', '/dav/s3/team/hr/pay/b', { destination: '/dav/s3/team/renamed/b' });
+  await nonReader.expectStatus(201, 'MOVE', '/dav/s3/team/renamed/new', { destination: '/dav/s3/team/new' });
   for (const line of ['cat /s3/team/hr/pay/b', 'ln /s3/team/hr/pay/b /home/bob/b', 'rm -r /s3/team/fixed'])
     assert.match((await bobsShell.run(line.split(' '))).stderr, 'Permission denied', line);
   await bobsShell.run(['cp', '-r', '/s3/team', '/home/bob/copy']);
   assert.is((await bobsShell.run(['cat', '/home/bob/copy/hr/pay/b'])).stdout, '');
   assert.not.ok((await fetch(link)).ok);
-  await (await DavUser.withKey(cluster, '--user', 'ann')).gets(200, 'GET', '/dav/s3/team/hr/pay/b');
-  await new Person(cluster, 'ann', {
+  await (await DavUser.withKey(cluster, '--user', 'ann')).expectStatus(200, 'GET', '/dav/s3/team/hr/pay/b');
+  await new ShellUser(cluster, 'ann', {
     OFFSHORE_KEY: (await cluster.must(['key', 'add', '--user', 'ann'])).stdout.trim(),
   }).must(['s3', 'etag', 'team', 'fast']);
   await cluster.must(['rm', '/s3/team/fixed/c']);
 });
 
 test('a Deny covers the history of its keys, even after a file or directory is moved', async () => {
-  await makeBucket('past', ['hr/a', 'hr/pay/b', 'open/c']);
+  await createBucket('past', ['hr/a', 'hr/pay/b', 'open/c']);
   await cluster.must(['chgrp', '-R', 'staff', '/s3/past']);
   await setPolicy(
     'past',
@@ -318,7 +321,7 @@ test('a Deny covers the history of its keys, even after a file or directory is m
 
 test('a mount can write a new file that its user is not allowed to read', async () => {
   skipIf(missingForMount());
-  await makeBucket('inbox', []);
+  await createBucket('inbox', []);
   await cluster.must(['chgrp', 'staff', '/s3/inbox']);
   await setPolicy('inbox', statement('Deny', 'bob', 's3:GetObject', 'inbox/*'));
   const mount = await MountClient.mount(cluster, 'bob', bobsShell.env);
@@ -332,14 +335,14 @@ test('a mount can write a new file that its user is not allowed to read', async 
 });
 
 test('the scope of a key follows a renamed directory immediately, and excludes another directory with the old name', async () => {
-  await makeBucket('scoped', ['mine/k', 'theirs/k']);
-  const limited = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--path', '/s3/scoped/mine'));
-  await assertStatuses(limited, '200 GET /scoped/mine/k', '403 GET /scoped/theirs/k', '403 GET /missing/k');
+  await createBucket('scoped', ['mine/k', 'theirs/k']);
+  const scoped = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--path', '/s3/scoped/mine'));
+  await assertStatuses(scoped, '200 GET /scoped/mine/k', '403 GET /scoped/theirs/k', '403 GET /missing/k');
   await cluster.must(['shell', '--fail-fast'], {
     stdin: 'mv /s3/scoped/mine /s3/scoped/moved\nmv /s3/scoped/theirs /s3/scoped/mine',
   });
-  await assertStatuses(limited, '200 GET /scoped/moved/k', '403 GET /scoped/mine/k', '403 GET /scoped?prefix=mine%2F');
-  await limited.must('POST', '/scoped?delete', { body: '<Delete><Object><Key>mine/k</Key></Object></Delete>' });
+  await assertStatuses(scoped, '200 GET /scoped/moved/k', '403 GET /scoped/mine/k', '403 GET /scoped?prefix=mine%2F');
+  await scoped.must('POST', '/scoped?delete', { body: '<Delete><Object><Key>mine/k</Key></Object></Delete>' });
   assert.equal(await ann.list('scoped'), ['mine/k', 'moved/k']);
 });
 

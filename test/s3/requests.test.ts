@@ -8,8 +8,8 @@ import { MiB } from '../../src/base/limits.ts';
 import { checksumAlgorithms } from '../../src/model/s3.ts';
 import { checksumHeader, digestOf } from '../../src/s3/body/checksums.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
-import { savedForms } from '../support/saved-forms.ts';
-import { type RequestOptions, encoded, S3User, textsIn } from './s3-user.ts';
+import { textEncodings } from '../support/text-encodings.ts';
+import { type RequestOptions, uriEncode, S3User, elementTexts } from './s3-user.ts';
 
 let cluster: LiveCluster;
 let ann: S3User;
@@ -25,11 +25,11 @@ test.after(() => cluster?.down());
 
 const withChecksum = { headers: { 'x-amz-checksum-mode': 'ENABLED' } };
 
-function withTrailer(announced: string, trailer: string): RequestOptions {
+function withTrailer(declaredTrailer: string, trailer: string): RequestOptions {
   const headers = {
     'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
     'x-amz-decoded-content-length': '4',
-    ...(announced === '' ? {} : { 'x-amz-trailer': announced }),
+    ...(declaredTrailer === '' ? {} : { 'x-amz-trailer': declaredTrailer }),
   };
   return { headers, body: `4\r\ntext\r\n0\r\n${trailer}\r\n\r\n` };
 }
@@ -40,7 +40,7 @@ async function assertRefused(
   path: string,
   requestOptions: RequestOptions = {},
 ): Promise<void> {
-  const { status, text } = await ann.ask(method, path, requestOptions);
+  const { status, text } = await ann.request(method, path, requestOptions);
   assert.ok([400, 501].includes(status) && text.includes(name), `${name}: ${status} ${text}`);
 }
 
@@ -59,7 +59,7 @@ for (const algorithm of checksumAlgorithms)
     for (const [at, request] of requests.entries()) {
       const path = `/data/${algorithm}-${at}`;
       assert.equal(
-        [(await ann.ask('PUT', path, request(wrong))).told, (await ann.ask('HEAD', path)).status],
+        [(await ann.request('PUT', path, request(wrong))).statusAndCode, (await ann.request('HEAD', path)).status],
         ['400 BadDigest', 404],
       );
       await ann.must('PUT', path, request(right));
@@ -67,32 +67,33 @@ for (const algorithm of checksumAlgorithms)
     }
     const path = `/data/${algorithm}-parts`;
     const { id, body } = await ann.uploadParts(path, [Buffer.from('text')], { 'x-amz-checksum-algorithm': algorithm });
-    const whole = algorithm === 'CRC64NVME' ? right : `${await digestOf(algorithm, [Buffer.from(right, 'base64')])}-1`;
+    const objectChecksum =
+      algorithm === 'CRC64NVME' ? right : `${await digestOf(algorithm, [Buffer.from(right, 'base64')])}-1`;
     const bad = { headers: { [name]: wrong } };
     assert.is(
-      (await ann.ask('PUT', `${path}?partNumber=1&uploadId=${id}`, { ...bad, body: 'text' })).told,
+      (await ann.request('PUT', `${path}?partNumber=1&uploadId=${id}`, { ...bad, body: 'text' })).statusAndCode,
       '400 BadDigest',
     );
-    assert.is((await ann.ask('POST', `${path}?uploadId=${id}`, { ...bad, body })).told, '400 BadDigest');
-    await ann.must('POST', `${path}?uploadId=${id}`, { headers: { [name]: whole }, body });
+    assert.is((await ann.request('POST', `${path}?uploadId=${id}`, { ...bad, body })).statusAndCode, '400 BadDigest');
+    await ann.must('POST', `${path}?uploadId=${id}`, { headers: { [name]: objectChecksum }, body });
     await ann.must('PUT', `${path}-copy`, { headers: { 'x-amz-copy-source': path } });
     for (const each of [path, `${path}-copy`])
-      assert.is((await ann.must('HEAD', each, withChecksum)).headers[name], whole);
+      assert.is((await ann.must('HEAD', each, withChecksum)).headers[name], objectChecksum);
   });
 
 test('a checksum sent only with the completion is verified, and the response contains the object URL', async () => {
   const parts = [randomBytes(5 * MiB), randomBytes(100)];
   const { id, body } = await ann.uploadParts('/data/a%20b', parts);
   const complete = (headers: Record<string, string>, list = body) =>
-    ann.ask('POST', `/data/a%20b?uploadId=${id}`, { headers, body: list });
-  assert.is((await complete({ 'x-amz-checksum-crc32': 'AAAAAQ==' })).told, '400 BadDigest');
+    ann.request('POST', `/data/a%20b?uploadId=${id}`, { headers, body: list });
+  assert.is((await complete({ 'x-amz-checksum-crc32': 'AAAAAQ==' })).statusAndCode, '400 BadDigest');
   const wrongPart = body.replace(
     '</Part>',
     `<ChecksumSHA256>${hash('sha256', 'other', 'base64')}</ChecksumSHA256></Part>`,
   );
-  assert.is((await complete({}, wrongPart)).told, '400 InvalidPart');
+  assert.is((await complete({}, wrongPart)).statusAndCode, '400 InvalidPart');
   const { text } = await complete({ 'x-amz-checksum-crc32': await digestOf('CRC32', parts) });
-  assert.equal(textsIn(text, 'Location'), [`${ann.url}/data/a%20b`]);
+  assert.equal(elementTexts(text, 'Location'), [`${ann.url}/data/a%20b`]);
 });
 
 test('a checksum that cannot be verified is rejected with an error that names it', async () => {
@@ -110,15 +111,15 @@ test('a checksum that cannot be verified is rejected with an error that names it
 
 test('the preconditions of a multipart upload are checked on creation, completion and abort', async () => {
   const absent = { 'if-none-match': '*' };
-  assert.is((await ann.ask('POST', '/data/source?uploads', { headers: absent })).status, 412);
+  assert.is((await ann.request('POST', '/data/source?uploads', { headers: absent })).status, 412);
   const { id, body } = await ann.uploadParts('/data/once', [Buffer.from('second')], absent);
   await ann.must('PUT', '/data/once', { body: 'first' });
-  assert.is((await ann.ask('POST', `/data/once?uploadId=${id}`, { body })).status, 412);
+  assert.is((await ann.request('POST', `/data/once?uploadId=${id}`, { body })).status, 412);
   const abort = (time: string) =>
-    ann.ask('DELETE', `/data/once?uploadId=${id}`, {
+    ann.request('DELETE', `/data/once?uploadId=${id}`, {
       headers: { 'x-amz-if-match-initiated-time': new Date(time).toUTCString() },
     });
-  const [initiated = ''] = textsIn((await ann.must('GET', '/data?uploads&prefix=once')).text, 'Initiated');
+  const [initiated = ''] = elementTexts((await ann.must('GET', '/data?uploads&prefix=once')).text, 'Initiated');
   assert.equal([(await abort('2020-01-01')).status, (await abort(initiated)).status], [412, 204]);
 });
 
@@ -127,7 +128,7 @@ test('a configuration element that would have no effect is rejected with an erro
   const expires = '<Expiration><Days>1</Days></Expiration>';
   const tag = '<Tag><Key>a</Key><Value>b</Value></Tag>';
   const lifecycle = (name: string, inner: string) => [name, '/data?lifecycle', 'LifecycleConfiguration', rule(inner)];
-  for (const [name = '', path = '', top, inner] of [
+  for (const [name = '', path = '', rootElement, inner] of [
     [
       'ExcludedPrefixes',
       '/data?versioning',
@@ -163,16 +164,16 @@ test('a configuration element that would have no effect is rejected with an erro
     ),
     lifecycle('Expiration', '<Prefix>logs/</Prefix>'),
   ])
-    await assertRefused(name, 'PUT', path, { body: `<${top}>${inner}</${top}>` });
+    await assertRefused(name, 'PUT', path, { body: `<${rootElement}>${inner}</${rootElement}>` });
 });
 
 test('a configuration has the same effect in every text encoding', async () => {
   const text =
     '<?xml version="1.0"?>\n<Tagging>\n<TagSet>\n<Tag><Key>größe</Key><Value>1</Value></Tag>\n</TagSet>\n</Tagging>\n';
-  for (const [name, save] of Object.entries(savedForms)) {
+  for (const [name, encode] of Object.entries(textEncodings)) {
     await ann.must('DELETE', '/data?tagging');
-    await ann.must('PUT', '/data?tagging', { body: save(text) });
-    assert.equal(textsIn((await ann.must('GET', '/data?tagging')).text, 'Key'), ['größe'], name);
+    await ann.must('PUT', '/data?tagging', { body: encode(text) });
+    assert.equal(elementTexts((await ann.must('GET', '/data?tagging')).text, 'Key'), ['größe'], name);
   }
 });
 
@@ -202,10 +203,10 @@ test('a header or parameter that would have no effect is rejected with an error 
 
 test('notifications and AssumeRole return 501 with the name of the feature', async () => {
   for (const path of ['/data?events=a&ping=10&prefix=', '/data?events=a&events=b', '/?events=a']) {
-    const { told, text } = await ann.ask('GET', path);
-    assert.equal([told, text.includes('events')], ['501 NotImplemented', true]);
+    const { statusAndCode, text } = await ann.request('GET', path);
+    assert.equal([statusAndCode, text.includes('events')], ['501 NotImplemented', true]);
   }
-  const { status, text } = await ann.ask('POST', '/', { body: 'Action=AssumeRole&Version=2011-06-15' });
+  const { status, text } = await ann.request('POST', '/', { body: 'Action=AssumeRole&Version=2011-06-15' });
   assert.is(status, 501);
   assert.match(text, /<ErrorResponse><Error>.*AssumeRole/);
 });
@@ -225,7 +226,7 @@ test('the storage class and redirect location are returned, and a copy does not 
     [undefined, undefined, '1'],
     all,
   ]);
-  assert.equal(textsIn((await ann.must('GET', '/data?prefix=class%2F')).text, 'StorageClass'), [
+  assert.equal(elementTexts((await ann.must('GET', '/data?prefix=class%2F')).text, 'StorageClass'), [
     'REDUCED_REDUNDANCY',
     'STANDARD',
     'REDUCED_REDUNDANCY',
@@ -235,7 +236,7 @@ test('the storage class and redirect location are returned, and a copy does not 
 test('a copy checks the expected owner of its source', async () => {
   const copy = async (owner: string): Promise<number> =>
     (
-      await ann.ask('PUT', '/data/copy', {
+      await ann.request('PUT', '/data/copy', {
         headers: { 'x-amz-copy-source': '/data/source', 'x-amz-source-expected-bucket-owner': owner },
       })
     ).status;
@@ -243,18 +244,18 @@ test('a copy checks the expected owner of its source', async () => {
 });
 
 test('ListObjects v1 URL-encodes the prefix only if decoding would otherwise change it', async () => {
-  const shown = async (prefix: string, encoding = 'encoding-type=url&'): Promise<string> =>
-    textsIn((await ann.must('GET', `/data?${encoding}prefix=${encoded(prefix)}`)).text, 'Prefix')[0] ?? '';
+  const returnedPrefix = async (prefix: string, encoding = 'encoding-type=url&'): Promise<string> =>
+    elementTexts((await ann.must('GET', `/data?${encoding}prefix=${uriEncode(prefix)}`)).text, 'Prefix')[0] ?? '';
   for (const prefix of ['c++/', '100%/', '%41', 'a\x01'])
-    assert.is(decodeURIComponent((await shown(prefix)).replaceAll('+', ' ')), prefix);
-  assert.equal([await shown('my föhn/'), await shown('c++/', '')], ['my föhn/', 'c++/']);
+    assert.is(decodeURIComponent((await returnedPrefix(prefix)).replaceAll('+', ' ')), prefix);
+  assert.equal([await returnedPrefix('my föhn/'), await returnedPrefix('c++/', '')], ['my föhn/', 'c++/']);
 });
 
 test('an invalid bucket name returns 400, and a missing bucket returns 404', async () => {
   assert.equal(
     await Promise.all(
       ['/no%20such%20name?location', '/UPPER/k', '/missing?location'].map(
-        async (path) => (await ann.ask('GET', path)).told,
+        async (path) => (await ann.request('GET', path)).statusAndCode,
       ),
     ),
     ['400 InvalidBucketName', '400 InvalidBucketName', '404 NoSuchBucket'],

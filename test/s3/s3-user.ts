@@ -23,15 +23,16 @@ export interface S3Response {
   readonly bytes: Buffer;
   readonly text: string;
   /** The status, followed by the error code if there is one: `404 NoSuchKey`. */
-  readonly told: string;
+  readonly statusAndCode: string;
 }
 
 const agent = new Agent({ keepAlive: true, timeout: 120_000 });
 
-export const encoded = (text: string): string =>
-  encodeURIComponent(text).replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+export const uriEncode = (text: string): string =>
+  encodeURIComponent(text).replace(/[!'()*]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`);
 
-export const target = (bucket: string, key: string): string => `/${bucket}/${encoded(key).replaceAll('%2F', '/')}`;
+export const objectPath = (bucket: string, key: string): string =>
+  `/${bucket}/${uriEncode(key).replaceAll('%2F', '/')}`;
 
 /** `options` are passed to `key add`. */
 export async function addS3Key(cluster: LiveCluster, ...options: readonly string[]): Promise<S3Key> {
@@ -54,7 +55,7 @@ export class S3User {
     this.key = key;
   }
 
-  ask(method: string, path: string, requestOptions: RequestOptions = {}): Promise<S3Response> {
+  request(method: string, path: string, requestOptions: RequestOptions = {}): Promise<S3Response> {
     const body = Buffer.from(requestOptions.body ?? '');
     const headers = {
       'content-length': String(body.length),
@@ -77,7 +78,7 @@ export class S3User {
               headers: response.headers,
               bytes,
               text,
-              told: code === undefined ? String(status) : `${status} ${code}`,
+              statusAndCode: code === undefined ? String(status) : `${status} ${code}`,
             });
           });
       })
@@ -87,9 +88,10 @@ export class S3User {
   }
 
   async must(method: string, path: string, requestOptions: RequestOptions = {}): Promise<S3Response> {
-    const answer = await this.ask(method, path, requestOptions);
-    if (!/^20\d$/.test(answer.told)) throw new Error(`${method} ${path}: ${answer.status} ${answer.text}`);
-    return answer;
+    const response = await this.request(method, path, requestOptions);
+    if (!/^20\d$/.test(response.statusAndCode))
+      throw new Error(`${method} ${path}: ${response.status} ${response.text}`);
+    return response;
   }
 
   /** Returns the signed headers. `next` computes the chained signature of each chunk of a streaming body. */
@@ -99,14 +101,14 @@ export class S3User {
     { headers = {}, body = '', atMs = Date.now() }: RequestOptions,
   ): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
     if (this.key === undefined) return { headers: { ...headers }, next: () => '' };
-    const { time, scope } = stampOf(atMs);
-    const all: Record<string, string> = {
+    const { time, scope } = signingTimeAndScope(atMs);
+    const signedHeaders: Record<string, string> = {
       host: new URL(this.url).host,
       'x-amz-date': time,
       'x-amz-content-sha256': headers['x-amz-content-sha256'] ?? hash('sha256', Buffer.from(body)),
       ...headers,
     };
-    const names = Object.keys(all).sort();
+    const names = Object.keys(signedHeaders).sort();
     const [resource, query = ''] = path.split('?');
     const parameters = query
       .split('&')
@@ -119,10 +121,10 @@ export class S3User {
       method,
       resource,
       parameters,
-      ...names.map((name) => `${name}:${all[name]}`),
+      ...names.map((name) => `${name}:${signedHeaders[name]}`),
       '',
       names.join(';'),
-      all['x-amz-content-sha256'],
+      signedHeaders['x-amz-content-sha256'],
     ].join('\n');
     const key = this.#signingKey(scope);
     const sign = (kind: string, rest: string): string =>
@@ -133,7 +135,7 @@ export class S3User {
       last = sign(`-${kind}`, `${last}\n${hashes}`);
       return last;
     };
-    return { headers: { ...all, authorization }, next };
+    return { headers: { ...signedHeaders, authorization }, next };
   }
 
   /** Returns the path and query of a SigV4 presigned URL. The signature covers `parameters`. */
@@ -143,7 +145,7 @@ export class S3User {
     parameters: Readonly<Record<string, string>> = {},
     atMs = Date.now(),
   ): string {
-    const { time, scope } = stampOf(atMs);
+    const { time, scope } = signingTimeAndScope(atMs);
     const query = Object.entries({
       'X-Amz-Algorithm': 'AWS4-HMAC-SHA256',
       'X-Amz-Credential': `${this.key?.id}/${scope}`,
@@ -152,8 +154,8 @@ export class S3User {
       'X-Amz-SignedHeaders': 'host',
       ...parameters,
     })
-      .sort(([left], [right]) => byBytes(left, right))
-      .map(([name, value]) => `${encoded(name)}=${encoded(value)}`)
+      .sort(([left], [right]) => compareBytes(left, right))
+      .map(([name, value]) => `${uriEncode(name)}=${uriEncode(value)}`)
       .join('&');
     const canonical = `${method}\n${resource}\n${query}\nhost:${new URL(this.url).host}\n\nhost\nUNSIGNED-PAYLOAD`;
     const signature = this.#sign(scope, `AWS4-HMAC-SHA256\n${time}\n${scope}\n${hash('sha256', canonical)}`);
@@ -162,15 +164,15 @@ export class S3User {
 
   /** Returns the policy and signature fields of a POST form. */
   formFields(conditions: readonly unknown[], expiresMs = Date.now() + 3_600_000): Readonly<Record<string, string>> {
-    const { time, scope } = stampOf(Date.now());
-    const named = {
+    const { time, scope } = signingTimeAndScope(Date.now());
+    const credentialFields = {
       'x-amz-algorithm': 'AWS4-HMAC-SHA256',
       'x-amz-credential': `${this.key?.id}/${scope}`,
       'x-amz-date': time,
     };
-    const document = { expiration: new Date(expiresMs).toISOString(), conditions: [...conditions, named] };
+    const document = { expiration: new Date(expiresMs).toISOString(), conditions: [...conditions, credentialFields] };
     const policy = Buffer.from(JSON.stringify(document)).toString('base64');
-    return { ...named, policy, 'x-amz-signature': this.#sign(scope, policy) };
+    return { ...credentialFields, policy, 'x-amz-signature': this.#sign(scope, policy) };
   }
 
   /** Posts a form as a browser does, without a signature in the headers. */
@@ -183,7 +185,7 @@ export class S3User {
     const part = (disposition: string, value: string): string =>
       `--edge\r\nContent-Disposition: form-data; ${disposition}\r\n\r\n${value}\r\n`;
     const parts = Object.entries(fields).map(([name, value]) => part(`name="${name}"`, value));
-    return new S3User(this.url).ask('POST', `/${bucket}`, {
+    return new S3User(this.url).request('POST', `/${bucket}`, {
       headers: { ...headers, 'content-type': 'multipart/form-data; boundary=edge' },
       body: `${parts.join('')}${part('name="file"; filename="my file.txt"', file)}--edge--\r\n`,
     });
@@ -193,13 +195,13 @@ export class S3User {
   async list(bucket: string, { prefix = '', delimiter = '', page = 1000 } = {}): Promise<string[]> {
     const all: string[] = [];
     for (let token: string | undefined = ''; token !== undefined; ) {
-      const query = `list-type=2&encoding-type=url&max-keys=${page}&prefix=${encoded(prefix)}&delimiter=${encoded(delimiter)}&continuation-token=${token}`;
+      const query = `list-type=2&encoding-type=url&max-keys=${page}&prefix=${uriEncode(prefix)}&delimiter=${uriEncode(delimiter)}&continuation-token=${token}`;
       const { text }: S3Response = await this.must('GET', `/${bucket}?${query}`);
-      const found = [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)].map(([, key = '']) =>
+      const keys = [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)].map(([, key = '']) =>
         decodeURIComponent(key),
       );
-      all.push(...found.sort(byBytes));
-      [token] = textsIn(text, 'NextContinuationToken');
+      all.push(...keys.sort(compareBytes));
+      [token] = elementTexts(text, 'NextContinuationToken');
     }
     return all;
   }
@@ -210,7 +212,7 @@ export class S3User {
     parts: readonly Uint8Array[],
     headers: RequestOptions['headers'] = {},
   ): Promise<{ readonly id: string; readonly body: string }> {
-    const [id = ''] = textsIn((await this.must('POST', `${path}?uploads`, { headers })).text, 'UploadId');
+    const [id = ''] = elementTexts((await this.must('POST', `${path}?uploads`, { headers })).text, 'UploadId');
     let body = '';
     for (const [at, part] of parts.entries()) {
       const { etag } = (await this.must('PUT', `${path}?partNumber=${at + 1}&uploadId=${id}`, { body: part })).headers;
@@ -233,16 +235,16 @@ export class S3User {
   }
 }
 
-function stampOf(atMs: number): { readonly time: string; readonly scope: string } {
+function signingTimeAndScope(atMs: number): { readonly time: string; readonly scope: string } {
   const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, '');
   return { time, scope: `${time.slice(0, 8)}/us-east-1/s3/aws4_request` };
 }
 
-export function textsIn(xml: string, element: string): string[] {
+export function elementTexts(xml: string, element: string): string[] {
   return [...xml.matchAll(new RegExp(`<${element}>([^<]*)`, 'g'))].map(([, text = '']) => text);
 }
 
-export function byBytes(left: string, right: string): number {
+export function compareBytes(left: string, right: string): number {
   return Buffer.compare(Buffer.from(left), Buffer.from(right));
 }
 

@@ -10,8 +10,8 @@ import { Mounts } from '../mount-steps/mounts.ts';
 import { whyNoMount } from '../support/mounted-cluster.ts';
 import { flag, toldOptions, whole, wrongUse } from '../support/told-options.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
-import { GatedCluster } from './gated-cluster.ts';
-import { playSeed } from './play-seed.ts';
+import { ProxiedCluster } from './proxied-cluster.ts';
+import { runSeed } from './run-seed.ts';
 
 const name = 'shared-mounts';
 const about = 'Runs random operations on several mounts in one directory, and checks that all see the same tree.';
@@ -25,31 +25,37 @@ const { seeds, seed, ...options } = toldOptions(
     faults: flag('also kill mounts, trackers and seeders, and suspend and partition mounts'),
   },
 );
-const why = whyNoMount();
-if (why !== undefined) wrongUse(name, why);
+const skipReason = whyNoMount();
+if (skipReason !== undefined) wrongUse(name, skipReason);
 
-const wrong: string[] = [];
+const failures: string[] = [];
 let passed = 0;
-const folder = await mkdtemp(join(tmpdir(), 'offshore-shared-mounts-'));
+const workDir = await mkdtemp(join(tmpdir(), 'offshore-shared-mounts-'));
 const mounts = new Mounts();
-const starting = GatedCluster.up({ dir: folder, wrong: (what) => void wrong.push(what) });
+const starting = ProxiedCluster.up({ dir: workDir, wrong: (what) => void failures.push(what) });
 
-async function playAll(over: AbortSignal): Promise<void> {
+async function runSeeds(stopSignal: AbortSignal): Promise<void> {
   const cluster = await starting;
-  for (let played = seed; played < seed + seeds && wrong.length === 0 && !over.aborted; played += 1) {
-    const { steps, files, nodesKilled, harmed } = await playSeed(
-      { ...options, seed: played },
-      { cluster, mounts, folder },
+  for (
+    let currentSeed = seed;
+    currentSeed < seed + seeds && failures.length === 0 && !stopSignal.aborted;
+    currentSeed += 1
+  ) {
+    const { steps, files, nodesKilled, injectedFaults } = await runSeed(
+      { ...options, seed: currentSeed },
+      { cluster, mounts, workDir },
     );
-    const faults = options.faults ? `; ${nodesKilled} nodes killed, mounts ${harmed.join(', ')}` : '';
-    process.stdout.write(`seed ${played}: ${steps} steps, ${files} files at the end${faults}\n`);
-    if (wrong.length === 0) passed += 1;
+    const faults = options.faults ? `; ${nodesKilled} nodes killed, mounts ${injectedFaults.join(', ')}` : '';
+    process.stdout.write(`seed ${currentSeed}: ${steps} steps, ${files} files at the end${faults}\n`);
+    if (failures.length === 0) passed += 1;
   }
 }
 
 await unlessTold(
-  (over) =>
-    playAll(over).catch((error: unknown) => void wrong.push(error instanceof Error ? error.message : String(error))),
+  (stopSignal) =>
+    runSeeds(stopSignal).catch(
+      (error: unknown) => void failures.push(error instanceof Error ? error.message : String(error)),
+    ),
   async () => {
     await mounts[Symbol.asyncDispose]();
     await starting.then(
@@ -58,8 +64,8 @@ await unlessTold(
     );
   },
 );
-for (const each of wrong) process.stdout.write(`WRONG: ${each}\n`);
-if (wrong.length === 0) await rm(folder, { recursive: true, force: true });
-else process.stdout.write(`Disks and logs are kept in ${folder}\n`);
-process.stdout.write(`${passed} passed, ${wrong.length === 0 ? 0 : 1} failed\n`);
-process.exit(wrong.length === 0 ? 0 : 1);
+for (const each of failures) process.stdout.write(`WRONG: ${each}\n`);
+if (failures.length === 0) await rm(workDir, { recursive: true, force: true });
+else process.stdout.write(`Disks and logs are kept in ${workDir}\n`);
+process.stdout.write(`${passed} passed, ${failures.length === 0 ? 0 : 1} failed\n`);
+process.exit(failures.length === 0 ? 0 : 1);

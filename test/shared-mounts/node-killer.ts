@@ -2,13 +2,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomInt, type Rng } from '../../src/base/rng.ts';
-import type { GatedCluster } from './gated-cluster.ts';
+import type { ProxiedCluster } from './proxied-cluster.ts';
 
 /** One kill in this many targets the leader. */
-const leaderOneOf = 3;
+const leaderOneIn = 3;
 
 export interface NodeKillerDeps {
-  readonly cluster: GatedCluster;
+  readonly cluster: ProxiedCluster;
   readonly rng: Rng;
   readonly trace: string[];
 }
@@ -17,20 +17,20 @@ export interface NodeKillerDeps {
 export async function killNodes({ cluster, rng, trace }: NodeKillerDeps, signal: AbortSignal): Promise<number> {
   let killed = 0;
   for (;;) {
-    await rest(randomInt(rng, 500, 5000), signal);
+    await sleepUnlessAborted(randomInt(rng, 500, 5000), signal);
     if (signal.aborted) return killed;
-    const isLeader = randomInt(rng, 1, leaderOneOf) === 1;
+    const isLeader = randomInt(rng, 1, leaderOneIn) === 1;
     const node = isLeader ? await cluster.leader() : (cluster.nodes[randomInt(rng, 0, cluster.nodes.length - 1)] ?? '');
     trace.push(`${node} is killed`);
     await cluster.kill(node);
     killed += 1;
-    await rest(randomInt(rng, 100, 6000), signal);
+    await sleepUnlessAborted(randomInt(rng, 100, 6000), signal);
     await cluster.start(node);
     trace.push(`${node} is back`);
   }
 }
 
 /** Resolves early if `signal` is aborted. */
-function rest(ms: number, signal: AbortSignal): Promise<void> {
+function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
   return sleep(ms, undefined, { signal }).catch(() => undefined);
 }

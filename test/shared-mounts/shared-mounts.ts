@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
-import type { TreeListing } from '../mount-steps/facts.ts';
+import type { TreeListing } from '../mount-steps/tree-listing.ts';
 import type { MountProcess } from '../mount-steps/mount-process.ts';
 import type { Mounts } from '../mount-steps/mounts.ts';
-import type { GatedCluster } from './gated-cluster.ts';
-import { MountWorker, type Visibility } from './player.ts';
+import type { ProxiedCluster } from './proxied-cluster.ts';
+import { MountWorker, type Visibility } from './mount-worker.ts';
 
 export interface MountSlot {
   readonly name: string;
@@ -18,24 +18,24 @@ export interface SharedMountsOptions {
   readonly count: number;
   readonly visibility: Visibility;
   /** The directory in which to create the mount points. */
-  readonly folder: string;
+  readonly mountsDir: string;
 }
 
 export class SharedMounts {
-  readonly cluster: GatedCluster;
+  readonly cluster: ProxiedCluster;
   readonly slots: readonly MountSlot[];
   readonly #mounts: Mounts;
   readonly #visibility: Visibility;
 
   static async start(
-    { count, visibility, folder }: SharedMountsOptions,
-    deps: { readonly cluster: GatedCluster; readonly mounts: Mounts },
+    { count, visibility, mountsDir }: SharedMountsOptions,
+    deps: { readonly cluster: ProxiedCluster; readonly mounts: Mounts },
   ): Promise<SharedMounts> {
     const slots: MountSlot[] = [];
     for (let number = 1; number <= count; number += 1) {
       const name = `m${number}`;
-      const directory = join(folder, name);
-      slots.push({ name, directory, process: await startAt({ name, directory }, visibility, deps) });
+      const directory = join(mountsDir, name);
+      slots.push({ name, directory, process: await startMount({ name, directory }, visibility, deps) });
     }
     return new SharedMounts(slots, visibility, deps);
   }
@@ -43,7 +43,7 @@ export class SharedMounts {
   private constructor(
     slots: readonly MountSlot[],
     visibility: Visibility,
-    { cluster, mounts }: { readonly cluster: GatedCluster; readonly mounts: Mounts },
+    { cluster, mounts }: { readonly cluster: ProxiedCluster; readonly mounts: Mounts },
   ) {
     this.slots = slots;
     this.#visibility = visibility;
@@ -65,25 +65,25 @@ export class SharedMounts {
   }
 
   /** Starts a worker in the cluster directory `path` on the given mount. */
-  worker({ name, directory }: MountSlot, path: string, trace: string[]): MountWorker {
+  startWorker({ name, directory }: MountSlot, path: string, trace: string[]): MountWorker {
     return new MountWorker({
       name,
       visibility: this.#visibility,
-      program: this.#mounts.program(join(directory, path)),
+      program: this.#mounts.startProgram(join(directory, path)),
       trace,
     });
   }
 
-  async leave({ program }: MountWorker): Promise<void> {
-    await this.#mounts.endProgram(program);
+  async stopWorker({ program }: MountWorker): Promise<void> {
+    await this.#mounts.stopProgram(program);
   }
 
   /** Describes the tree in a local directory. */
-  async factsIn(folder: string): Promise<TreeListing> {
-    const program = this.#mounts.program(folder);
-    const facts = await program.tree();
-    await this.#mounts.endProgram(program);
-    return facts;
+  async listLocalTree(directory: string): Promise<TreeListing> {
+    const program = this.#mounts.startProgram(directory);
+    const listing = await program.tree();
+    await this.#mounts.stopProgram(program);
+    return listing;
   }
 
   async kill(slot: MountSlot): Promise<void> {
@@ -92,18 +92,18 @@ export class SharedMounts {
 
   /** Restarts a mount that was killed. */
   async mount(slot: MountSlot): Promise<void> {
-    slot.process = await startAt(slot, this.#visibility, { cluster: this.cluster, mounts: this.#mounts });
+    slot.process = await startMount(slot, this.#visibility, { cluster: this.cluster, mounts: this.#mounts });
   }
 
-  async end(): Promise<void> {
-    await Promise.all(this.slots.map((slot) => this.#mounts.end(slot.process)));
+  async stop(): Promise<void> {
+    await Promise.all(this.slots.map((slot) => this.#mounts.stop(slot.process)));
   }
 }
 
-async function startAt(
+async function startMount(
   { name, directory }: Pick<MountSlot, 'name' | 'directory'>,
   visibility: Visibility,
-  { cluster, mounts }: { readonly cluster: GatedCluster; readonly mounts: Mounts },
+  { cluster, mounts }: { readonly cluster: ProxiedCluster; readonly mounts: Mounts },
 ): Promise<MountProcess> {
   const options = visibility === 'immediate' ? ['cache=0'] : [];
   const mount = await mounts.start({ trackers: cluster.urls, directory, options });

@@ -7,7 +7,7 @@ import { seededRng } from '../../src/base/rng.ts';
 import { runs } from '../support/properties.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { treeWorld } from '../support/tree-world.ts';
-import { mustMatchCoreutils, runLocally, runInCluster, keptOpen, readLocalTree } from './coreutils-judge.ts';
+import { mustMatchCoreutils, runLocally, runInCluster, withoutClose, readLocalTree } from './coreutils-oracle.ts';
 import { randomLine } from './random-lines.ts';
 import { script } from './shell-run.ts';
 
@@ -26,7 +26,7 @@ function isIntendedDifference(line: string): boolean {
 }
 
 test('put and get place trees and files as cp does', async () => {
-  const files = keptOpen((await treeWorld()).connect());
+  const files = withoutClose((await treeWorld()).connect());
   await withTempFolder(async (cwd) => {
     const lines = [
       'cp -r ../A/. e',
@@ -41,7 +41,8 @@ test('put and get place trees and files as cp does', async () => {
     await mkdir(`${cwd}/here`);
     for (const name of ['A', 'B']) {
       await mkdir(`${cwd}/here/${name}/sub`, { recursive: true });
-      for (const below of ['x', 'sub/y']) await writeFile(`${cwd}/here/${name}/${below}`, name + below);
+      for (const relativePath of ['x', 'sub/y'])
+        await writeFile(`${cwd}/here/${name}/${relativePath}`, name + relativePath);
       await script(`put -r here/${name} /`, { remote: files, cwd });
     }
     const expected = runLocally(`${cwd}/here`, lines);
@@ -51,15 +52,15 @@ test('put and get place trees and files as cp does', async () => {
       lines.map(() => 'true'),
     );
     for (const [at, line] of lines.entries()) {
-      const { tree, worked } = expected[at] ?? {};
-      const put = await runInCluster(files, { top: `/put${at}`, cwd: `${cwd}/here/${at}` }, line.replace('cp', 'put'));
-      assert.equal([line, put.worked, put.tree], [line, worked, tree], put.stderr);
+      const { tree, succeeded } = expected[at] ?? {};
+      const put = await runInCluster(files, { root: `/put${at}`, cwd: `${cwd}/here/${at}` }, line.replace('cp', 'put'));
+      assert.equal([line, put.succeeded, put.tree], [line, succeeded, tree], put.stderr);
       const got = await script(line.replace('cp', 'get').replaceAll('../', '/'), {
         remote: files,
         cwd: `${cwd}/got/${at}`,
         env: { HOME: cwd },
       });
-      assert.equal([line, got.status === 0, readLocalTree(`${cwd}/got/${at}`)], [line, worked, tree], got.stderr);
+      assert.equal([line, got.status === 0, readLocalTree(`${cwd}/got/${at}`)], [line, succeeded, tree], got.stderr);
     }
   });
 });

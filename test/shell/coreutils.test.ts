@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { statIfThere } from '../../src/client/stat-if-there.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { treeWorld } from '../support/tree-world.ts';
-import { mustMatchCoreutils, runInCluster } from './coreutils-judge.ts';
+import { mustMatchCoreutils, runInCluster } from './coreutils-oracle.ts';
 
 const { signal } = new AbortController();
 
@@ -198,12 +198,12 @@ test('read-only commands reject a trailing slash after a file, as coreutils do',
 test('unlike coreutils, cp makes no partial copy into itself, and ln -sf and rm -r do not follow a directory link', async () => {
   const files = (await treeWorld()).connect();
   await withTempFolder(async (cwd) => {
-    const inside = await runInCluster(files, { top: '/inside', cwd }, 'cp -r d d/sub/new');
+    const inside = await runInCluster(files, { root: '/inside', cwd }, 'cp -r d d/sub/new');
     assert.is(await statIfThere(files, '/inside/d/sub/new', 'never', signal), undefined, inside.stderr);
-    const behind = await runInCluster(files, { top: '/behind', cwd }, 'cp -r d ld');
-    assert.is(await statIfThere(files, '/behind/d/d', 'never', signal), undefined, behind.stderr);
-    assert.is((await runInCluster(files, { top: '/moved', cwd }, 'ln -sf e ld')).tree['ld'], '-> e');
-    assert.is((await runInCluster(files, { top: '/emptied', cwd }, 'rm -r ld/')).tree['d/x'], 'file d/x');
+    const viaSymlink = await runInCluster(files, { root: '/behind', cwd }, 'cp -r d ld');
+    assert.is(await statIfThere(files, '/behind/d/d', 'never', signal), undefined, viaSymlink.stderr);
+    assert.is((await runInCluster(files, { root: '/moved', cwd }, 'ln -sf e ld')).tree['ld'], '-> e');
+    assert.is((await runInCluster(files, { root: '/emptied', cwd }, 'rm -r ld/')).tree['d/x'], 'file d/x');
   });
 });
 

@@ -7,41 +7,44 @@ import type { MountWish } from '../../src/shell/shell-io.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { type RunResult, run } from './shell-run.ts';
 
-interface Mounted extends RunResult {
+interface MountResult extends RunResult {
   readonly requests: readonly MountWish[];
   /** The arguments of the detached mount process. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
 }
 
-async function mount(...words: readonly string[]): Promise<Mounted> {
+async function mount(...args: readonly string[]): Promise<MountResult> {
   const requests: MountWish[] = [];
-  const started: string[] = [];
+  const detachedArgs: string[] = [];
   const mounts = {
     serve: async (request: MountWish): Promise<void> => void requests.push(request),
-    detach: async (given: readonly string[]): Promise<{ readonly pid: number }> => {
-      started.push(...given);
+    detach: async (childArgs: readonly string[]): Promise<{ readonly pid: number }> => {
+      detachedArgs.push(...childArgs);
       return { pid: 1 };
     },
     unmount: async (): Promise<void> => undefined,
   };
-  const ran = await run(['mount', ...words, '/mnt'], { remote: new MemoryRemoteFiles(), cwd: '/home/ann', mounts });
-  return { ...ran, requests, words: started };
+  const result = await run(['mount', ...args, '/mnt'], { remote: new MemoryRemoteFiles(), cwd: '/home/ann', mounts });
+  return { ...result, requests, args: detachedArgs };
 }
 
 test('cache-dir and cache-size configure the disk cache', async () => {
   const [plain] = (await mount()).requests;
   assert.is(plain?.kept, undefined);
-  const [usual] = (await mount('-o', 'cache-dir=/var/a=b,ro')).requests;
-  assert.equal([usual?.kept, usual?.access], [{ folder: '/var/a=b', bytesMax: limits.diskCacheBytesDefault }, 'read']);
+  const [defaultSized] = (await mount('-o', 'cache-dir=/var/a=b,ro')).requests;
+  assert.equal(
+    [defaultSized?.kept, defaultSized?.access],
+    [{ folder: '/var/a=b', bytesMax: limits.diskCacheBytesDefault }, 'read'],
+  );
   const [sized] = (await mount('-o', 'cache-size=2G', '-o', 'cache-dir=kept')).requests;
   assert.equal(sized?.kept, { folder: '/home/ann/kept', bytesMax: 2 * GiB });
 });
 
 test('a detached mount receives cache-dir as an absolute path', async () => {
-  const { words, status } = await mount('--detach', '-o', 'cache-dir=kept,cache-size=1G');
+  const { args, status } = await mount('--detach', '-o', 'cache-dir=kept,cache-size=1G');
   assert.is(status, 0);
-  assert.ok(words.includes('--options=cache-dir=/home/ann/kept'));
-  assert.ok(words.includes('--options=cache-dir=kept,cache-size=1G'));
+  assert.ok(args.includes('--options=cache-dir=/home/ann/kept'));
+  assert.ok(args.includes('--options=cache-dir=kept,cache-size=1G'));
 });
 
 test('the sync option makes writes synchronous, and a later async overrides it', async () => {

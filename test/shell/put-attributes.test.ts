@@ -20,17 +20,17 @@ const fakeAttributes = async (): Promise<DiskAttributes> =>
     getAttribute: async (_path: string, name: string) => Buffer.from(name),
   }) as unknown as DiskAttributes;
 
-for (const words of [
+for (const args of [
   ['put', 'f', '/f'],
   ['put', '-r', 'f', '/'],
 ]) {
   for (const level of [1, 2]) {
-    test(`${words.join(' ')} stores extended attributes at format level ${level}`, async () => {
+    test(`${args.join(' ')} stores extended attributes at format level ${level}`, async () => {
       const remote = new MemoryRemoteFiles();
       remote.level = level;
       await withTempFolder(async (cwd) => {
         await writeFile(`${cwd}/f`, 'text');
-        assert.is((await run(words, { remote, cwd, diskAttributes: fakeAttributes })).status, 0);
+        assert.is((await run(args, { remote, cwd, diskAttributes: fakeAttributes })).status, 0);
         const { extended } = await remote.stat('/f', 'never', signal);
         assert.equal(
           extended?.map(({ name }) => name),
@@ -42,7 +42,7 @@ for (const words of [
     });
   }
 
-  test(`${words.join(' ')} sets attributes separately if the publish fails with attributes-full`, async () => {
+  test(`${args.join(' ')} sets attributes separately if the publish fails with attributes-full`, async () => {
     const remote = new MemoryRemoteFiles();
     const upload = remote.upload.bind(remote);
     remote.upload = async (source, path, options) => {
@@ -51,7 +51,7 @@ for (const words of [
     };
     await withTempFolder(async (cwd) => {
       await writeFile(`${cwd}/f`, 'text');
-      assert.is((await run(words, { remote, cwd, diskAttributes: fakeAttributes })).status, 0);
+      assert.is((await run(args, { remote, cwd, diskAttributes: fakeAttributes })).status, 0);
       assert.equal((await remote.stat('/f', 'never', signal)).extended?.length, 2);
     });
   });

@@ -9,37 +9,37 @@ import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { run } from './shell-run.ts';
 
-interface Refusal {
+interface InjectedFailure {
   readonly code: ErrorCodeName;
   readonly details?: OffshoreError['details'];
 }
 
 /**
- * Runs a test with a local tree of files of the given sizes, and a cluster that rejects the uploads that `refuse`
+ * Runs a test with a local tree of files of the given sizes, and a cluster that rejects the uploads that `failureFor`
  * selects.
  */
 async function withFailingUploads(
   sizes: readonly number[],
-  refuse: (path: string, bytes: number) => Refusal | undefined,
-  use: (cwd: string, remote: MemoryRemoteFiles, tried: ReadonlySet<string>) => Promise<void>,
+  failureFor: (path: string, bytes: number) => InjectedFailure | undefined,
+  use: (cwd: string, remote: MemoryRemoteFiles, attempted: ReadonlySet<string>) => Promise<void>,
 ): Promise<void> {
   await withTempFolder(async (cwd) => {
     await mkdir(`${cwd}/tree`);
     for (const [at, bytes] of sizes.entries())
       await writeFile(`${cwd}/tree/f${String(at).padStart(3, '0')}`, 'x'.repeat(bytes));
     const remote = new MemoryRemoteFiles();
-    const tried = new Set<string>();
+    const attempted = new Set<string>();
     const upload = remote.upload.bind(remote);
     Object.assign(remote, {
-      upload: async (...given: Parameters<typeof upload>) => {
-        const [source, path] = given;
-        tried.add(path);
-        const refusal = refuse(path, source.kind === 'stream' ? 0 : source.bytes);
-        if (refusal !== undefined) throw new OffshoreError(refusal.code, refusal.details ?? {});
-        return upload(...given);
+      upload: async (...args: Parameters<typeof upload>) => {
+        const [source, path] = args;
+        attempted.add(path);
+        const failure = failureFor(path, source.kind === 'stream' ? 0 : source.bytes);
+        if (failure !== undefined) throw new OffshoreError(failure.code, failure.details ?? {});
+        return upload(...args);
       },
     });
-    await use(cwd, remote, tried);
+    await use(cwd, remote, attempted);
   });
 }
 
@@ -51,13 +51,13 @@ test('an exceeded quota is reported once with the number of failed files, and mo
   withFailingUploads(
     Array.from({ length: 300 }, () => 10),
     () => ({ code: 'quota-exceeded', details: { tree: '/tree', bytes: 1 } }),
-    async (cwd, remote, tried) => {
+    async (cwd, remote, attempted) => {
       const { status, stderr } = await run(['put', '-r', 'tree', '/tree'], { remote, cwd });
       assert.is(status, 1);
       assert.is(occurrences(stderr, 'quota exceeded'), 1, stderr);
       assert.match(stderr, /cannot upload 300 files: Disk quota exceeded \('[^']*f000', .*…\)/);
       assert.match(stderr, /300 failed/);
-      assert.ok(tried.size < 50, `${tried.size} were tried`);
+      assert.ok(attempted.size < 50, `${attempted.size} were tried`);
     },
   ));
 

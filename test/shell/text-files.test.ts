@@ -21,15 +21,15 @@ import { ByteInput } from '../../src/shell/streams/input.ts';
 import { readPasted } from '../../src/shell/text/pasted-text.ts';
 import { findTrackers } from '../../src/shell/cluster/trackers.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
-import { savedForms } from '../support/saved-forms.ts';
+import { textEncodings } from '../support/text-encodings.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { run } from './shell-run.ts';
 
-interface Kind {
+interface TextFileCase {
   readonly text: string;
   /** The file's path, relative to a temporary directory. */
   readonly path?: string;
-  readonly read: (saved: { readonly folder: string; readonly path: string; readonly bytes: Buffer }) => unknown;
+  readonly read: (saved: { readonly directory: string; readonly path: string; readonly bytes: Buffer }) => unknown;
   readonly expected: unknown;
 }
 
@@ -73,55 +73,63 @@ function save(path: string, content: Buffer | string): string {
   return path;
 }
 
-const openNode = (folder: string, given?: Invitation): NodeIdentity | undefined =>
-  NodeIdentity.open({ directory: folder, role: 'seeder', name: 's', invitation: given }, { log: silentLog });
+const openNode = (directory: string, nodeInvitation?: Invitation): NodeIdentity | undefined =>
+  NodeIdentity.open({ directory, role: 'seeder', name: 's', invitation: nodeInvitation }, { log: silentLog });
 
-const ran = '0 Müller 写真\nb c\n';
-const checked = '0 /Müller a: OK\n/b: OK\n/b: OK\n';
+const scriptOutput = '0 Müller 写真\nb c\n';
+const checksumOutput = '0 /Müller a: OK\n/b: OK\n/b: OK\n';
 
-const kinds: Readonly<Record<string, Kind>> = {
+const cases: Readonly<Record<string, TextFileCase>> = {
   'config.json': {
     text: '{\n  "profiles": { "default": { "cwd": "/Müller" } }\n}\n',
     path: '.config/offshore/config.json',
-    read: ({ folder }) => shell(['pwd'], folder),
+    read: ({ directory }) => shell(['pwd'], directory),
     expected: '0 /Müller\n',
   },
   'cluster.json': {
     text: clusterJson,
     path: '.disks/cluster.json',
-    read: async ({ folder }) => [
-      readClusterFile(`${folder}/.disks`)?.basePort,
-      await findTrackers({ flag: undefined, profile: undefined }, { env: {}, cwd: folder }),
+    read: async ({ directory }) => [
+      readClusterFile(`${directory}/.disks`)?.basePort,
+      await findTrackers({ flag: undefined, profile: undefined }, { env: {}, cwd: directory }),
     ],
     expected: [9000, [url]],
   },
-  'a script for -f': { text: script, read: ({ folder }) => shell(['shell', '-f', 'saved'], folder), expected: ran },
+  'a script for -f': {
+    text: script,
+    read: ({ directory }) => shell(['shell', '-f', 'saved'], directory),
+    expected: scriptOutput,
+  },
   'a script on standard input': {
     text: script,
-    read: ({ folder, bytes }) => shell(['shell'], folder, bytes),
-    expected: ran,
+    read: ({ directory, bytes }) => shell(['shell'], directory, bytes),
+    expected: scriptOutput,
   },
-  'a script for source': { text: script, read: ({ folder }) => shell(['source', 'saved'], folder), expected: ran },
+  'a script for source': {
+    text: script,
+    read: ({ directory }) => shell(['source', 'saved'], directory),
+    expected: scriptOutput,
+  },
   'a checksum list in the cluster': {
     text: sums,
-    read: ({ folder }) => shell(['checksum', '-c', '/saved'], folder),
-    expected: checked,
+    read: ({ directory }) => shell(['checksum', '-c', '/saved'], directory),
+    expected: checksumOutput,
   },
   'a checksum list on standard input': {
     text: sums,
-    read: ({ folder, bytes }) => shell(['checksum', '-c'], folder, bytes),
-    expected: checked,
+    read: ({ directory, bytes }) => shell(['checksum', '-c'], directory, bytes),
+    expected: checksumOutput,
   },
   'an answer on standard input': {
     text: 'y\n',
-    read: ({ folder, bytes }) =>
-      shell(['rm', '-iv', '/b'], folder, bytes).then((said) => said.includes("removed '/b'")),
+    read: ({ directory, bytes }) =>
+      shell(['rm', '-iv', '/b'], directory, bytes).then((output) => output.includes("removed '/b'")),
     expected: true,
   },
   "a tracker's secret": {
     text: `${secret.reveal()}\n`,
     path: 'secrets/1',
-    read: ({ folder }) => new SecretStore(folder).newest?.reveal(),
+    read: ({ directory }) => new SecretStore(directory).newest?.reveal(),
     expected: secret.reveal(),
   },
   'a secret on standard input': {
@@ -137,13 +145,13 @@ const kinds: Readonly<Record<string, Kind>> = {
   'a stored key': {
     text: `${keyString.format(key)}\n`,
     path: '0123456789abcdef',
-    read: ({ folder }) => new SavedKeys(folder).forTrackers([url])?.credential,
+    read: ({ directory }) => new SavedKeys(directory).forTrackers([url])?.credential,
     expected: key,
   },
   'an invitation file': {
     text: mail,
     path: 'invitation',
-    read: ({ folder }) => openNode(folder)?.invitation(),
+    read: ({ directory }) => openNode(directory)?.invitation(),
     expected: invitation,
   },
   'an invitation on standard input': {
@@ -154,7 +162,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   'node.key': {
     text: keyPem,
     path: 'node.key',
-    read: ({ folder }) => openNode(folder, invitation)?.publicKey.equals(pair.publicKey),
+    read: ({ directory }) => openNode(directory, invitation)?.publicKey.equals(pair.publicKey),
     expected: true,
   },
   'a certificate with its key': {
@@ -164,24 +172,28 @@ const kinds: Readonly<Record<string, Kind>> = {
   },
 };
 
-for (const [name, { text, path: below = 'saved', read, expected }] of Object.entries(kinds)) {
+for (const [name, { text, path: relativePath = 'saved', read, expected }] of Object.entries(cases)) {
   test(`${name} is read the same in every encoding and line ending`, async () => {
-    for (const [form, encode] of Object.entries(savedForms)) {
-      await withTempFolder(async (folder) => {
+    for (const [encoding, encode] of Object.entries(textEncodings)) {
+      await withTempFolder(async (directory) => {
         const bytes = encode(text);
-        assert.equal(await read({ folder, path: save(`${folder}/${below}`, bytes), bytes }), expected, form);
+        assert.equal(
+          await read({ directory, path: save(`${directory}/${relativePath}`, bytes), bytes }),
+          expected,
+          encoding,
+        );
       });
     }
   });
 }
 
 test('trust.json is read the same in every encoding and line ending', () =>
-  withTempFolder(async (folder) => {
-    const expected = openNode(folder, invitation)?.key;
-    const text = readFileSync(`${folder}/trust.json`, 'utf8');
-    for (const [form, encode] of Object.entries(savedForms)) {
-      save(`${folder}/trust.json`, encode(text));
-      assert.is(openNode(folder)?.key, expected, form);
+  withTempFolder(async (directory) => {
+    const expected = openNode(directory, invitation)?.key;
+    const text = readFileSync(`${directory}/trust.json`, 'utf8');
+    for (const [encoding, encode] of Object.entries(textEncodings)) {
+      save(`${directory}/trust.json`, encode(text));
+      assert.is(openNode(directory)?.key, expected, encoding);
     }
   }));
 
@@ -207,27 +219,27 @@ test('a node accepts variables with CRLF and trailing spaces, and an invitation 
 });
 
 test('a legacy encoding is reported if it affects the result, as is a malformed checksum line', () =>
-  withTempFolder(async (folder) => {
-    save(`${folder}/saved`, Buffer.from('# Grüße\necho Müller\n', 'latin1'));
+  withTempFolder(async (directory) => {
+    save(`${directory}/saved`, Buffer.from('# Grüße\necho Müller\n', 'latin1'));
     for (const argv of [
       ['shell', '-f', 'saved'],
       ['source', 'saved'],
     ]) {
-      assert.is((await shell(argv, folder)).match(/saved has characters that are not valid UTF-8/g)?.length, 1);
+      assert.is((await shell(argv, directory)).match(/saved has characters that are not valid UTF-8/g)?.length, 1);
     }
-    const inMail = save(`${folder}/key`, Buffer.from(`Grüße: ${keyString.format(key)}`, 'latin1'));
+    const inMail = save(`${directory}/key`, Buffer.from(`Grüße: ${keyString.format(key)}`, 'latin1'));
     assert.equal(keyFromEnvironment({ OFFSHORE_KEY_FILE: inMail }), key);
     assert.match(
-      await shell(['checksum', '-c'], folder, `${sums}${sum.slice(1)}  /c\n`),
+      await shell(['checksum', '-c'], directory, `${sums}${sum.slice(1)}  /c\n`),
       "1 line of '-' could not be parsed",
     );
-    save(`${folder}/.config/offshore/config.json`, Buffer.from('{"profiles":{"default":{"cwd":"/ü"}}}', 'latin1'));
-    assert.match(await shell(['pwd'], folder), /^2 .*not a UTF-8 or UTF-16 text file/);
+    save(`${directory}/.config/offshore/config.json`, Buffer.from('{"profiles":{"default":{"cwd":"/ü"}}}', 'latin1'));
+    assert.match(await shell(['pwd'], directory), /^2 .*not a UTF-8 or UTF-16 text file/);
   }));
 
 test('a pasted string is read to its last line and no further', async () => {
-  const pieces = [Buffer.from(mail)];
-  const input = new ByteInput(async () => pieces.shift());
+  const chunks = [Buffer.from(mail)];
+  const input = new ByteInput(async () => chunks.shift());
   const { signal } = new AbortController();
 
   await readPasted(input, '', signal);

@@ -16,15 +16,15 @@ import { withTempFolder } from '../support/temp-folder.ts';
 import { treeWorld } from '../support/tree-world.ts';
 import { run, type RunOptions, type RunResult, script } from './shell-run.ts';
 
-interface World {
+interface ShellFixture {
   readonly options: RunOptions;
-  offshore(...words: readonly string[]): Promise<RunResult>;
+  offshore(...args: readonly string[]): Promise<RunResult>;
 }
 
-function withWorld(use: (world: World) => Promise<void>): Promise<void> {
+function withShell(use: (fixture: ShellFixture) => Promise<void>): Promise<void> {
   return withTempFolder((cwd) => {
     const options = { remote: new MemoryRemoteFiles(), cwd, diskAttributes };
-    return use({ options, offshore: (...words) => run(words, options) });
+    return use({ options, offshore: (...args) => run(args, options) });
   });
 }
 
@@ -34,7 +34,7 @@ function saveConfig({ cwd }: RunOptions, text: string): void {
 }
 
 test('a control character in an operand is part of the name', () =>
-  withWorld(async ({ offshore, options }) => {
+  withShell(async ({ offshore, options }) => {
     await offshore('touch', '/report', '/x');
     assert.is((await offshore('rm', '/report\x01')).status, 4);
     for (const name of ['report\x01', '\x01*', '\x01', '\x02']) {
@@ -45,7 +45,7 @@ test('a control character in an operand is part of the name', () =>
   }));
 
 test('an argument that exactly matches a file name is not expanded as a glob', () =>
-  withWorld(async ({ offshore, options }) => {
+  withShell(async ({ offshore, options }) => {
     await script(`touch '/a[1]' /a1 '/why?' /whys`, options);
     await offshore('rm', '/a[1]', '/why?');
     assert.is((await offshore('ls', '/')).stdout, 'a1\nwhys\n');
@@ -83,9 +83,9 @@ test('sizes and settings accept spaces, lowercase letters and long unit names', 
 test('--at yesterday is a time, unless a snapshot has that name', async () => {
   const { world, connect } = await treeWorld();
   let seed = 0;
-  const offshore = (words: readonly string[], stdin = ''): Promise<RunResult> => {
+  const offshore = (args: readonly string[], stdin = ''): Promise<RunResult> => {
     seed += 1;
-    return run(words, { remote: connect(), cwd: '/', clock: world.clock, seed, stdin });
+    return run(args, { remote: connect(), cwd: '/', clock: world.clock, seed, stdin });
   };
   await offshore(['put', '-', '/a'], 'old');
   await world.clock.advance(25 * 3_600_000);
@@ -98,12 +98,12 @@ test('--at yesterday is a time, unless a snapshot has that name', async () => {
 });
 
 test('an option from the environment may end in a carriage return', () =>
-  withWorld(async ({ options }) => {
+  withShell(async ({ options }) => {
     assert.match((await run(['stat', '/'], { ...options, env: { OFFSHORE_JSON: 'true\r' } })).stdout, /^\{"type"/);
   }));
 
 test('--expires accepts weeks and spelled-out units', () =>
-  withWorld(async ({ offshore }) => {
+  withShell(async ({ offshore }) => {
     await offshore('touch', '/a');
     assert.match((await offshore('share', '/a', '--expires', '1w')).stderr, '2023-11-21');
     assert.match((await offshore('share', '/a', '--expires', '2 days')).stderr, '2023-11-16');
@@ -132,7 +132,7 @@ test('a misspelt variable causes a warning, but the variables of other roles, co
 });
 
 test('a key variable that would not take effect is reported', () =>
-  withWorld(async ({ options }) => {
+  withShell(async ({ options }) => {
     assert.match(keyWarnings({ OFFSHORE_KEY: '' }).join(), 'OFFSHORE_KEY is empty');
     assert.match(keyWarnings({ OFFSHORE_KEY: 'a', OFFSHORE_KEY_FILE: 'b' }).join(), 'OFFSHORE_KEY_FILE is ignored');
     assert.equal(keyWarnings({ OFFSHORE_KEY: '', OFFSHORE_KEY_FILE: 'b' }), []);
@@ -144,7 +144,7 @@ test('a key variable that would not take effect is reported', () =>
   }));
 
 test('login warns when a key variable takes precedence over the key that it stores', () =>
-  withWorld(async ({ options }) => {
+  withShell(async ({ options }) => {
     const authority = { number: 1, key: '02'.repeat(33) };
     const stdin = keyString.format({
       id: 'A'.repeat(20),
@@ -165,7 +165,7 @@ test('login warns when a key variable takes precedence over the key that it stor
   }));
 
 test('an ignored option, from a profile or for another subcommand, causes a warning', () =>
-  withWorld(async ({ offshore, options }) => {
+  withShell(async ({ offshore, options }) => {
     assert.match((await offshore('gc', 'status', '--now')).stderr, '--now was ignored: it applies only to run');
     assert.not.match((await offshore('gc', 'run', '--now', '--dry-run')).stderr, 'ignored');
     saveConfig(options, '{"profiles":{"default":{"trakcer":"a:1","force":true,"put.transfers":2}}}');
@@ -179,18 +179,18 @@ test('an ignored option, from a profile or for another subcommand, causes a warn
   }));
 
 test('config commands other than `config path` fail if the configuration file is malformed', () =>
-  withWorld(async ({ offshore, options }) => {
+  withShell(async ({ offshore, options }) => {
     saveConfig(options, '{"profiles":');
-    for (const words of ['local show', 'local get tracker', 'profiles', 'set history-age 1d']) {
-      const { status, stderr } = await offshore('config', ...words.split(' '));
-      assert.is(status, 2, words);
+    for (const args of ['local show', 'local get tracker', 'profiles', 'set history-age 1d']) {
+      const { status, stderr } = await offshore('config', ...args.split(' '));
+      assert.is(status, 2, args);
       assert.match(stderr, 'config.json');
     }
     assert.is((await offshore('config', 'path')).status, 0);
   }));
 
 test('sync counts and names the newer files that it replaces', () =>
-  withWorld(async ({ offshore, options: { cwd } }) => {
+  withShell(async ({ offshore, options: { cwd } }) => {
     mkdirSync(`${cwd}/d`);
     for (const name of ['edited', 'stale']) writeFileSync(`${cwd}/d/${name}`, 'a');
     await offshore('sync', 'local:d', '/d');
@@ -198,18 +198,18 @@ test('sync counts and names the newer files that it replaces', () =>
     utimesSync(`${cwd}/d/edited`, 4e9, 4e9);
     utimesSync(`${cwd}/d/stale`, 1000, 1000);
 
-    const planned = await offshore('sync', '--dry-run', '--json', '/d', 'local:d');
-    const kept = await offshore('sync', '--update', '--exclude', 'stale', '/d', 'local:d');
+    const dryRun = await offshore('sync', '--dry-run', '--json', '/d', 'local:d');
+    const updateOnly = await offshore('sync', '--update', '--exclude', 'stale', '/d', 'local:d');
     assert.is(readFileSync(`${cwd}/d/edited`, 'utf8'), 'my work');
     const { stderr } = await offshore('sync', '/d', 'local:d');
 
-    assert.match(planned.stdout, `"newerReplaced":1,"newerPaths":["${cwd}/d/edited"]`);
-    assert.not.match(kept.stderr, 'newer');
+    assert.match(dryRun.stdout, `"newerReplaced":1,"newerPaths":["${cwd}/d/edited"]`);
+    assert.not.match(updateOnly.stderr, 'newer');
     assert.match(stderr, /2 files .*1 newer replaced\nReplaced files newer .*: '[^']*\/d\/edited'\n$/);
   }));
 
 test('sync --delete into a bucket preserves its noncurrent versions', () =>
-  withWorld(async ({ offshore, options: { cwd } }) => {
+  withShell(async ({ offshore, options: { cwd } }) => {
     mkdirSync(`${cwd}/d`);
     await offshore('mkdir', '-p', '/s3/b/.s3~versions/k', '/s3/b/surplus');
     await offshore('sync', '--delete', 'local:d', '/s3/b');

@@ -22,14 +22,14 @@ import type { PeerCertificate } from '../../src/security/peers.ts';
 import type { NodeName } from '../../src/base/ids.ts';
 import type { SimProcess } from './process.ts';
 
-const restMs = 500;
+const retryDelayMs = 500;
 
-export class Credentials implements Disposable {
+export class SimCredentials implements Disposable {
   readonly #seed: number;
   readonly #secret: ClusterSecret;
   readonly #bearer: string;
   /** Trackers store their keys in real files, which are exempt from fault injection. */
-  readonly #folder = mkdtempSync(join(tmpdir(), 'offshore-sim-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'offshore-sim-'));
   /** Keyed by node name. */
   readonly #certificates = new Map<string, PeerCertificate>();
   readonly #joined = new Set<string>();
@@ -41,7 +41,7 @@ export class Credentials implements Disposable {
   }
 
   /** The credentials that a process presents. Any process that is not a node authenticates as root. */
-  shownBy(name: string): { readonly connection: ConnectionInfo; readonly headers: Record<string, string> } {
+  presentedBy(name: string): { readonly connection: ConnectionInfo; readonly headers: Record<string, string> } {
     const certificate = this.#certificates.get(name);
     const connection = { protocol: 'tls', certificate, address: name, prove: () => undefined } as const;
     return { connection, headers: certificate === undefined ? { [headerNames.key]: this.#bearer } : {} };
@@ -49,7 +49,7 @@ export class Credentials implements Disposable {
 
   /** Called each time one of the initial trackers starts. */
   trackerIdentity(name: string, log: Logger): TrackerIdentity {
-    const data = join(this.#folder, name);
+    const data = join(this.#directory, name);
     if (!this.#certificates.has(name)) {
       writePrivate(`${data}/secrets/1`, this.#secret.reveal());
       writePrivate(`${data}/node.key`, String(this.#privateKey(name).export({ type: 'pkcs8', format: 'pem' })));
@@ -78,13 +78,13 @@ export class Credentials implements Disposable {
         this.#joined.add(disk);
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
-        await process.wait('backoff', restMs);
+        await process.wait('backoff', retryDelayMs);
       }
     }
   }
 
   [Symbol.dispose](): void {
-    rmSync(this.#folder, { recursive: true });
+    rmSync(this.#directory, { recursive: true });
   }
 
   /** Derives key material from the seed, so that runs are reproducible. */

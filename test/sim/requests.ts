@@ -15,13 +15,13 @@ import type { Answer, Message, Send } from '../../src/protocol/send.ts';
 import type { Links } from './links.ts';
 import type { Server } from './machine.ts';
 import type { SimProcess } from './process.ts';
-import type { Credentials } from './credentials.ts';
+import type { SimCredentials } from './credentials.ts';
 
 export interface RequestsDeps {
   readonly links: Links;
   readonly serverAt: (url: string) => Server | undefined;
   readonly isDark: (url: string) => boolean;
-  readonly credentials?: Credentials | undefined;
+  readonly credentials?: SimCredentials | undefined;
 }
 
 interface Open {
@@ -67,7 +67,7 @@ export class Requests {
       stopWaiting = process.run('deadline', limits.requestTimeoutMs, () => end(() => reject(new OffshoreError('timeout', { node: message.to }))));
       if (!this.#arrives(process, server.process)) return;
       this.#pass(process.name, message, () => server.process.run('request', links.delayMs(), () => {
-        void serve(server.app, this.#withoutLostReports(message), this.#deps.credentials?.shownBy(process.name)).then((answer) => {
+        void serve(server.app, this.#withoutLostReports(message), this.#deps.credentials?.presentedBy(process.name)).then((answer) => {
           server.answered?.(message, answer);
           if (this.#arrives(server.process, process)) process.run('answer', links.delayMs(), () => end(() => resolve(answer)));
         });
@@ -116,7 +116,7 @@ export class Requests {
   }
 }
 
-async function serve(app: Hono, message: Message, shown: ReturnType<Credentials['shownBy']> | undefined): Promise<Answer> {
+async function serve(app: Hono, message: Message, shown: ReturnType<SimCredentials['presentedBy']> | undefined): Promise<Answer> {
   const headers = { ...message.headers, ...shown?.headers, ...(message.body.length === 0 ? {} : { 'content-length': String(totalBytes(message.body)) }) };
   const body = message.body.length === 0 ? {} : { body: concatBytes(message.body) as Uint8Array<ArrayBuffer> };
   const response = await app.fetch(new Request(message.to + message.path, { method: message.method, headers, ...body }), shown);

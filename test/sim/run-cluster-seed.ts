@@ -8,7 +8,7 @@ import { limits } from '../../src/base/limits.ts';
 import { randomInt, type Rng, seededRng } from '../../src/base/rng.ts';
 import { mustSayWhole, unconverged } from './checkers/convergence.ts';
 import { giveUpAll, stillKept } from './checkers/given-back.ts';
-import { LeaseBook } from './checkers/lease-book.ts';
+import { LeaseChecker } from './checkers/lease-checker.ts';
 import { LockBook } from './checkers/lock-book.ts';
 import { checkShape, checkState } from './checkers/namespace-shape.ts';
 import { openClient, type SimClient } from './client.ts';
@@ -26,7 +26,7 @@ import { Trace } from './trace.ts';
 import { TreeClient } from './tree-client.ts';
 import { World } from './world.ts';
 import type { Access } from '../../src/model/access.ts';
-import { Credentials } from './credentials.ts';
+import { SimCredentials } from './credentials.ts';
 
 const faultyMs = 20_000;
 const healedMsMax = 120_000;
@@ -39,7 +39,7 @@ const trackerFaults: readonly string[] = [
 
 export async function runClusterSeed(seed: number, print?: (line: string) => void, access: Access = 'open'): Promise<SeedResult> {
   const trace = new Trace(print);
-  using credentials = access === 'closed' ? new Credentials(seed) : undefined;
+  using credentials = access === 'closed' ? new SimCredentials(seed) : undefined;
   const run = new ClusterRun(seed, trace, credentials);
   const violation = await run.run().then(() => undefined, (error: unknown) => (error instanceof Error ? (error.stack ?? error.message) : messageOf(error)));
   const operations = run.clients.reduce((sum, client) => sum + client.operations, 0);
@@ -78,7 +78,7 @@ class ClusterRun {
   readonly struck: Record<string, number> = {};
   readonly #rng;
 
-  constructor(seed: number, trace: Trace, credentials: Credentials | undefined) {
+  constructor(seed: number, trace: Trace, credentials: SimCredentials | undefined) {
     this.#rng = seededRng(seed ^ 0xc1a5);
     const rng = this.#rng;
     this.world = new World({ seed, trace, credentials, clockDrift: rng() < 0.5 ? 0 : 0.05 * rng() });
@@ -107,7 +107,7 @@ class ClusterRun {
   }
 
   #leaseUsers(rng: Rng): readonly SimUser[] {
-    const book = new LeaseBook(this.world);
+    const book = new LeaseChecker(this.world);
     // A tracker keeps a question about a lease for as long as `watchMs`.
     const user = (at: number): LeaseUser => new LeaseUser({ name: `h${at + 1}`, timeoutMs: randomInt(rng, limits.watchMs + 1000, 10_000) }, this.world, book);
     return Array.from({ length: rng() < 0.5 ? 0 : randomInt(rng, 2, 3) }, (_, at) => user(at));

@@ -25,7 +25,7 @@ import { SimSeeder, type SeederSettings } from './seeder.ts';
 import { Streams } from './streams.ts';
 import type { Trace } from './trace.ts';
 import { SimTracker, type TrackerSettings } from './tracker.ts';
-import type { Credentials } from './credentials.ts';
+import type { SimCredentials } from './credentials.ts';
 
 export interface WorldOptions {
   readonly seed: number;
@@ -33,7 +33,7 @@ export interface WorldOptions {
   /** Clocks of processes run at 1 ± this. */
   readonly clockDrift: number;
   /** Of a closed cluster. */
-  readonly credentials?: Credentials | undefined;
+  readonly credentials?: SimCredentials | undefined;
 }
 
 export class World {
@@ -82,7 +82,7 @@ export class World {
     return this.#options.clockDrift;
   }
 
-  get credentials(): Credentials | undefined {
+  get credentials(): SimCredentials | undefined {
     return this.#options.credentials;
   }
 

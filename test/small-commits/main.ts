@@ -26,12 +26,12 @@ const { commits, capacity, seconds } = toldOptions(
     seconds: whole(180, 'time allowed for reclaiming the space, in seconds'),
   },
 );
-const firstRows = 50_000;
+const initialRows = 50_000;
 const commit = 'insert into rows values (randomblob(100))';
 
-const obstacle = whyNoMount();
-if (obstacle !== undefined) {
-  process.stderr.write(`small-commits: ${obstacle}\n`);
+const skipReason = whyNoMount();
+if (skipReason !== undefined) {
+  process.stderr.write(`small-commits: ${skipReason}\n`);
   process.exit(2);
 }
 
@@ -60,7 +60,7 @@ await unlessTold(
   () =>
     mounted.whileMounted([], async (mnt) => {
       const database = join(mnt, 'app.db');
-      await sqlite(database, [`create table rows as select randomblob(100) from generate_series(1, ${firstRows})`]);
+      await sqlite(database, [`create table rows as select randomblob(100) from generate_series(1, ${initialRows})`]);
       const before = await usedBytes(cluster);
       print('before', before);
       await df();
@@ -85,16 +85,16 @@ await unlessTold(
       const endMs = performance.now() + seconds * 1000;
       // Thinning keeps one version per ten seconds, with a few chunks each.
       const allowed = before + (after - before) / 4 + MiB;
-      let left = after;
-      while (left > allowed && performance.now() < endMs) {
+      let remainingBytes = after;
+      while (remainingBytes > allowed && performance.now() < endMs) {
         await wait(1000);
-        left = await usedBytes(cluster);
+        remainingBytes = await usedBytes(cluster);
       }
-      print('after thinning', left);
+      print('after thinning', remainingBytes);
       await df();
-      if (left > allowed) failures.push('thinning did not reclaim the space');
-      const found = await sqlite(database, ['pragma integrity_check', 'select count(*) from rows']);
-      if (found !== `ok\n${firstRows + commits}`) failures.push(`the database check failed: ${found}`);
+      if (remainingBytes > allowed) failures.push('thinning did not reclaim the space');
+      const output = await sqlite(database, ['pragma integrity_check', 'select count(*) from rows']);
+      if (output !== `ok\n${initialRows + commits}`) failures.push(`the database check failed: ${output}`);
     }),
   () => mounted.down(),
 );

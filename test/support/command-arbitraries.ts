@@ -15,7 +15,7 @@ import type { HistoryName, RecordName } from '../../src/storage/meta/core/record
 import type { ReplacedFile } from '../../src/storage/meta/core/retention/retention.ts';
 import type { TransientFile } from '../../src/storage/meta/core/history/thinning.ts';
 import { configNames } from '../../src/storage/meta/core/settings.ts';
-import { accessChange, asker } from './access-arbitraries.ts';
+import { accessChange, requester } from './access-arbitraries.ts';
 import { bytes, hex, list, number, plain, positive, signed, text } from './arbitraries.ts';
 
 type Of<Union, Kind> = Extract<Union, { readonly kind: Kind }>;
@@ -108,12 +108,12 @@ export const jobSpec: fc.Arbitrary<JobSpec> = fc.oneof(
 );
 
 const mark = plain<NonNullable<BatchCommand['session']>>({ id: number, firstSequence: number, firstUnacked: number });
-const batch = plain<BatchCommand>({ kind: fc.constant('batch'), session: mark, operation: hex(16), user: text, holder: hex(16), by: asker, operations: list(operation) }, 'session', 'holder', 'by');
+const batch = plain<BatchCommand>({ kind: fc.constant('batch'), session: mark, operation: hex(16), user: text, holder: hex(16), by: requester, operations: list(operation) }, 'session', 'holder', 'by');
 const setting = plain<ConfigSetting>({ name: fc.constantFrom(...configNames), value: text });
 const proof = plain<SettleProof>({ seeder: number, index: number, deletionsPending: number });
 
 const commands: { readonly [Kind in SystemCommand['kind']]: fc.Arbitrary<Of<SystemCommand, Kind>> } = {
-  access: plain({ kind: fc.constant('access'), by: asker, change: accessChange }, 'by'),
+  access: plain({ kind: fc.constant('access'), by: requester, change: accessChange }, 'by'),
   found: plain({ kind: fc.constant('found'), cluster: hex(32), level: number, settings: list(setting) }),
   'register-session': plain({ kind: fc.constant('register-session'), user: text }),
   'close-session': plain({ kind: fc.constant('close-session'), session: number }),

@@ -12,10 +12,10 @@ export function holderOf(headers: Headers): string {
 }
 
 /** Recalls other clients' leases on the paths and throws `leased`. The client retries until they are released. */
-export function comeTo(paths: readonly string[], leases: MemoryLeases, headers: Headers): void {
-  const others = paths.flatMap((path) => conflictingLeases(leases, path, holderOf(headers)));
-  for (const lease of others) lease.state = 'recalled';
-  if (others.length > 0) throw new OffshoreError('leased');
+export function recallConflicting(paths: readonly string[], leases: MemoryLeases, headers: Headers): void {
+  const conflicting = paths.flatMap((path) => conflictingLeases(leases, path, holderOf(headers)));
+  for (const lease of conflicting) lease.state = 'recalled';
+  if (conflicting.length > 0) throw new OffshoreError('leased');
 }
 
 /**

@@ -21,7 +21,7 @@ import type { WireOperation, WireSingleOperation } from '../../src/protocol/oper
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
 import type { LayoutAnswer } from '../../src/protocol/layout-api.ts';
 import type { ListAnswer, ManifestAnswer } from '../../src/protocol/namespace-api.ts';
-import { comeTo, holderOf, pathsIn } from './fake-recalls.ts';
+import { recallConflicting, holderOf, pathsIn } from './fake-recalls.ts';
 import { inventoryAnswer, liveAnswer, manifestsAnswer, type FakeState } from './fake-holdings.ts';
 import { MemoryNamespace } from './memory-namespace.ts';
 import type { StoredContent } from './memory-nodes.ts';
@@ -120,7 +120,7 @@ export class FakeTracker {
   /** Body of the answer to a read; throws what the route would. */
   read(url: URL, headers: Headers): unknown {
     const path = url.searchParams.get('path') ?? '/';
-    if (['/v1/node', '/v1/list', '/v1/find', '/v1/manifest', '/v1/usage'].includes(url.pathname)) comeTo([path], this.namespace.leases, headers);
+    if (['/v1/node', '/v1/list', '/v1/find', '/v1/manifest', '/v1/usage'].includes(url.pathname)) recallConflicting([path], this.namespace.leases, headers);
     const index = this.namespace.index;
     switch (url.pathname) {
       case '/v1/node': {
@@ -174,7 +174,7 @@ export class FakeTracker {
     assert(/^[0-9a-f]{32}$/.test(request.operationId), 'an operation id has 32 hex digits');
     if (request.operations.length > limits.entryCommandsMax) throw new OffshoreError('body-too-large');
     const operations = request.operations.map(fromWire);
-    comeTo(singlesOf(operations).flatMap(pathsIn), this.namespace.leases, message.headers);
+    recallConflicting(singlesOf(operations).flatMap(pathsIn), this.namespace.leases, message.headers);
     const holder = holderOf(message.headers);
     this.batches += 1;
     const session = request.session === undefined ? undefined : this.#sessions.get(request.session.id);

@@ -14,11 +14,11 @@ export interface FlatFile {
 const { signal } = new AbortController();
 
 /** Returns the archive and the value of its Content-Length header. */
-export async function zipOfFlatFolder(
-  given: readonly FlatFile[],
+export async function zipOfFlatDirectory(
+  entries: readonly FlatFile[],
   reserve: (bytes: number) => void = () => undefined,
 ): Promise<{ readonly zip: Buffer; readonly length: number }> {
-  const opened = new Map(given.map((file, ino) => [`/${file.name}`, toRemoteFile(file, ino)]));
+  const opened = new Map(entries.map((file, ino) => [`/${file.name}`, toRemoteFile(file, ino)]));
   const open = async (path: string): Promise<RemoteFile> =>
     opened.get(path) ?? Promise.reject(new OffshoreError('not-found'));
   const files = {

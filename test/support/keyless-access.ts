@@ -4,30 +4,30 @@
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { AccessAdmin } from '../../src/client/admin/access-admin.ts';
 
-function refuse(): never {
+function deny(): never {
   throw new OffshoreError('permission-denied');
 }
 
 export const keylessAccess: AccessAdmin = {
   me: async () => undefined,
   users: async () => ({ users: [], groups: [] }),
-  changeUser: refuse,
-  keys: refuse,
-  addKey: refuse,
-  removeKey: refuse,
-  invite: refuse,
-  inviteSelf: refuse,
-  makeConsoleFolders: refuse,
-  invitations: refuse,
-  withdraw: refuse,
-  nodes: refuse,
-  removeNode: refuse,
-  links: refuse,
-  removeLink: refuse,
-  deeds: refuse,
-  survey: refuse,
-  setAccess: refuse,
-  secret: refuse,
-  checkSecret: refuse,
-  rotate: refuse,
+  changeUser: deny,
+  keys: deny,
+  addKey: deny,
+  removeKey: deny,
+  invite: deny,
+  inviteSelf: deny,
+  makeConsoleFolders: deny,
+  invitations: deny,
+  withdraw: deny,
+  nodes: deny,
+  removeNode: deny,
+  links: deny,
+  removeLink: deny,
+  deeds: deny,
+  survey: deny,
+  setAccess: deny,
+  secret: deny,
+  checkSecret: deny,
+  rotate: deny,
 };

@@ -13,12 +13,12 @@ import { never } from './seeder-world.ts';
 import { TrackerWorld } from './tracker-world.ts';
 
 /**
- * `waits` maps the path of each GET request to whether it must recall the lease. Every request must succeed once the
+ * `expected` maps the path of each GET request to whether it must recall the lease. Every request must succeed once the
  * lease is released.
  */
-export async function mustWait(
-  mount: (app: Hono, world: TrackerWorld) => void,
-  waits: Readonly<Record<string, boolean>>,
+export async function assertRecalls(
+  addRoutes: (app: Hono, world: TrackerWorld) => void,
+  expected: Readonly<Record<string, boolean>>,
 ): Promise<void> {
   const world = await TrackerWorld.ready();
   for (const path of ['/t', '/u']) await world.state.mkdir(path);
@@ -29,13 +29,13 @@ export async function mustWait(
     throw error;
   };
   const app = createApi({ log: silentLog, clock: world.clock, metrics: noMetrics, cluster: () => clusterId, onBug });
-  mount(app, world);
+  addRoutes(app, world);
   network.connect('http://t1', app);
-  for (const [path, isWaiting] of Object.entries(waits)) {
+  for (const [path, shouldRecall] of Object.entries(expected)) {
     await ann.take('/t');
     const response = network.send({ to: 'http://t1', method: 'GET', path, headers: {}, body: [] }, never);
     for (let turn = 0; turn < 20; turn += 1) await settle();
-    assert.is(world.state.machine.treeLeases()[0]?.recalled !== undefined, isWaiting, path);
+    assert.is(world.state.machine.treeLeases()[0]?.recalled !== undefined, shouldRecall, path);
     await ann.must({ kind: 'drop-lease', top });
     world.wakeUps.recheck();
     assert.is((await response).status, 200, path);

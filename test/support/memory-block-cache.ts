@@ -21,9 +21,9 @@ export class MemoryBlockCache implements BlockCache {
     return Buffer.concat(blocks);
   }
 
-  keep(id: string, start: number, found: Uint8Array): void {
-    for (let at = 0; at < found.length; at += blockBytes) {
-      this.#blocks.set(`${id}/${start + at}`, found.slice(at, at + blockBytes));
+  keep(id: string, start: number, bytes: Uint8Array): void {
+    for (let at = 0; at < bytes.length; at += blockBytes) {
+      this.#blocks.set(`${id}/${start + at}`, bytes.slice(at, at + blockBytes));
     }
   }
 }

@@ -17,7 +17,7 @@ export type MemoryLeases = Map<string, MemoryLease>;
 /** `reserve` allocates a range of inode numbers for the holder and returns the first. */
 export function takeLease(
   leases: MemoryLeases,
-  wanted: {
+  request: {
     readonly path: string;
     readonly holder: string;
     readonly node: Pick<NodeInfo, 'kind' | 'ino'>;
@@ -25,9 +25,9 @@ export function takeLease(
   index: LogIndex,
   reserve: () => Ino,
 ): { readonly version: LogIndex; readonly ino: Ino } {
-  const { path, holder, node } = wanted;
+  const { path, holder, node } = request;
   if (node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
-  const overlaps = (other: string): boolean => isIn(path, other) || isIn(other, path);
+  const overlaps = (other: string): boolean => isWithin(path, other) || isWithin(other, path);
   const isTaken = [...leases].some(([other, lease]) => lease.holder !== holder && overlaps(other));
   if (isTaken) throw new OffshoreError('locked', { path });
   leases.set(path, { holder, top: node.ino, granted: index, state: 'held' });
@@ -36,10 +36,10 @@ export function takeLease(
 
 export function renewLease(
   leases: MemoryLeases,
-  wanted: { readonly top: Ino; readonly granted: LogIndex; readonly after?: Ino; readonly holder: string },
+  request: { readonly top: Ino; readonly granted: LogIndex; readonly after?: Ino; readonly holder: string },
   reserve: () => Ino,
 ): { readonly version: LogIndex; readonly ino?: Ino } {
-  const { top, granted, after, holder } = wanted;
+  const { top, granted, after, holder } = request;
   const matches = (lease: MemoryLease): boolean =>
     lease.top === top && lease.granted === granted && lease.holder === holder;
   if (![...leases.values()].some(matches)) throw new OffshoreError('lease-lost');
@@ -51,19 +51,19 @@ export function dropLease(leases: MemoryLeases, top: Ino, holder: string): void 
 }
 
 /** Throws `lease-lost` if the operation has a path outside the holder's leased trees. */
-export function mustBeHeld(leases: MemoryLeases, operation: GroupedOperation, holder: string): void {
+export function mustBeLeased(leases: MemoryLeases, operation: GroupedOperation, holder: string): void {
   const paths = 'path' in operation ? [operation.path] : 'from' in operation ? [operation.from, operation.to] : [];
   for (const path of paths) {
-    const isHeld = [...leases].some(([top, lease]) => lease.holder === holder && isIn(path, top));
-    if (!isHeld) throw new OffshoreError('lease-lost', { path });
+    const isLeased = [...leases].some(([root, lease]) => lease.holder === holder && isWithin(path, root));
+    if (!isLeased) throw new OffshoreError('lease-lost', { path });
   }
 }
 
 /** Returns the leases of other clients that cover the path. */
 export function conflictingLeases(leases: MemoryLeases, path: string, holder: string): readonly MemoryLease[] {
-  return [...leases].flatMap(([top, lease]) => (lease.holder !== holder && isIn(path, top) ? [lease] : []));
+  return [...leases].flatMap(([root, lease]) => (lease.holder !== holder && isWithin(path, root) ? [lease] : []));
 }
 
-function isIn(path: string, top: string): boolean {
-  return path === top || top === '/' || path.startsWith(`${top}/`);
+function isWithin(path: string, root: string): boolean {
+  return path === root || root === '/' || path.startsWith(`${root}/`);
 }

@@ -17,7 +17,7 @@ import { searchTree, type TreeSearch } from '../../src/roles/tracker/tree-search
 import {
   change, changeExtended, type DirectoryNode, type FileNode, filesBelow, join, namesOf, type NodeBase, pageOf, pickBase, sortedEntries, type StoredContent, toInfo, treeBytes, treeInodes, type TreeNode,
 } from './memory-nodes.ts';
-import { dropLease, type MemoryLeases, mustBeHeld, renewLease, takeLease } from './memory-leases.ts';
+import { dropLease, type MemoryLeases, mustBeLeased, renewLease, takeLease } from './memory-leases.ts';
 import { dropLock, holdersOf, type MemoryLocks, takeLock } from './memory-locks.ts';
 import { quotasAt, retentionsAt, watchQuotas } from './memory-rules.ts';
 import { checkExpect, checkReplace, mustBeThere } from './memory-refusals.ts';
@@ -218,7 +218,7 @@ export class MemoryNamespace<C extends StoredContent> {
 
   /** What was done before a refusal is taken back with everything in it. */
   #together({ operations, done: told }: Extract<Operation, { kind: 'together' }>, contentOf: (operation: Extract<Operation, { kind: 'publish' }>) => C): Partial<Extract<Outcome, { ok: true }>> {
-    if (told !== undefined) for (const operation of operations) mustBeHeld(this.leases, operation, this.#holder);
+    if (told !== undefined) for (const operation of operations) mustBeLeased(this.leases, operation, this.#holder);
     const before = structuredClone(this.#root);
     let done: Partial<Extract<Outcome, { ok: true }>> = {};
     for (const [at, operation] of operations.entries()) {

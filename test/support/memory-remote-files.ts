@@ -85,7 +85,7 @@ export class MemoryRemoteFiles implements RemoteFiles {
       this.ran.push(operation);
       return this.#namespace.apply(operation, inlineContent, 'this client');
     },
-    topOf: (path) => this.#namespace.stat(path, 'never').ino,
+    inoOf: (path) => this.#namespace.stat(path, 'never').ino,
     level: () => this.level,
   });
   readonly contents: ContentStore = {

@@ -36,19 +36,19 @@ function rulesAt<C extends StoredContent, Rule extends { readonly path: string }
   path: string | undefined,
   ruleOf: (directory: { readonly path: string; readonly node: DirectoryNode<C> }) => Rule | undefined,
 ): readonly Rule[] {
-  const isAbove = (at: string): boolean => path === undefined || at === '/' || path === at || path.startsWith(`${at}/`);
-  const rules = [...directoriesBelow(root, '')].flatMap((each) => (isAbove(each.path) ? (ruleOf(each) ?? []) : []));
+  const applies = (at: string): boolean => path === undefined || at === '/' || path === at || path.startsWith(`${at}/`);
+  const rules = [...directoriesBelow(root, '')].flatMap((each) => (applies(each.path) ? (ruleOf(each) ?? []) : []));
   return rules.sort((left, right) => (path === undefined ? 0 : right.path.length - left.path.length));
 }
 
 /** Records current usage. The returned function finds a directory that has grown since then and exceeds its quota. */
 export function watchQuotas<C extends StoredContent>(root: DirectoryNode<C>): () => string | undefined {
-  const bounded = [...directoriesBelow(root, '')].filter(({ node }) => node.quota !== undefined);
-  const before = bounded.map((each) => ({ ...each, bytes: treeBytes(each.node), inodes: treeInodes(each.node) }));
+  const withQuota = [...directoriesBelow(root, '')].filter(({ node }) => node.quota !== undefined);
+  const before = withQuota.map((each) => ({ ...each, bytes: treeBytes(each.node), inodes: treeInodes(each.node) }));
   return () =>
     before.find(({ node, bytes, inodes }) => {
       const { quota = {} } = node;
-      const isLonger = treeBytes(node) > (quota.bytes ?? Infinity) && treeBytes(node) > bytes;
-      return isLonger || (treeInodes(node) - 1 > (quota.inodes ?? Infinity) && treeInodes(node) > inodes);
+      const exceedsBytes = treeBytes(node) > (quota.bytes ?? Infinity) && treeBytes(node) > bytes;
+      return exceedsBytes || (treeInodes(node) - 1 > (quota.inodes ?? Infinity) && treeInodes(node) > inodes);
     })?.path;
 }

@@ -9,14 +9,14 @@ import type { WriteBackInfo } from '../../src/model/tree-lease.ts';
 
 export interface MemoryTreesDeps {
   readonly apply: (operation: Operation) => Outcome;
-  readonly topOf: (path: string) => Ino;
+  readonly inoOf: (path: string) => Ino;
   readonly level: () => number;
 }
 
 export class MemoryTrees implements TreeLeases {
   readonly #deps: MemoryTreesDeps;
   /** The currently leased trees, by path. */
-  readonly held = new Map<string, MemoryTree>();
+  readonly leased = new Map<string, MemoryTree>();
 
   constructor(deps: MemoryTreesDeps) {
     this.#deps = deps;
@@ -25,15 +25,15 @@ export class MemoryTrees implements TreeLeases {
   async take(path: string, signal: AbortSignal): Promise<TreeLeaseHandle | undefined> {
     if (signal.aborted) throw new OffshoreError('aborted');
     if (this.#deps.level() < 3) return undefined;
-    if (this.held.has(path)) throw new OffshoreError('busy', { path });
+    if (this.leased.has(path)) throw new OffshoreError('busy', { path });
     const outcome = this.#deps.apply({ kind: 'take-lease', path });
     if (!outcome.ok && outcome.code === 'locked') return undefined;
     if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);
     const { ino = 0 as Ino } = outcome;
-    const tree = new MemoryTree({ top: this.#deps.topOf(path), firstIno: ino }, this.#deps, () => {
-      this.held.delete(path);
+    const tree = new MemoryTree({ top: this.#deps.inoOf(path), firstIno: ino }, this.#deps, () => {
+      this.leased.delete(path);
     });
-    this.held.set(path, tree);
+    this.leased.set(path, tree);
     return tree;
   }
 
@@ -52,10 +52,10 @@ export class MemoryTree implements TreeLeaseHandle {
   readonly #recalled = new AbortController();
   readonly #lost = new AbortController();
   #nextIno: number;
-  #silence: { readonly over: Promise<void>; readonly reconnect: () => void } | undefined;
-  /** Every flushed transaction, in order. `commands` holds the operation id of each. */
-  readonly told: (readonly GroupedOperation[])[] = [];
-  readonly commands: (OperationId | undefined)[] = [];
+  #outage: { readonly ended: Promise<void>; readonly reconnect: () => void } | undefined;
+  /** Every flushed transaction, in order. `operationIds` holds the operation id of each. */
+  readonly flushed: (readonly GroupedOperation[])[] = [];
+  readonly operationIds: (OperationId | undefined)[] = [];
   /** Errors to inject into the next flushes, one per flush. */
   readonly failures: OffshoreError[] = [];
 
@@ -75,26 +75,26 @@ export class MemoryTree implements TreeLeaseHandle {
   }
 
   get isSilent(): boolean {
-    return this.#silence !== undefined;
+    return this.#outage !== undefined;
   }
 
   async heard(signal: AbortSignal): Promise<void> {
     if (this.#lost.signal.aborted) throw toAbortError(this.#lost.signal);
-    if (this.#silence !== undefined) await orAborted(this.#silence.over, signal);
+    if (this.#outage !== undefined) await orAborted(this.#outage.ended, signal);
   }
 
   /** Simulates unreachable trackers until the returned function is called. */
-  silence(): () => void {
+  disconnect(): () => void {
     let reconnect = (): void => undefined;
-    const over = new Promise<void>((resolve, reject) => {
+    const ended = new Promise<void>((resolve, reject) => {
       reconnect = () => {
-        this.#silence = undefined;
+        this.#outage = undefined;
         if (this.#lost.signal.aborted) reject(toAbortError(this.#lost.signal));
         else resolve();
       };
     });
-    over.catch(() => undefined);
-    this.#silence = { over, reconnect };
+    ended.catch(() => undefined);
+    this.#outage = { ended, reconnect };
     return reconnect;
   }
 
@@ -107,7 +107,7 @@ export class MemoryTree implements TreeLeaseHandle {
   lose(): void {
     this.#drop();
     this.#lost.abort(new OffshoreError('lease-lost'));
-    this.#silence?.reconnect();
+    this.#outage?.reconnect();
   }
 
   async nextIno(signal: AbortSignal): Promise<Ino> {
@@ -133,8 +133,8 @@ export class MemoryTree implements TreeLeaseHandle {
     if (failure !== undefined) throw failure;
     const outcome = this.#deps.apply({ kind: 'together', operations, done });
     if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);
-    this.told.push(operations);
-    this.commands.push(operationId);
+    this.flushed.push(operations);
+    this.operationIds.push(operationId);
     return outcome.index;
   }
 

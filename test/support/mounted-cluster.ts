@@ -5,14 +5,14 @@ import { accessSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import * as assert from 'uvu/assert';
 import { type ClusterOptions, LiveCluster, type Ran, type RunOptions } from '../cluster/live-cluster.ts';
-import type { Missing } from './skip.ts';
+import type { MissingRequirement } from './skip.ts';
 
 /** The reason why this machine cannot mount, or undefined if it can. */
 export function whyNoMount(): string | undefined {
   return missingForMount()?.reason;
 }
 
-export function missingForMount(): Missing | undefined {
+export function missingForMount(): MissingRequirement | undefined {
   if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'mounting requires root' };
   try {
     accessSync('/dev/fuse');
@@ -25,7 +25,7 @@ export function missingForMount(): Missing | undefined {
 /** The longest possible timeout: a mount runs until its test stops it. */
 const noTimeoutMs = 2 ** 31 - 1;
 
-export interface Serving {
+export interface RunningMount {
   readonly child: ChildProcess;
   readonly done: Promise<Ran>;
 }
@@ -61,18 +61,18 @@ export class MountedCluster {
     options: readonly string[] = [],
     {
       directory = this.mnt,
-      ...running
+      ...runOptions
     }: { readonly directory?: string } & Pick<RunOptions, 'timeoutMs' | 'env' | 'group'> = {},
-  ): Promise<Serving> {
-    const serving = this.cluster.start(['mount', ...options, directory], { timeoutMs: noTimeoutMs, ...running });
-    const isReady = new Promise<boolean>((settle) => {
-      serving.child.stderr?.on('data', (part: Buffer) => {
-        if (part.includes('The cluster is mounted at')) settle(true);
+  ): Promise<RunningMount> {
+    const started = this.cluster.start(['mount', ...options, directory], { timeoutMs: noTimeoutMs, ...runOptions });
+    const isReady = new Promise<boolean>((resolve) => {
+      started.child.stderr?.on('data', (part: Buffer) => {
+        if (part.includes('The cluster is mounted at')) resolve(true);
       });
-      void serving.done.then(() => settle(false));
+      void started.done.then(() => resolve(false));
     });
-    if (!(await isReady)) throw new Error(`mount exited: ${(await serving.done).stderr}`);
-    return serving;
+    if (!(await isReady)) throw new Error(`mount exited: ${(await started.done).stderr}`);
+    return started;
   }
 
   /** Mounts, runs `use`, and unmounts even if `use` fails. Returns the standard error of the mount process. */
@@ -102,10 +102,10 @@ export class MountedCluster {
 }
 
 export function bash(script: string, cwd: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  return new Promise((settle) => {
+  return new Promise((resolve) => {
     const env = { ...process.env, LC_ALL: 'C' };
     execFile('bash', ['-c', script], { cwd, env, timeout: 120_000, maxBuffer: 1 << 26 }, (_error, stdout, stderr) =>
-      settle({ stdout, stderr }),
+      resolve({ stdout, stderr }),
     );
   });
 }

@@ -4,31 +4,31 @@
 import { pathOfProgram } from './installed.ts';
 
 /** What a test needs and this machine lacks. */
-export interface Missing {
+export interface MissingRequirement {
   /** `program` is only for what scripts/testing/programs.mjs installs: in CI, such a skip is a failure. */
   readonly kind: 'program' | 'privilege' | 'kernel feature' | 'processor feature' | 'outside data';
   readonly reason: string;
 }
 
 export class Skipped extends Error {
-  readonly missing: Missing;
+  readonly missing: MissingRequirement;
 
-  constructor(missing: Missing) {
+  constructor(missing: MissingRequirement) {
     super(missing.reason);
     this.missing = missing;
   }
 }
 
 /** Stops the running test. It throws, so `finally` blocks still clean up. */
-export function skip(kind: Missing['kind'], reason: string): never {
+export function skip(kind: MissingRequirement['kind'], reason: string): never {
   throw new Skipped({ kind, reason });
 }
 
-export function skipIf(missing: Missing | undefined): void {
+export function skipIf(missing: MissingRequirement | undefined): void {
   if (missing !== undefined) throw new Skipped(missing);
 }
 
-export function missingProgram(name: string): Missing | undefined {
+export function missingProgram(name: string): MissingRequirement | undefined {
   return pathOfProgram(name) === undefined ? { kind: 'program', reason: `${name} is not installed` } : undefined;
 }
 
@@ -36,10 +36,10 @@ export function requireProgram(name: string): void {
   skipIf(missingProgram(name));
 }
 
-let missingInGroup: Missing | undefined;
+let missingInGroup: MissingRequirement | undefined;
 
 /** If something is missing, every test that `declare` adds is skipped, and its `before` and `after` hooks do not run. */
-export function skipGroupIf(missing: Missing | undefined, declare: () => void): void {
+export function skipGroupIf(missing: MissingRequirement | undefined, declare: () => void): void {
   const outer = missingInGroup;
   missingInGroup = outer ?? missing;
   try {
@@ -50,6 +50,6 @@ export function skipGroupIf(missing: Missing | undefined, declare: () => void): 
 }
 
 /** What the group that is being declared lacks, if anything. */
-export function missingForGroup(): Missing | undefined {
+export function missingForGroup(): MissingRequirement | undefined {
   return missingInGroup;
 }

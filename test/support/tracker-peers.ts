@@ -8,19 +8,19 @@ import { trackerSelf } from '../../src/roles/tracker/tracker-view.ts';
 import type { TrackerWorld } from './tracker-world.ts';
 
 /** `old` is a release that reports no format level, and `silent` is unreachable. */
-export type PeerProgram = 'old' | 'new' | 'silent';
+export type PeerKind = 'old' | 'new' | 'silent';
 
-/** Responds as t2 and t3. `programs` is read on every request, so a test can change it. */
-export function peersOf(world: TrackerWorld, programs: { t2: PeerProgram; t3: PeerProgram }): Send {
+/** Responds as t2 and t3. `peers` is read on every request, so a test can change it. */
+export function fakePeers(world: TrackerWorld, peers: { t2: PeerKind; t3: PeerKind }): Send {
   return async ({ to }) => {
     const name = to === 'http://t2' ? 't2' : 't3';
-    if (programs[name] === 'silent') throw new OffshoreError('unreachable', { node: name });
+    if (peers[name] === 'silent') throw new OffshoreError('unreachable', { node: name });
     const { level, ...self } = trackerSelf(world.raft);
     const id = Number(name.slice(1)) as NodeId;
     return {
       status: 200,
       headers: {},
-      body: [encodeJson({ ...self, id, name: name as NodeName, ...(programs[name] === 'old' ? {} : { level }) })],
+      body: [encodeJson({ ...self, id, name: name as NodeName, ...(peers[name] === 'old' ? {} : { level }) })],
     };
   };
 }

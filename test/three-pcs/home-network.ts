@@ -5,7 +5,7 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-export interface Printed {
+export interface CommandResult {
   readonly code: number;
   readonly text: string;
 }
@@ -14,15 +14,15 @@ export interface Printed {
 const env = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root', LC_ALL: 'C.UTF-8' };
 
 /** The init process. Every machine has the default host name of a new Debian system. */
-const boot = `set -e
+const bootScript = `set -e
 mount -t overlay overlay -o "lowerdir=/,upperdir=$1/upper,workdir=$1/work" "$1/root"
 mount --rbind /dev "$1/root/dev"
 mount -t proc proc "$1/root/proc"
 hostname debian
 exec chroot "$1/root" sleep infinity`;
 
-export function openNetwork(): void {
-  for (const words of ['link set lo up', 'link add home type bridge', 'link set home up']) ip(words);
+export function createNetwork(): void {
+  for (const command of ['link set lo up', 'link add home type bridge', 'link set home up']) ip(command);
 }
 
 export class Machine {
@@ -30,20 +30,20 @@ export class Machine {
   readonly #address: string;
   readonly #disk: string;
   #boots = 0;
-  #power: ChildProcess | undefined;
+  #unshare: ChildProcess | undefined;
   /** The PID of the machine's init process, in our PID namespace. */
-  #first = 0;
+  #initPid = 0;
 
-  constructor(name: string, address: string, folder: string) {
+  constructor(name: string, address: string, directory: string) {
     this.name = name;
     this.#address = address;
-    this.#disk = join(folder, name);
+    this.#disk = join(directory, name);
   }
 
   /** `files` are copied to root's home directory. */
-  async switchOn(files: readonly string[] = []): Promise<void> {
-    for (const folder of ['upper/root', 'upper/usr/bin', 'work', 'root'])
-      mkdirSync(join(this.#disk, folder), { recursive: true });
+  async powerOn(files: readonly string[] = []): Promise<void> {
+    for (const directory of ['upper/root', 'upper/usr/bin', 'work', 'root'])
+      mkdirSync(join(this.#disk, directory), { recursive: true });
     for (const file of files) copyFileSync(file, join(this.#disk, 'upper/root', file.replace(/^.*\//, '')));
     for (const tool of ['systemctl', 'journalctl']) {
       copyFileSync(`test/three-pcs/${tool}`, join(this.#disk, 'upper/usr/bin', tool));
@@ -51,50 +51,54 @@ export class Machine {
     }
     // In memory on a real machine.
     rmSync(join(this.#disk, 'upper/run'), { recursive: true, force: true });
-    const spaces = ['--mount', '--net', '--uts', '--pid', '--fork', '--kill-child'];
-    this.#power = spawn('unshare', [...spaces, 'bash', '-c', boot, this.name, this.#disk], {
+    const namespaces = ['--mount', '--net', '--uts', '--pid', '--fork', '--kill-child'];
+    this.#unshare = spawn('unshare', [...namespaces, 'bash', '-c', bootScript, this.name, this.#disk], {
       env,
       stdio: ['ignore', 'inherit', 'pipe'],
     });
-    this.#power.stderr?.pipe(process.stderr);
-    this.#first = await firstProcess(this.#power);
+    this.#unshare.stderr?.pipe(process.stderr);
+    this.#initPid = await waitForInit(this.#unshare);
     this.#boots += 1;
-    const wire = `${this.name}-${this.#boots}`;
-    ip(`link add ${wire} type veth peer name eth0 netns ${this.#first}`);
-    ip(`link set ${wire} master home up`);
+    const veth = `${this.name}-${this.#boots}`;
+    ip(`link add ${veth} type veth peer name eth0 netns ${this.#initPid}`);
+    ip(`link set ${veth} master home up`);
     await this.must(
       `ip addr add ${this.#address}/24 dev eth0; ip link set eth0 up; ip link set lo up; systemctl start-enabled`,
     );
   }
 
   /** Kills every process of the machine. Its disk is kept. */
-  async switchOff(): Promise<void> {
-    if (this.#first === 0) return;
-    const ended = new Promise((settle) => this.#power?.once('close', settle));
+  async powerOff(): Promise<void> {
+    if (this.#initPid === 0) return;
+    const exited = new Promise((resolve) => this.#unshare?.once('close', resolve));
     // unshare prints an error when it tries to pass SIGKILL on to itself.
-    this.#power?.stderr?.unpipe().resume();
-    process.kill(this.#first, 'SIGKILL');
-    this.#first = 0;
-    await ended;
+    this.#unshare?.stderr?.unpipe().resume();
+    process.kill(this.#initPid, 'SIGKILL');
+    this.#initPid = 0;
+    await exited;
     // Closing sockets can keep the network namespace alive, and it would answer ARP requests for the address.
     spawnSync('ip', ['link', 'delete', `${this.name}-${this.#boots}`], { env });
   }
 
-  loseDisk(): void {
+  wipeDisk(): void {
     rmSync(this.#disk, { recursive: true, force: true });
   }
 
   /** Runs shell commands as root, and returns their exit code and combined output. */
-  run(commands: string): Promise<Printed> {
-    const spaces = ['--mount', '--net', '--uts', '--pid', '--root', '--wd'];
-    const child = spawn('nsenter', ['--target', String(this.#first), ...spaces, 'bash', '-c', `cd\n${commands}`], {
-      env,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+  run(commands: string): Promise<CommandResult> {
+    const namespaces = ['--mount', '--net', '--uts', '--pid', '--root', '--wd'];
+    const child = spawn(
+      'nsenter',
+      ['--target', String(this.#initPid), ...namespaces, 'bash', '-c', `cd\n${commands}`],
+      {
+        env,
+        stdio: ['ignore', 'pipe', 'pipe'],
+      },
+    );
     let text = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (part: Buffer) => (text += part.toString()));
-    return new Promise((settle) =>
-      child.once('exit', (code) => setTimeout(() => settle({ code: code ?? 137, text }), 50)),
+    return new Promise((resolve) =>
+      child.once('exit', (code) => setTimeout(() => resolve({ code: code ?? 137, text }), 50)),
     );
   }
 
@@ -105,13 +109,13 @@ export class Machine {
   }
 }
 
-function ip(words: string): void {
-  execFileSync('ip', words.split(' '), { env });
+function ip(command: string): void {
+  execFileSync('ip', command.split(' '), { env });
 }
 
-async function firstProcess(unshare: ChildProcess): Promise<number> {
+async function waitForInit(unshare: ChildProcess): Promise<number> {
   for (let waited = 0; waited < 30_000 && unshare.exitCode === null; waited += 50) {
-    await new Promise((settle) => setTimeout(settle, 50));
+    await new Promise((resolve) => setTimeout(resolve, 50));
     const child = Number(readFileSync(`/proc/${unshare.pid}/task/${unshare.pid}/children`, 'utf8').trim());
     if (child > 0 && readFileSync(`/proc/${child}/comm`, 'utf8') === 'sleep\n') return child;
   }

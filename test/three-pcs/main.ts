@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { text, toldOptions } from '../support/told-options.ts';
 import { masked as maskedExample } from '../tour/masks.ts';
 import { Machine } from './home-network.ts';
-import { inOwnNetwork } from './own-network.ts';
+import { inIsolatedNetwork } from './isolated-network.ts';
 import { type PageBlock, readBlocks } from './page-blocks.ts';
 
 const page = 'docs/three-pcs.md';
@@ -15,27 +15,27 @@ const addresses = { pc1: '192.168.1.11', pc2: '192.168.1.12', pc3: '192.168.1.13
 type Name = keyof typeof addresses;
 const names = Object.keys(addresses) as Name[];
 /** The page says "within a minute", but here one host runs all the machines. */
-const soonMs = 3 * 60_000;
+const retryMsMax = 3 * 60_000;
 
 const { program } = toldOptions(
   { name: 'three-pcs', about: `Runs the commands of ${page} on simulated machines. Requires root.` },
   { program: text('dist/offshore-linux-x64', 'the single executable; built if it is missing') },
 );
 
-function say(line: string): void {
+function log(line: string): void {
   process.stdout.write(`${new Date().toISOString().slice(11, 19)}  ${line}\n`);
 }
 
-function masked(printed: string): string {
-  return maskedExample(printed.replace(/leader pc\d/g, 'leader'));
+function masked(output: string): string {
+  return maskedExample(output.replace(/leader pc\d/g, 'leader'));
 }
 
 /** Returns the first expected line that is missing or out of order. Extra lines are allowed. */
-function missingLine(expected: string, printed: string): string | undefined {
-  const lines = masked(printed).split('\n');
+function missingLine(expected: string, output: string): string | undefined {
+  const lines = masked(output).split('\n');
   let at = 0;
   for (const line of masked(expected).trimEnd().split('\n')) {
-    const found = lines.findIndex((each, number) => number >= at && isLine(line, each));
+    const found = lines.findIndex((each, number) => number >= at && matchesLine(line, each));
     if (found < 0) return line;
     at = found + 1;
   }
@@ -43,24 +43,24 @@ function missingLine(expected: string, printed: string): string | undefined {
 }
 
 /** `…` stands for anything. */
-function isLine(told: string, printed: string): boolean {
-  const parts = told.split('…').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  return new RegExp(`^${parts.join('.*')}$`).test(printed);
+function matchesLine(pattern: string, output: string): boolean {
+  const parts = pattern.split('…').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  return new RegExp(`^${parts.join('.*')}$`).test(output);
 }
 
 class Home {
   readonly machines: Readonly<Record<Name, Machine>>;
   readonly #blocks: readonly PageBlock[];
 
-  constructor(folder: string) {
+  constructor(directory: string) {
     this.machines = Object.fromEntries(
-      names.map((name) => [name, new Machine(name, addresses[name], folder)]),
+      names.map((name) => [name, new Machine(name, addresses[name], directory)]),
     ) as Record<Name, Machine>;
     this.#blocks = readBlocks(readFileSync(page, 'utf8'), names);
   }
 
   /** Runs the blocks of the given steps, only on the machines in `on`. */
-  async follow(
+  async runSteps(
     steps: readonly number[],
     { when, on = names }: { readonly when?: string; readonly on?: readonly Name[] } = {},
   ): Promise<void> {
@@ -70,24 +70,24 @@ class Home {
     );
     if (blocks.length === 0) throw new Error(`${page} has no commands for step ${steps.join(', ')}`);
     for (const block of blocks)
-      for (const name of on) if (block.machines.includes(name)) await this.#type(block, this.machines[name]);
+      for (const name of on) if (block.machines.includes(name)) await this.#runBlock(block, this.machines[name]);
   }
 
-  async #type({ line, commands, expected }: PageBlock, machine: Machine): Promise<void> {
-    let { code, text: printed } = await machine.run(commands);
+  async #runBlock({ line, commands, expected }: PageBlock, machine: Machine): Promise<void> {
+    let { code, text: output } = await machine.run(commands);
     const last = commands.trimEnd().split('\n').at(-1) ?? '';
-    const beganMs = performance.now();
+    const startMs = performance.now();
     for (;;) {
-      const missing = expected === undefined ? undefined : missingLine(expected.text, printed);
+      const missing = expected === undefined ? undefined : missingLine(expected.text, output);
       if (missing === undefined && (code === 0 || expected !== undefined)) break;
-      if (expected?.soon !== true || performance.now() - beganMs > soonMs) {
-        const instead = missing === undefined ? `exits ${code}` : `does not print "${missing}"`;
-        throw new Error(`${page}:${line}: ${machine.name} ${instead}:\n${commands}\n${printed}\n${await this.logs()}`);
+      if (expected?.soon !== true || performance.now() - startMs > retryMsMax) {
+        const failure = missing === undefined ? `exits ${code}` : `does not print "${missing}"`;
+        throw new Error(`${page}:${line}: ${machine.name} ${failure}:\n${commands}\n${output}\n${await this.logs()}`);
       }
-      await new Promise((settle) => setTimeout(settle, 1000));
-      ({ code, text: printed } = await machine.run(last));
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+      ({ code, text: output } = await machine.run(last));
     }
-    say(`${machine.name}: line ${line}${expected === undefined ? '' : ' has the documented output'}`);
+    log(`${machine.name}: line ${line}${expected === undefined ? '' : ' has the documented output'}`);
   }
 
   async logs(): Promise<string> {
@@ -100,7 +100,7 @@ class Home {
 }
 
 /** Creates awkward names, 3,000 small files and a large file. Few are created through the mount, which is slower. */
-const makeTree = `set -e
+const createTreeScript = `set -e
 mkdir -p /tmp/tree/photos /tmp/tree/empty "/tmp/tree/ odd names"
 cd /tmp/tree/photos
 for folder in $(seq 30); do mkdir $folder; for file in $(seq 100); do echo "$folder $file" > $folder/$file.txt; done; done
@@ -114,51 +114,51 @@ ln film.mp4 same-film.mp4
 rm -r /tmp/tree`;
 
 /** Covers only part of the tree: reading 3,000 small files on a mount takes minutes on a busy machine. */
-const sums =
+const checksumScript =
   "cd /cluster/family && find . -type f -not -path './photos/[123]?/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum";
 
 async function prove(home: Home): Promise<void> {
   const { pc1, pc2, pc3, laptop } = home.machines;
-  for (const name of names) await home.machines[name].switchOn([program]);
-  await home.follow([1, 2]);
-  say(
+  for (const name of names) await home.machines[name].powerOn([program]);
+  await home.runSteps([1, 2]);
+  log(
     `systemd-analyze verify: ${(await pc1.must('systemd-analyze verify /etc/systemd/system/offshore.service 2>&1')).trim() || 'no warnings'}`,
   );
-  await home.follow([3, 4, 5]);
+  await home.runSteps([3, 4, 5]);
   await pc1.must('systemd-analyze verify /etc/systemd/system/offshore-mount.service 2>&1');
-  await pc1.must(makeTree);
-  const whole = await pc1.must(sums);
-  say('a tree of 3,000 files is written');
+  await pc1.must(createTreeScript);
+  const checksum = await pc1.must(checksumScript);
+  log('a tree of 3,000 files is written');
 
-  await pc2.switchOff();
-  await home.follow([6], { when: 'off' });
-  mustEqual(await pc3.must(sums), whole, 'checksum on PC 3 while PC 2 is off');
+  await pc2.powerOff();
+  await home.runSteps([6], { when: 'off' });
+  mustEqual(await pc3.must(checksumScript), checksum, 'checksum on PC 3 while PC 2 is off');
   await laptop.must('echo written without PC 2 > /cluster/family/meanwhile.txt');
-  await pc2.switchOn();
+  await pc2.powerOn();
   await untilOk(pc1);
   mustEqual(
-    await soon(pc2, 'cat /cluster/family/meanwhile.txt'),
+    await retryUntilSuccess(pc2, 'cat /cluster/family/meanwhile.txt'),
     'written without PC 2\n',
     'file content on PC 2 after its restart',
   );
   await laptop.must('rm /cluster/family/meanwhile.txt');
-  say('PC 2 was off and is back');
+  log('PC 2 was off and is back');
 
-  await pc2.switchOff();
-  pc2.loseDisk();
-  await pc2.switchOn([program]);
-  await home.follow([1, 2], { on: ['pc2'] });
-  await home.follow([7], { when: 'new' });
-  await home.follow([4], { on: ['pc2'] });
+  await pc2.powerOff();
+  pc2.wipeDisk();
+  await pc2.powerOn([program]);
+  await home.runSteps([1, 2], { on: ['pc2'] });
+  await home.runSteps([7], { when: 'new' });
+  await home.runSteps([4], { on: ['pc2'] });
   // Power off another machine, so that the cluster depends on the new one.
-  await pc3.switchOff();
-  mustEqual(await pc2.must(sums), whole, 'checksum on the new PC 2');
-  await pc3.switchOn();
+  await pc3.powerOff();
+  mustEqual(await pc2.must(checksumScript), checksum, 'checksum on the new PC 2');
+  await pc3.powerOn();
   await untilOk(pc1);
-  say('PC 2 died and was replaced');
+  log('PC 2 died and was replaced');
 
   await pc1.must('mkdir -p /media/usb');
-  await home.follow([8], { when: 'usb' });
+  await home.runSteps([8], { when: 'usb' });
   const damaged = '/media/usb/cluster/family/film.mp4';
   await pc1.must(
     `touch -r ${damaged} /tmp/time; printf X | dd of=${damaged} bs=1 seek=12345678 conv=notrunc status=none; touch -r /tmp/time ${damaged}; rm '/media/usb/cluster/family/photos/7/77.txt'`,
@@ -166,7 +166,7 @@ async function prove(home: Home): Promise<void> {
   const found = await pc1.run('offshore diff offshore:/ local:/media/usb/cluster');
   if (found.code !== 1 || !found.text.includes('film.mp4 differ') || !found.text.includes('77.txt'))
     throw new Error(`the damage was not detected: exit ${found.code}\n${found.text}`);
-  say('a changed byte and a missing file on the USB disk were detected');
+  log('a changed byte and a missing file on the USB disk were detected');
 
   // A mount that is stopped without a cluster waits half a minute for it.
   for (const name of names) await home.machines[name].must('systemctl stop offshore-mount');
@@ -176,32 +176,32 @@ async function prove(home: Home): Promise<void> {
 }
 
 async function untilOk(machine: Machine): Promise<void> {
-  const endMs = performance.now() + soonMs;
+  const endMs = performance.now() + retryMsMax;
   for (;;) {
-    const { code, text: printed } = await machine.run('timeout 60 offshore repair --wait; offshore status');
-    if (code === 0 && /^OK/m.test(printed)) return;
-    if (performance.now() > endMs) throw new Error(`the cluster did not recover:\n${printed}`);
+    const { code, text: output } = await machine.run('timeout 60 offshore repair --wait; offshore status');
+    if (code === 0 && /^OK/m.test(output)) return;
+    if (performance.now() > endMs) throw new Error(`the cluster did not recover:\n${output}`);
   }
 }
 
-async function soon(machine: Machine, command: string): Promise<string> {
-  const endMs = performance.now() + soonMs;
+async function retryUntilSuccess(machine: Machine, command: string): Promise<string> {
+  const endMs = performance.now() + retryMsMax;
   for (;;) {
-    const { code, text: printed } = await machine.run(command);
-    if (code === 0) return printed;
-    if (performance.now() > endMs) throw new Error(`${machine.name}: ${command}: ${printed}`);
-    await new Promise((settle) => setTimeout(settle, 1000));
+    const { code, text: output } = await machine.run(command);
+    if (code === 0) return output;
+    if (performance.now() > endMs) throw new Error(`${machine.name}: ${command}: ${output}`);
+    await new Promise((resolve) => setTimeout(resolve, 1000));
   }
 }
 
-function mustEqual(found: string, wanted: string, what: string): void {
-  if (found !== wanted) throw new Error(`${what}: ${found}instead of ${wanted}`);
+function mustEqual(actual: string, expected: string, what: string): void {
+  if (actual !== expected) throw new Error(`${what}: ${actual}instead of ${expected}`);
 }
 
-await inOwnNetwork(
-  async (folder) => {
-    await prove(new Home(folder));
-    say(`all steps of ${page} passed`);
+await inIsolatedNetwork(
+  async (directory) => {
+    await prove(new Home(directory));
+    log(`all steps of ${page} passed`);
   },
   () => existsSync(program) || spawnSync('npm', ['run', 'build:binary'], { stdio: 'inherit' }).status === 0,
 );

@@ -5,7 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { withCluster, type LiveCluster } from '../cluster/live-cluster.ts';
 import { whyNoMount } from '../support/mounted-cluster.ts';
 import { flag, text, toldOptions, wrongUse } from '../support/told-options.ts';
-import { inOwnNetwork } from '../three-pcs/own-network.ts';
+import { inIsolatedNetwork } from '../three-pcs/isolated-network.ts';
 import { withOutputs } from './examples.ts';
 import { readCommandBlocks } from './page-commands.ts';
 import { tourPages, tryPage } from './pages.ts';
@@ -17,11 +17,11 @@ const { write, verbose, only } = toldOptions({ name: 'tour', about: 'Runs the ex
   only: text(undefined, 'run only the plain blocks with a command or page that matches this regular expression'),
 });
 
-const blocks = readCommandBlocks().filter((block) => block.some((each) => new RegExp(only ?? '').test(`${each.text} ${each.place}`)));
+const blocks = readCommandBlocks().filter((block) => block.some((each) => new RegExp(only ?? '').test(`${each.text} ${each.location}`)));
 if (blocks.length === 0) wrongUse('tour', '--only matches no command');
 const skipReason = write ? '--write only updates outputs' : whyNoMount();
 if (skipReason === undefined) {
-  await inOwnNetwork(async (folder) => {
+  await inIsolatedNetwork(async (folder) => {
     if (only === undefined) await withCluster({ capacity: '2G' }, compareOutputs);
     finish(await runCommands(blocks, { folder, verbose }));
   });

@@ -6,7 +6,7 @@ import { readFences } from '../three-pcs/page-blocks.ts';
 
 export interface PageCommand {
   /** The page and line. */
-  readonly place: string;
+  readonly location: string;
   readonly text: string;
 }
 
@@ -22,7 +22,7 @@ export function readCommandBlocks(): PageCommand[][] {
       if (language !== '' && language !== 'sh') return [];
       const textBefore = page.split('\n', line - 1).join('\n');
       const commands = [...body.matchAll(commandPattern(name, textBefore, body))].map((match) => ({
-        place: `${path}:${line + body.slice(0, match.index).split('\n').length}`,
+        location: `${path}:${line + body.slice(0, match.index).split('\n').length}`,
         // Two spaces separate a command from its description.
         text: match[0].replace(/ {2}.*/, ''),
       }));

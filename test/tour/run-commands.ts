@@ -15,7 +15,7 @@ export async function runCommands(
   { folder, verbose }: { readonly folder: string; readonly verbose: boolean },
 ): Promise<Counts> {
   const machine = new Machine('tour', '192.168.1.10', folder);
-  await machine.switchOn();
+  await machine.powerOn();
   await machine.must(withFixture('prepare_machine'));
   const counts = { passed: 0, failed: 0, skipped: 0 };
   for (const block of blocks) {
@@ -38,14 +38,14 @@ async function runBlock(
 ): Promise<Result[]> {
   await machine.must(withFixture('reset_files'));
   const results: Result[] = [];
-  for (const { place, text } of block) {
+  for (const { location, text } of block) {
     const scenario = scenarios[text] ?? {};
     const skip = scenario.skip ?? (scenario.program && missingProgram(scenario.program)?.reason);
-    const ran = skip === undefined ? await machine.run(withFixture(toScript(text, scenario))) : undefined;
-    const result = ran === undefined ? 'skipped' : ran.code === 0 ? 'passed' : 'failed';
+    const execution = skip === undefined ? await machine.run(withFixture(toScript(text, scenario))) : undefined;
+    const result = execution === undefined ? 'skipped' : execution.code === 0 ? 'passed' : 'failed';
     results.push(result);
     if (verbose || result !== 'passed') {
-      const report = `${result.toUpperCase()} ${place}: ${text}\n${ran?.text ?? `  ${skip}`}`;
+      const report = `${result.toUpperCase()} ${location}: ${text}\n${execution?.text ?? `  ${skip}`}`;
       process.stdout.write(`${report.trimEnd()}\n`);
     }
   }

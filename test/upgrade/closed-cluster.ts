@@ -4,16 +4,16 @@
 
 import { strict as assert } from 'node:assert';
 import { join } from 'node:path';
-import { Person } from '../access/people.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { type LiveCluster, pause, withCluster } from '../cluster/live-cluster.ts';
 import { fillBucket, readBucket } from '../compat/bucket.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { Refused } from '../interfaces/clients/client.ts';
 import { LinkClient } from '../interfaces/clients/link.ts';
 import { Denied } from '../interfaces/model/access.ts';
-import { planStep } from '../interfaces/play.ts';
-import { createScenario } from '../interfaces/scene.ts';
-import { type Stage, withStage } from '../interfaces/stage.ts';
+import { planStep } from '../interfaces/run.ts';
+import { createScenario } from '../interfaces/scenario.ts';
+import { type TestEnvironment, withEnvironment } from '../interfaces/environment.ts';
 import { freeBasePort } from '../support/free-ports.ts';
 
 export interface ClosedUpgrade {
@@ -50,11 +50,11 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
       await mustWork();
       say(`${nodes.join(', ')}: upgraded; keys, links and buckets work`);
     };
-    await withStage(cluster, async (stage) => {
+    await withEnvironment(cluster, async (stage) => {
       await upgrade('seeder-1', 'seeder-2', 'tracker-1');
-      say(await takeSteps(stage, [1, 2, 3]));
+      say(await runRandomSteps(stage, [1, 2, 3]));
       await upgrade('seeder-3', 'gateway-1', 's3-1', 'tracker-2');
-      say(await takeSteps(stage, [4, 5, 6]));
+      say(await runRandomSteps(stage, [4, 5, 6]));
       assert.notEqual(
         (await cluster.run(['config', 'set', 'format-level', '5'])).code,
         0,
@@ -63,7 +63,7 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
       await upgrade('tracker-3');
       await cluster.must(['config', 'set', 'format-level', '5']);
       await mustWork();
-      say(await takeSteps(stage, [7]));
+      say(await runRandomSteps(stage, [7]));
     });
     await mustWork();
     await mustBeProtected();
@@ -74,14 +74,14 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
 async function storeAtLevel4(
   cluster: LiveCluster,
 ): Promise<Record<'mustWork' | 'mustBeProtected', () => Promise<void>>> {
-  const alice = await Person.add(cluster, 'alice');
+  const alice = await ShellUser.add(cluster, 'alice');
   await alice.script('cd /home/alice; mkdir shared; echo first | put - shared/file');
   const link = new LinkClient((await cluster.must(['share', '--expires', '1d', '/home/alice/shared'])).stdout.trim());
   const dav = await DavUser.withKey(cluster, '--user', 'alice', '--path', '/home/alice/shared');
   const { key, answers } = await fillBucket(cluster);
   const mustWork = async (): Promise<void> => {
     assert.equal(await link.read('file'), 'first\n');
-    assert.equal((await dav.gets(200, 'GET', '/dav/home/alice/shared/file')).text, 'first\n');
+    assert.equal((await dav.expectStatus(200, 'GET', '/dav/home/alice/shared/file')).text, 'first\n');
     assert.deepEqual(await readBucket(cluster, key), answers);
   };
   const mustBeProtected = async (): Promise<void> => {
@@ -96,12 +96,15 @@ async function storeAtLevel4(
 }
 
 /** The model describes level 5, so it is used only to generate steps. Their outcomes are not checked. */
-async function takeSteps(stage: Stage, seeds: readonly number[]): Promise<string> {
-  let done = 0;
+async function runRandomSteps(stage: TestEnvironment, seeds: readonly number[]): Promise<string> {
+  let succeeded = 0;
   for (const seed of seeds) {
     const scenario = await createScenario(stage, seed);
     for (let at = 1; at <= 100; at += 1) {
-      scenario.past.push({ index: await stage.files.history.indexOf({ kind: 'now' }, signal), state: scenario.state });
+      scenario.history.push({
+        index: await stage.files.history.indexOf({ kind: 'now' }, signal),
+        state: scenario.state,
+      });
       const { step, outcome } = planStep(scenario, at);
       try {
         await step.run();
@@ -109,7 +112,7 @@ async function takeSteps(stage: Stage, seeds: readonly number[]): Promise<string
         if (error instanceof Refused) continue;
         throw new Error(step.text, { cause: error });
       }
-      done += 1;
+      succeeded += 1;
       if (!(outcome instanceof Denied)) scenario.state = outcome.state;
     }
     await Promise.all(scenario.keys.map((key) => key.close()));
@@ -119,6 +122,6 @@ async function takeSteps(stage: Stage, seeds: readonly number[]): Promise<string
     const states = (await stage.files.status(signal)).trackers.map(({ state }) => state);
     assert.ok(!states.includes('differs'), 'the states of the trackers differ');
     if (states.every((state) => state === 'equal'))
-      return `${done} random steps succeeded; all trackers have identical states`;
+      return `${succeeded} random steps succeeded; all trackers have identical states`;
   }
 }

@@ -4,7 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { ConstantWork, type Offshore } from './constant-work.ts';
+import { BackgroundWorkload, type Offshore } from './background-workload.ts';
 
 export interface ClosingDeps {
   /** The data directory of the cluster. */
@@ -23,8 +23,8 @@ export async function closeAndOpen({ dir, offshore, keyless, say }: ClosingDeps)
     await offshore(['repair', '--wait', '--quiet', '--timeout', '180s']);
   };
   const outcome = (running: Promise<string>): Promise<string> => running.catch(String);
-  const work = new ConstantWork('closing', offshore, { tries: 1 });
-  work.begin();
+  const work = new BackgroundWorkload('closing', offshore, { tries: 1 });
+  work.start();
   try {
     assert.match(await outcome(offshore(['status'])), /^OPEN/);
     const secret = await offshore(['secret', 'make']);
@@ -54,7 +54,7 @@ export async function closeAndOpen({ dir, offshore, keyless, say }: ClosingDeps)
     await keyless(['put', '-', '/open-again'], 'y'.repeat(100_000));
     assert.is((await keyless(['cat', '/while-open', '/open-again'])).length, 200_000);
   } finally {
-    await work.end();
+    await work.stop();
   }
   say(`reopened; all background writes are intact: ${await work.check(offshore)}`);
 }

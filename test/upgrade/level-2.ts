@@ -7,7 +7,7 @@ import { isOffshoreError } from '../../src/base/errors.ts';
 import type { Operation } from '../../src/model/operation.ts';
 
 const { signal } = new AbortController();
-const text = (words: string) => ({ kind: 'inline', bytes: new TextEncoder().encode(words) }) as const;
+const text = (content: string) => ({ kind: 'inline', bytes: new TextEncoder().encode(content) }) as const;
 
 const replace: Operation = {
   kind: 'together',
@@ -37,16 +37,16 @@ export async function prepare(files: RemoteFiles): Promise<void> {
 }
 
 /** No level 2 operation may reach the log, because trackers of the older release would stop on it. */
-export async function mustBeRefused(files: RemoteFiles): Promise<void> {
+export async function mustBeRejected(files: RemoteFiles): Promise<void> {
   assert.is(await files.formatLevel(signal), 1);
-  const asked = [
+  const requests = [
     () => files.run([replace], { signal }),
     () => files.run([exchange], { signal }),
     () => files.stat('/level/link/a', 'none', signal),
     () => files.open('/level/link/a', signal, 'none'),
   ];
-  for (const ask of asked) {
-    const error: unknown = await ask().then(
+  for (const request of requests) {
+    const error: unknown = await request().then(
       () => 'done',
       (failure: unknown) => failure,
     );
@@ -63,8 +63,8 @@ export async function mustWork(files: RemoteFiles): Promise<void> {
     read: async (_: number, length: number) => new Uint8Array(length),
   } as const;
   const large = [{ name: 'user.large', value: 'AAAA'.repeat(4000) }];
-  const [done] = await files.run([replace], { signal });
-  assert.ok(done?.ok, JSON.stringify(done));
+  const [outcome] = await files.run([replace], { signal });
+  assert.ok(outcome?.ok, JSON.stringify(outcome));
   await files.upload(source, '/level/labelled', { signal, extended: large });
   const nodes = await Promise.all(['a', 'old', 'labelled'].map((name) => files.stat(`/level/${name}`, 'none', signal)));
   assert.equal(
@@ -77,7 +77,7 @@ export async function mustWork(files: RemoteFiles): Promise<void> {
   );
   const error: unknown = await files.stat('/level/link/a', 'none', signal).catch((failure: unknown) => failure);
   assert.ok(isOffshoreError(error, 'symlink-in-path'), String(error));
-  const plan = await files.history.plan({ kind: 'index', index: done.index }, signal);
+  const plan = await files.history.plan({ kind: 'index', index: outcome.index }, signal);
   assert.equal(await files.history.undo(plan, { signal, conflicts: 'refuse' }), { taken: 2, refused: [] });
   assert.is((await files.stat('/level/a', 'none', signal)).bytes, 5);
 }

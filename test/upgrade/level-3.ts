@@ -29,7 +29,7 @@ function makeDirectory(path: string): GroupedOperation & { readonly kind: 'make-
  * The client library checks the level before requesting a lease. A raw lease request must be rejected, and an ordinary
  * request that carries a holder id must succeed.
  */
-export async function mustDoWithoutLeases(files: RemoteFiles, urls: readonly string[]): Promise<void> {
+export async function mustWorkWithoutLeases(files: RemoteFiles, urls: readonly string[]): Promise<void> {
   assert.is(await files.trees.take('/', signal), undefined);
   const rng = nodeRng();
   const send = httpSend({}, { clock: nodeClock });
@@ -58,7 +58,7 @@ export async function mustDoWithoutLeases(files: RemoteFiles, urls: readonly str
 }
 
 /** `restart` restarts a tracker while the lease is held. */
-export async function mustHoldTrees(
+export async function mustWorkWithLeases(
   files: RemoteFiles,
   programs: readonly Offshore[],
   restart: () => Promise<void>,

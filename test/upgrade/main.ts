@@ -19,9 +19,9 @@ import { unlessTold } from '../support/told-to-stop.ts';
 import { flag, text, toldOptions } from '../support/told-options.ts';
 import { upgradeClosedCluster } from './closed-cluster.ts';
 import { closeAndOpen } from './closing.ts';
-import { ConstantWork } from './constant-work.ts';
-import { mustBeRefused, mustWork, prepare } from './level-2.ts';
-import { mustDoWithoutLeases, mustHoldTrees } from './level-3.ts';
+import { BackgroundWorkload } from './background-workload.ts';
+import { mustBeRejected, mustWork, prepare } from './level-2.ts';
+import { mustWorkWithoutLeases, mustWorkWithLeases } from './level-3.ts';
 import { SmallFiles } from './small-files.ts';
 
 const { from, closed } = toldOptions({ name: 'upgrade', about: 'Runs a rolling upgrade from an older release, and a rollback, while the cluster is in use.' }, { from: text('dist/offshore-linux-x64', 'executable of the older release'), closed: flag('upgrade a closed cluster at format level 4, instead of an open cluster of the first release') });
@@ -68,7 +68,7 @@ await withFolderKeptOnFailure(async (folder) => {
   process.stdout.write(`from ${(await must(older, ['version'])).trim()}\nto   ${(await must(newer, ['version'])).trim()}\n`);
   const basePort = await freeBasePort();
   await must(older, ['cluster', 'up', '--detach', '--dir', dir, '--base-port', String(basePort), '--capacity', '1G', '--timeout', '180s']);
-  const clients = ([['older', older], ['newer', newer]] as const).map(([name, program]) => new ConstantWork(name, (args, stdin) => run([...program, ...args], { cwd: folder, stdin: stdin ?? '' })));
+  const clients = ([['older', older], ['newer', newer]] as const).map(([name, program]) => new BackgroundWorkload(name, (args, stdin) => run([...program, ...args], { cwd: folder, stdin: stdin ?? '' })));
   // The library of the present program, which asks for more than its commands do.
   const trackers = [0, 1, 2].map((at) => `http://127.0.0.1:${basePort + at}`);
   const library = processClient(trackers);
@@ -79,7 +79,7 @@ await withFolderKeptOnFailure(async (folder) => {
     const both = [older, newer].map((program) => (args: readonly string[]) => must(program, args));
     await small.put((args) => must(older, args), folder);
     await small.check(both, 'before');
-    for (const client of clients) client.begin();
+    for (const client of clients) client.start();
     // Seeders first; and back the other way round, so that no seeder is ever older than a tracker.
     const newerNodes = [...nodeNames].reverse();
     for (const [pass, to, program, nodes] of [['1', 'newer', newer, newerNodes], ['2', 'older', older, nodeNames], ['3', 'newer', newer, newerNodes]] as const) {
@@ -89,9 +89,9 @@ await withFolderKeptOnFailure(async (folder) => {
         await must(program, ['cluster', 'start', node, '--dir', dir]);
         await must(newer, ['repair', '--wait', '--quiet', '--timeout', '180s']);
         await writeAndRead(`${pass}-${node}-${to}`);
-        await mustDoWithoutLeases(library.files, trackers);
+        await mustWorkWithoutLeases(library.files, trackers);
       }
-      await mustBeRefused(library.files);
+      await mustBeRejected(library.files);
     }
     const level = async (): Promise<string> => (await must(newer, ['config', 'get', 'format-level'])).trim();
     const before = await level();
@@ -99,20 +99,20 @@ await withFolderKeptOnFailure(async (folder) => {
     if (await level() !== String(supportedLevel)) throw new Error('the format level was not raised');
     await writeAndRead(`level-${before}-to-${supportedLevel}`);
     await mustWork(library.files);
-    await mustHoldTrees(library.files, both, async () => {
+    await mustWorkWithLeases(library.files, both, async () => {
       await must(newer, ['cluster', 'stop', 'tracker-1', '--dir', dir]);
       const said = await must(older, ['cluster', 'start', 'tracker-1', '--dir', dir]).then(() => 'it started', String);
       if (!/ended with 2: .*tracker-1 (?:ended|exited)/s.test(said)) throw new Error(`the older release must refuse to start as a tracker: ${said}`);
       await must(newer, ['cluster', 'start', 'tracker-1', '--dir', dir]);
     });
     process.stdout.write('the features of the new levels work; the older release refuses to start as a tracker\n');
-    for (const client of clients) await client.end();
+    for (const client of clients) await client.stop();
     for (const [at, client] of clients.entries()) {
       const done = [await client.check((args) => must(older, args)), await client.check((args) => must(newer, args))];
       process.stdout.write(`all writes of the ${at === 0 ? 'older' : 'newer'} client are intact: ${done[0]}\n`);
     }
     await must(newer, ['config', 'set', 'collect-grace', '5s']);
-    const reads = await small.join(library.files, both);
+    const reads = await small.readUntilBundled(library.files, both);
     await small.check(both, 'after');
     process.stdout.write(`small files of the older program share chunks, and were read ${reads} times meanwhile\n`);
     const keyless = (args: readonly string[], stdin = ''): Promise<string> => run([...older, '--tracker', trackers.join(), ...args], { cwd: folder, stdin });
@@ -120,7 +120,7 @@ await withFolderKeptOnFailure(async (folder) => {
     await writeAndRead('open-again');
     process.stdout.write(`${await equalStates()}\n`);
   }, async () => {
-    await Promise.all(clients.map((client) => client.end().catch(() => undefined)));
+    await Promise.all(clients.map((client) => client.stop().catch(() => undefined)));
     await library.close();
     // It may be starting a node.
     await last;

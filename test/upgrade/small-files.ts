@@ -14,21 +14,22 @@ const { signal } = new AbortController();
 export class SmallFiles {
   readonly #texts = Array.from({ length: count }, (_, i) => `${i} ${randomBytes(1000 + 100 * i).toString('hex')}`);
 
-  async put(older: Offshore, folder: string): Promise<void> {
-    await mkdir(join(folder, 'small'));
-    for (const [i, text] of this.#texts.entries()) await writeFile(join(folder, 'small', String(i)), text);
-    await older(['put', '-r', join(folder, 'small'), '/small']);
+  async put(older: Offshore, directory: string): Promise<void> {
+    await mkdir(join(directory, 'small'));
+    for (const [i, text] of this.#texts.entries()) await writeFile(join(directory, 'small', String(i)), text);
+    await older(['put', '-r', join(directory, 'small'), '/small']);
   }
 
   async check(programs: readonly Offshore[], when: string): Promise<void> {
     for (const program of programs) {
       const texts = await program(['cat', ...this.#texts.map((_, i) => `/small/${i}`)]);
-      if (texts !== this.#texts.join('')) throw new Error(`small files had the wrong content ${when} they were bundled`);
+      if (texts !== this.#texts.join(''))
+        throw new Error(`small files had the wrong content ${when} they were bundled`);
     }
   }
 
   /** Reads the files repeatedly until they share chunks. Returns the number of rounds. */
-  async join(files: RemoteFiles, programs: readonly Offshore[]): Promise<number> {
+  async readUntilBundled(files: RemoteFiles, programs: readonly Offshore[]): Promise<number> {
     for (let reads = 1; ; reads += 1) {
       await this.check(programs, 'while');
       const chunks = new Set<string>();

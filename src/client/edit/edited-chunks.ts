@@ -45,7 +45,7 @@ export class EditedChunks {
   /** Bytes that had to be sent. */
   bytesSent = 0;
   /** Wall-clock time. The edit's first stamp is no newer than this. */
-  readonly beganMs: number;
+  readonly startedMs: number;
 
   private constructor(path: string, base: FileBase, grant: WriteGrant, context: EditContext, shortcuts: Shortcuts) {
     this.#shortcuts = shortcuts;
@@ -53,7 +53,7 @@ export class EditedChunks {
     this.#base = base;
     this.#grant = grant;
     this.#context = context;
-    this.beganMs = context.clock.wallMs();
+    this.startedMs = context.clock.wallMs();
     this.#touches = new TouchQueue({ writer: context.writer, grant: () => this.#grant });
   }
 

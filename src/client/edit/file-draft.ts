@@ -25,7 +25,7 @@ export interface DraftDeps {
 interface PendingChanges {
   readonly spans: readonly ByteSpan[];
   /** The shortest length it was truncated to; no data beyond it comes from the base version. Absent if it only grew. */
-  readonly cutTo?: number;
+  readonly truncatedTo?: number;
   /** The file was resized to at least this length. The resulting hole does not overwrite another writer's data. */
   readonly bytesMin: number;
   /** `appended`: every write was an append, so it follows the end of the file. */
@@ -55,7 +55,7 @@ export class ClusterDraft implements FileDraft {
     const base = await baseOf(path, { ino, from }, deps.context, signal);
     const draft = new ClusterDraft(path, ino, base, deps);
     if (hasNoQuota) draft.#check = undefined;
-    if (from.kind === 'nothing') draft.#pending = { ...noChanges, cutTo: 0, mode: 'positioned' };
+    if (from.kind === 'nothing') draft.#pending = { ...noChanges, truncatedTo: 0, mode: 'positioned' };
     return draft;
   }
 
@@ -111,10 +111,15 @@ export class ClusterDraft implements FileDraft {
     const before = this.#body.bytes;
     await this.#ensureCapacity(bytes);
     await this.#body.resize(bytes);
-    const { spans, cutTo = Number.POSITIVE_INFINITY } = this.#pending;
+    const { spans, truncatedTo = Number.POSITIVE_INFINITY } = this.#pending;
     this.#pending =
       bytes < before
-        ? { spans: spansBefore(spans, bytes), cutTo: Math.min(cutTo, bytes), bytesMin: bytes, mode: 'positioned' }
+        ? {
+            spans: spansBefore(spans, bytes),
+            truncatedTo: Math.min(truncatedTo, bytes),
+            bytesMin: bytes,
+            mode: 'positioned',
+          }
         : { ...this.#pending, bytesMin: bytes, mode: 'positioned' };
   }
 
@@ -210,9 +215,9 @@ export class ClusterDraft implements FileDraft {
   /** Replays the uncommitted changes on the newest version. */
   async #rebaseOnLatest(path: string, signal: AbortSignal): Promise<void> {
     const base = await mustOpenInode(path, this.#ino, this.#deps.context, signal);
-    const { cutTo, mode, spans } = this.#pending;
+    const { truncatedTo, mode, spans } = this.#pending;
     const old = this.#body;
-    if (cutTo === 0) return old.retarget(base.expect);
+    if (truncatedTo === 0) return old.retarget(base.expect);
     const shift = mode === 'appended' ? base.bytes - old.base.bytes : 0;
     await this.#rebase(base, shift);
     this.#merges += 1;
@@ -242,9 +247,9 @@ export class ClusterDraft implements FileDraft {
   }
 
   async #replay(next: DraftBody, shift: number): Promise<void> {
-    const { spans, cutTo, bytesMin } = this.#pending;
+    const { spans, truncatedTo, bytesMin } = this.#pending;
     const partBytes = this.#deps.context.chunkBytes;
-    if (cutTo !== undefined && cutTo < next.bytes) await next.resize(cutTo);
+    if (truncatedTo !== undefined && truncatedTo < next.bytes) await next.resize(truncatedTo);
     for (const { start, end } of spans) {
       for (let at = start; at < end; at += partBytes)
         await next.write(at + shift, await this.#body.read({ start: at, end: Math.min(end, at + partBytes) }));

@@ -27,8 +27,8 @@ export async function handOver(
   const { chunkBytes, storageClass } = base;
   const chunks = await body.chunks();
   const entries = await chunks.entries(bytes, signal);
-  if (context.clock.wallMs() - chunks.beganMs > limits.handOverAgeMsMax) return undefined;
-  if (!(await base.wasLiveAt(chunks.beganMs, path, signal))) return undefined;
+  if (context.clock.wallMs() - chunks.startedMs > limits.handOverAgeMsMax) return undefined;
+  if (!(await base.wasLiveAt(chunks.startedMs, path, signal))) return undefined;
   const contentId = contentIdOf({ bytes, chunkBytes, entries }, context.sha256);
   const metadata = { bytes, chunkBytes, storageClass };
   const { stamp } = chunks.grant;

@@ -10,7 +10,7 @@ import type { FileHistory } from './file-history.ts';
 /** Where a removed node was, relative to the root of its tree: '' or '/below/it'. */
 export interface RemovedPart {
   readonly ino: Ino;
-  readonly below: string;
+  readonly relativePath: string;
 }
 
 /** The nodes to restore with a removed node: the node itself first, and each directory before its contents. */
@@ -19,7 +19,7 @@ export async function removedPartsOf(
   history: FileHistory,
   signal: AbortSignal,
 ): Promise<readonly RemovedPart[]> {
-  const parts: RemovedPart[] = [{ ino: root.ino, below: '' }];
+  const parts: RemovedPart[] = [{ ino: root.ino, relativePath: '' }];
   if (root.kind !== 'directory' || root.operation === undefined) return parts;
   // The directory itself is removed last, so it precedes its parts in the log, which is newest first. Paths are as of
   // the removal.
@@ -29,7 +29,7 @@ export async function removedPartsOf(
     if (what !== 'remove' || removed === undefined) continue;
     if (path === undefined && ino === root.ino && index === root.index) path = removed;
     else if (path !== undefined && removed.startsWith(`${path}/`))
-      parts.push({ ino, below: removed.slice(path.length) });
+      parts.push({ ino, relativePath: removed.slice(path.length) });
   }
   return parts;
 }

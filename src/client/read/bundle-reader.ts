@@ -43,7 +43,7 @@ export class BundleReader {
   readonly #deps: BundleReaderDeps;
   readonly #inFlight = new Coalesce<string, Uint8Array>();
   /** The last chunk that was read whole: its other files are often read next. */
-  #recent: { readonly name: string; readonly bytes: Uint8Array } | undefined;
+  #recent: { readonly key: string; readonly bytes: Uint8Array } | undefined;
 
   constructor(deps: BundleReaderDeps) {
     this.#deps = deps;
@@ -52,7 +52,7 @@ export class BundleReader {
   /** Throws the same errors as `ChunkReader.read`. */
   async read(location: BundledLocation, signal: AbortSignal): Promise<Uint8Array> {
     const parsed = parseStorageClass(location.storageClass);
-    if (this.#recent?.name === cacheKeyOf(location)) return this.#readFromBundle(location, signal);
+    if (this.#recent?.key === cacheKeyOf(location)) return this.#readFromBundle(location, signal);
     if (parsed?.kind === 'ec' && isCut(parsed, location.bundle.bytes))
       return this.#readFromShards(location, parsed, signal);
     const bundle = { storageClass: location.storageClass, chunk: location.bundle.chunk, bytes: location.bundle.bytes };
@@ -68,12 +68,12 @@ export class BundleReader {
   /** Reads the whole chunk. Concurrent and consecutive readers share the same bytes. */
   async readBundle(location: Omit<BundledLocation, 'contentId'>, signal: AbortSignal): Promise<Uint8Array> {
     const { path, storageClass, bundle } = location;
-    const name = cacheKeyOf(location);
-    if (this.#recent?.name === name) return this.#recent.bytes;
-    const bytes = await this.#inFlight.run(name, signal, (inner) =>
+    const key = cacheKeyOf(location);
+    if (this.#recent?.key === key) return this.#recent.bytes;
+    const bytes = await this.#inFlight.run(key, signal, (inner) =>
       this.#deps.reader.read({ path, storageClass, ...bundle }, inner),
     );
-    this.#recent = { name, bytes };
+    this.#recent = { key, bytes };
     return bytes;
   }
 

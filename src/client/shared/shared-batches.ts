@@ -46,12 +46,12 @@ export class SharedBatches {
     });
     if (result.value !== undefined) return { value: result.value, unsure: batch.unsure };
     const failure = fromProblem(result, 'tracker');
-    const wasUnsure = batch.unsure || (failure !== undefined && isSilence(failure));
+    const mayHaveRun = batch.unsure || (failure !== undefined && isSilence(failure));
     try {
       const { value, unsure } = await this.#trackers.mutate('batch', request, batchAnswer, signal);
-      return { value, unsure: unsure || wasUnsure };
+      return { value, unsure: unsure || mayHaveRun };
     } catch (error) {
-      if (!wasUnsure || !isOffshoreError(error) || error.code === 'aborted') throw error;
+      if (!mayHaveRun || !isOffshoreError(error) || error.code === 'aborted') throw error;
       throw new OffshoreError('outcome-unknown', error.details, { cause: error });
     }
   }

@@ -21,15 +21,15 @@ export interface StoredBody {
   abandon(): Promise<void>;
 }
 
-type Context = Omit<UploadContext, 'bodies'>;
+type SharedBodiesContext = Omit<UploadContext, 'bodies'>;
 
 export class SharedBodies {
-  readonly #context: Context;
+  readonly #context: SharedBodiesContext;
   readonly #recent: RecentBodies | undefined;
   /** By storage class, so that a class without space fails only its own files. */
   readonly #calls = new Map<string, SharedCalls<Uint8Array, StoredBody>>();
 
-  constructor(context: Context, recent: RecentBodies | undefined) {
+  constructor(context: SharedBodiesContext, recent: RecentBodies | undefined) {
     this.#context = context;
     this.#recent = recent;
   }
@@ -53,7 +53,7 @@ export class SharedBodies {
   #open(storageClass: string): SharedCalls<Uint8Array, StoredBody> {
     const calls = new SharedCalls<Uint8Array, StoredBody>(
       {
-        gathering: 'linger',
+        batching: 'linger',
         itemsMax: limits.sharedBodiesMax,
         bytesMax: limits.sharedBodyBytesMax,
         bytesOf: ({ length }) => length,
@@ -71,25 +71,25 @@ export class SharedBodies {
     const files = await Promise.all(bodies.map(async (bytes) => ({ bytes, chunk: await hasher.name(bytes) })));
     const pace = bodies.every(({ length }) => length <= limits.bundledBytesMax) ? 'small' : 'usual';
     const send = async (chunk: FileToBundle, fileCount: number): Promise<Omit<StoredBody, 'content'>> => {
-      const named = { chunk: chunk.chunk, bytes: chunk.bytes.length };
-      const { reach } = writer.judge(named, await writer.send(chunk, grant, signal, pace), grant);
+      const reference = { chunk: chunk.chunk, bytes: chunk.bytes.length };
+      const { reach } = writer.judge(reference, await writer.send(chunk, grant, signal, pace), grant);
       if (pace === 'small') this.#recent?.put(chunk.chunk, chunk.bytes);
       let remaining = fileCount;
       const abandon = async (): Promise<void> => {
         remaining -= 1;
-        if (remaining === 0) await abandonChunks([named], grant, context);
+        if (remaining === 0) await abandonChunks([reference], grant, context);
       };
       return { reach, abandon };
     };
-    const [joined] = files.length > 1 && (await level.reaches(2, signal)) ? bundleFiles(files) : [];
-    if (joined === undefined)
+    const [packed] = files.length > 1 && (await level.reaches(2, signal)) ? bundleFiles(files) : [];
+    if (packed === undefined)
       return Promise.all(
         files.map(async (file) => ({ content: toContent(file, undefined, grant, context), ...(await send(file, 1)) })),
       );
-    const bundle = { chunk: await hasher.name(joined.bytes), bytes: joined.bytes.length };
-    const { reach, abandon } = await send({ chunk: bundle.chunk, bytes: joined.bytes }, files.length);
+    const bundle = { chunk: await hasher.name(packed.bytes), bytes: packed.bytes.length };
+    const { reach, abandon } = await send({ chunk: bundle.chunk, bytes: packed.bytes }, files.length);
     return files.map((file, at) => {
-      const { offset } = mustExist(joined.files[at], 'one call fits one bundle');
+      const { offset } = mustExist(packed.files[at], 'one call fits one bundle');
       return { content: toContent(file, { bundle, offset }, grant, context), reach, abandon };
     });
   }

@@ -17,7 +17,7 @@ type Range = ReadRangesRequest['ranges'][number];
 interface SeederQueue {
   readonly calls: SharedCalls<Range, Uint8Array>;
   /** A seeder of an earlier release lacks the route. */
-  unknownUntilMs: number;
+  unsupportedUntilMs: number;
 }
 
 export class SharedRanges {
@@ -43,13 +43,13 @@ export class SharedRanges {
   ): Promise<Uint8Array | undefined> {
     const { clock } = this.#deps;
     const queue = this.#queueFor(seeder, storageClass);
-    if (queue.unknownUntilMs > 0 && clock.monotonicMs() < queue.unknownUntilMs) return undefined;
+    if (queue.unsupportedUntilMs > 0 && clock.monotonicMs() < queue.unsupportedUntilMs) return undefined;
     try {
       return await queue.calls.run(range, signal);
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
       this.#affinity.drop(seeder.id);
-      if (error.code === 'no-such-route') queue.unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
+      if (error.code === 'no-such-route') queue.unsupportedUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
       return undefined;
     }
   }
@@ -71,10 +71,10 @@ export class SharedRanges {
     };
     const bounds = { itemsMax: limits.sharedReadsMax, bytesMax: limits.sharedBodyBytesMax };
     const calls = new SharedCalls<Range, Uint8Array>(
-      { ...bounds, gathering: 'after-turn', bytesOf: ({ bytes }) => bytes },
+      { ...bounds, batching: 'after-turn', bytesOf: ({ bytes }) => bytes },
       { clock, call },
     );
-    const queue: SeederQueue = { calls, unknownUntilMs: 0 };
+    const queue: SeederQueue = { calls, unsupportedUntilMs: 0 };
     this.#queues.set(key, queue);
     return queue;
   }

@@ -31,7 +31,7 @@ export class SharedRoute<Item, Value> {
         return items.map(() => noResult);
       }
     };
-    const bounds: SharedCallsOptions<Item> = { ...options, gathering: 'linger', bytesMax: limits.sharedCallBytesMax };
+    const bounds: SharedCallsOptions<Item> = { ...options, batching: 'linger', bytesMax: limits.sharedCallBytesMax };
     this.#calls = new SharedCalls(bounds, { clock, call: checked });
   }
 

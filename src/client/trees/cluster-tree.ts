@@ -102,11 +102,11 @@ export class ClusterTree implements TreeLeaseHandle {
   get isSilent(): boolean {
     if (this.#isForfeited) return true;
     const now = readClocks(this.#deps.clock);
-    const leftMs = Math.min(
+    const remainingMs = Math.min(
       limits.treeLeaseMs - msBetween(this.#renewed, now),
       limits.treeRecallMs - msBetween(this.#unrecalled, now),
     );
-    return leftMs <= limits.treeLeaseMarginMs;
+    return remainingMs <= limits.treeLeaseMarginMs;
   }
 
   async heard(signal: AbortSignal): Promise<void> {
@@ -163,8 +163,8 @@ export class ClusterTree implements TreeLeaseHandle {
 
   async kept(): Promise<void> {
     const { clock } = this.#deps;
-    const leftMs = this.#pinnedUntilMs - clock.monotonicMs();
-    if (leftMs > 0) await sleep(leftMs, clock, new AbortController().signal);
+    const remainingMs = this.#pinnedUntilMs - clock.monotonicMs();
+    if (remainingMs > 0) await sleep(remainingMs, clock, new AbortController().signal);
   }
 
   async forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void> {

@@ -53,7 +53,7 @@ export async function* withFirst(
 }
 
 /** Reads exactly this range. Throws `changed` if the file has shrunk. */
-export async function readPiece(
+export async function readExactly(
   source: FileSource,
   at: { readonly path: string; readonly offset: number; readonly bytes: number },
   into?: Uint8Array,
@@ -81,7 +81,7 @@ async function* splitFile(
         const pooled = memory?.take(release);
         yield {
           number,
-          bytes: await readPiece(source, { path: options.path, offset, bytes }, pooled?.into),
+          bytes: await readExactly(source, { path: options.path, offset, bytes }, pooled?.into),
           release: pooled?.release ?? release,
         };
       }

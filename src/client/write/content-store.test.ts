@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { KiB, limits } from '../../base/limits.ts';
 import type { FileContent, Operation, Outcome } from '../../model/operation.ts';
-import { refused } from '../../../test/contract/file-outcomes.ts';
+import { assertRejects } from '../../../test/contract/file-outcomes.ts';
 import { type FakeWorld, fakeWorld, patternBytes, readAll } from '../../../test/support/fake-client.ts';
 import type { SmallFileToStore } from '../tree-leases.ts';
 import { allShortcuts } from './shortcuts.ts';
@@ -120,7 +120,7 @@ test('a long list of files is stored in groups that fit the upload memory limit'
 
 test('storing fails if a file is too large or too few seeders are up', async () => {
   const world = fakeWorld({ timeoutMs: 2000 });
-  await world.drive(refused(world.files.contents.storeSmall(filesOf([2049]), world.signal), 'file-too-large'));
+  await world.drive(assertRejects(world.files.contents.storeSmall(filesOf([2049]), world.signal), 'file-too-large'));
   world.cluster.kill('seeder-1');
   world.cluster.kill('seeder-2');
   const error: unknown = await store(world, filesOf([10, 1500])).catch((failure: unknown) => failure);

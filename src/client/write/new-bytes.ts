@@ -11,7 +11,7 @@ import type { UploadContext } from './upload-context.ts';
 
 /** Calls `mustFit` with the growing sum, so that reading stops as soon as it is too large. */
 export async function measureNewBytes(
-  pieces: AsyncIterable<SourceChunk>,
+  chunks: AsyncIterable<SourceChunk>,
   { grant, mustFit }: { readonly grant: WriteGrant; readonly mustFit: (bytes: number) => void },
   { hasher, writer }: Pick<UploadContext, 'hasher' | 'writer'>,
   signal: AbortSignal,
@@ -23,10 +23,10 @@ export async function measureNewBytes(
     release();
     if (chunk === undefined || seen.has(chunk)) return;
     seen.add(chunk);
-    const named = { chunk, bytes: bytes.length };
-    const holders = (await writer.touch([named], grant, inner)).get(chunk) ?? new Set();
-    if (!writer.judge(named, holders, grant).enough) newBytes += bytes.length;
+    const reference = { chunk, bytes: bytes.length };
+    const holders = (await writer.touch([reference], grant, inner)).get(chunk) ?? new Set();
+    if (!writer.judge(reference, holders, grant).enough) newBytes += bytes.length;
     mustFit(newBytes);
   };
-  await forEachLimit(pieces, limits.chunksInFlightDefault, measure, signal);
+  await forEachLimit(chunks, limits.chunksInFlightDefault, measure, signal);
 }

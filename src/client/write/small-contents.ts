@@ -121,10 +121,10 @@ async function bundleAll<File extends HashedBytes>(
     (each): each is File & FileToBundle => each.chunk !== undefined && each.bytes.length <= limits.bundledBytesMax,
   );
   if (small.length < 2 || !(await context.level.reaches(2, signal))) return positions;
-  for (const { bytes, files: joined } of bundleFiles(small)) {
+  for (const { bytes, files: members } of bundleFiles(small)) {
     const chunk = await context.hasher.name(bytes);
     chunks.set(chunk, { chunk, bytes });
-    for (const { file, offset } of joined) positions.set(file, { bundle: { chunk, bytes: bytes.length }, offset });
+    for (const { file, offset } of members) positions.set(file, { bundle: { chunk, bytes: bytes.length }, offset });
   }
   return positions;
 }

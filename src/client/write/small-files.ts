@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import type { FileContent, OperationId, Outcome } from '../../model/operation.ts';
 import { classCode, parseStorageClass } from '../../model/storage-class.ts';
 import type { ChunkRef } from '../core/chunk-standing.ts';
-import { readPiece } from './chunker.ts';
+import { readExactly } from './chunker.ts';
 import { toFileFailure } from '../file-failure.ts';
 import type { Receipt, TreeFile, TreeOutcome, UploadOptions } from '../remote-files.ts';
 import { type PublishFileOperation, publishFiles } from './publish-file.ts';
@@ -57,7 +57,7 @@ async function load(
   signal: AbortSignal,
 ): Promise<LoadedFile | { readonly path: string; readonly error: Error }> {
   try {
-    const bytes = await readPiece(file.source, { path: file.path, offset: 0, bytes: file.source.bytes });
+    const bytes = await readExactly(file.source, { path: file.path, offset: 0, bytes: file.source.bytes });
     return { file, ...(await hashBytes(bytes, () => context.classes.of(file.path, signal), context)) };
   } catch (error) {
     return { path: file.path, error: toFileFailure(error, signal) };

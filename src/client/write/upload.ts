@@ -10,7 +10,7 @@ import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import type { ExtendedChange, FileContent, Operation, OperationId, Outcome } from '../../model/operation.ts';
 import { abandonChunks, isRefusal } from './abandon.ts';
 import { BudgetShare } from './budget-share.ts';
-import { splitIntoChunks, readPiece, type SourceChunk, withFirst } from './chunker.ts';
+import { splitIntoChunks, readExactly, type SourceChunk, withFirst } from './chunker.ts';
 import type { Holders, NamedChunk } from './chunk-writer.ts';
 import { closeUpload } from './close-upload.ts';
 import { chunkCount, pageOfChunk } from '../core/chunk-plan.ts';
@@ -57,7 +57,7 @@ export async function upload(source: UploadSource, path: string, options: Upload
 async function uploadShared(source: UploadSource, path: string, options: UploadOptions, context: UploadContext): Promise<Receipt | undefined> {
   const { signal, chunkBytes, durability } = options;
   if (source.kind !== 'file' || source.memory !== undefined || context.bodies?.takes(source.bytes) !== true || (chunkBytes ?? durability) !== undefined) return undefined;
-  const bytes = await readPiece(source, { path, offset: 0, bytes: source.bytes });
+  const bytes = await readExactly(source, { path, offset: 0, bytes: source.bytes });
   const stored = await context.bodies.store(bytes, options.storageClass ?? await context.classes.of(path, signal), signal);
   if (stored === undefined) return undefined;
   const { content, reach, abandon } = stored;
@@ -273,7 +273,7 @@ class Upload {
     const release = await under.budget.acquire(entry.bytes, signal);
     try {
       const offset = number * this.#context.chunkBytes;
-      const bytes = await readPiece(this.#source, { path: this.#path, offset, bytes: entry.bytes });
+      const bytes = await readExactly(this.#source, { path: this.#path, offset, bytes: entry.bytes });
       const chunk = await this.#context.hasher.name(bytes);
       if (chunk !== entry.chunk) throw new OffshoreError('changed', { path: this.#path, offset });
       return await sendChunk({ chunk, bytes }, under.grant, this.#context, signal);

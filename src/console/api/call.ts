@@ -71,7 +71,9 @@ export function parseParams<Schema extends v.GenericSchema>(schema: Schema, valu
 
 /** Our own problem texts continue a sentence ("must be …"). Valibot's defaults and decoder errors do not. */
 export function invalidFieldText(field: string, problem: string): string {
-  return /^(?:must|cannot|is|does) /.test(problem) ? `The ${field} ${problem}` : `The ${field} is not valid: ${problem}`;
+  return /^(?:must|cannot|is|does) /.test(problem)
+    ? `The ${field} ${problem}`
+    : `The ${field} is not valid: ${problem}`;
 }
 
 export const text = v.pipe(

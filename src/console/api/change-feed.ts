@@ -49,7 +49,7 @@ export class ChangeFeed {
     const finished = new AbortController();
     const signal = anySignal([requestSignal, finished.signal]);
     const deadlineMs = clock.monotonicMs() + durationMs;
-    const pending: { update?: LiveUpdate | undefined; wake?: AbortController; isLost?: true } = {};
+    const pending: { update?: LiveUpdate | undefined; wake?: AbortController; hasWatchFailed?: true } = {};
     const notify = (update: LiveUpdate): void => {
       pending.update = { ...update, changed: update.changed === true || pending.update?.changed === true };
       pending.wake?.abort();
@@ -63,10 +63,13 @@ export class ChangeFeed {
         notify({ index, changed: changes.length > 0 });
     };
     // If the watch fails, the page lists the folder again and gets the error that way.
-    if (folder !== undefined) watch(folder).catch(() => Object.assign(pending, { isLost: true }));
+    if (folder !== undefined) watch(folder).catch(() => Object.assign(pending, { hasWatchFailed: true }));
     try {
       yield {};
-      for (let [last, lastSentMs] = ['', 0]; clock.monotonicMs() < deadlineMs && pending.isLost === undefined; ) {
+      for (
+        let [last, lastSentMs] = ['', 0];
+        clock.monotonicMs() < deadlineMs && pending.hasWatchFailed === undefined;
+      ) {
         const state = await this.#pollStatus(files);
         const update = { ...state, status: withStatus ? state.status : undefined };
         const text = JSON.stringify(update);
@@ -85,7 +88,7 @@ export class ChangeFeed {
         if (pending.update === undefined)
           await sleep(limits.consoleStatusMs, clock, pending.wake.signal).catch(() => undefined);
       }
-      if (pending.isLost === true) yield { changed: true, index: 0 };
+      if (pending.hasWatchFailed === true) yield { changed: true, index: 0 };
     } finally {
       finished.abort();
     }

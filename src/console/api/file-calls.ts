@@ -260,7 +260,7 @@ export const fileCalls = {
     for await (const node of history.removed(signal)) {
       if (node.ino !== (params.ino as Ino)) continue;
       const parts = (await removedPartsOf(node, history, signal)).map(
-        ({ ino, below }) => ({ kind: 'attach', ino, path: params.to + below, replace: 'never' }) as const,
+        ({ ino, relativePath }) => ({ kind: 'attach', ino, path: params.to + relativePath, replace: 'never' }) as const,
       );
       const folder: GroupedOperation = {
         kind: 'make-directory',

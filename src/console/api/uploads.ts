@@ -114,7 +114,7 @@ export const uploadCalls = {
 export const binaryCalls = {
   /** The body has one line of JSON for each file, followed by its bytes. */
   files: binaryCall({ operation: hexId }, async ({ operation }, body, { files, signal }) => {
-    const refused: { readonly path: string; readonly code: string; readonly message: string }[] = [];
+    const rejected: { readonly path: string; readonly code: string; readonly message: string }[] = [];
     const all = parseFileBatch(body);
     for await (const outcome of files.uploadTree(
       (async function* each() {
@@ -127,9 +127,9 @@ export const binaryCalls = {
       // The page retries the whole batch.
       if (!isOffshoreError(error) || error.row.status === 401 || (error.row.status >= 499 && error.row.status !== 507))
         throw error;
-      refused.push({ path: outcome.path, code: error.code, message: error.message });
+      rejected.push({ path: outcome.path, code: error.code, message: error.message });
     }
-    return refused;
+    return rejected;
   }),
 
   piece: binaryCall(

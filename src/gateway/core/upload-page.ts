@@ -9,7 +9,7 @@ export type AcceptedUploads =
 
 export type UploadResultLine =
   | { readonly kind: 'stored'; readonly name: string; readonly bytes: number }
-  | { readonly kind: 'refused'; readonly name: string; readonly why: string };
+  | { readonly kind: 'refused'; readonly name: string; readonly reason: string };
 
 const style =
   '<style>input{border:2px dashed var(--edge);box-sizing:border-box;font:inherit;margin-top:8px;padding:3rem 1rem;width:100%}</style>';
@@ -38,7 +38,7 @@ function renderResult(result: UploadResultLine): string {
   const name = `<bdi>${escapeHtml(result.name)}</bdi>`;
   return result.kind === 'stored'
     ? `<li>${name}: ${result.bytes} ${result.bytes === 1 ? 'byte' : 'bytes'}\n`
-    : `<li>${name} could not be uploaded: ${escapeHtml(result.why)}\n`;
+    : `<li>${name} could not be uploaded: ${escapeHtml(result.reason)}\n`;
 }
 
 function renderForm(accepts: AcceptedUploads): string {

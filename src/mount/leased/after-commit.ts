@@ -7,12 +7,12 @@ import type { TreeCache } from './core/tree-cache.ts';
 import type { SharedTreeDeps } from './leased-tree-deps.ts';
 
 export function applyCommit(changes: readonly GroupedChange[], index: LogIndex, deps: SharedTreeDeps): void {
-  const { versions, wholeStores, onCommitted } = deps;
+  const { versions, rewriteBudget, onCommitted } = deps;
   versions.observe(index);
   for (const { version, node, operation } of changes) {
     versions.recordCommit(version, index);
     if (operation.kind === 'publish' && operation.content.kind === 'inline')
-      wholeStores.record(node.ino, operation.content.bytes.length);
+      rewriteBudget.record(node.ino, operation.content.bytes.length);
   }
   // A node that has changed again keeps the provisional version of that change, which is below this index.
   const latest = changes.filter(({ node, version }) => node.info.version === version);

@@ -22,7 +22,7 @@ export interface DraftBackend {
    */
   begin(
     ino: DraftStart['ino'],
-    over: ContentId | undefined,
+    baseContentId: ContentId | undefined,
     lastPath: string,
   ): Promise<{ readonly draft: MountDraft; readonly has: 'same' | 'other' | 'nothing' }>;
 }
@@ -32,7 +32,7 @@ export interface BufferedDraftStart {
   readonly path: string;
   readonly bytes: Uint8Array;
   /** The content that the bytes are based on; absent if they replace the file's content entirely. */
-  readonly over?: ContentId | undefined;
+  readonly baseContentId?: ContentId | undefined;
 }
 
 export class BufferedDraft implements MountDraft {
@@ -52,13 +52,13 @@ export class BufferedDraft implements MountDraft {
   /** Once set, all calls are permanently delegated to this draft. */
   #cluster: MountDraft | undefined;
 
-  constructor({ ino, path, bytes, over }: BufferedDraftStart, backend: DraftBackend) {
+  constructor({ ino, path, bytes, baseContentId }: BufferedDraftStart, backend: DraftBackend) {
     this.#ino = ino;
     this.#path = path;
     this.#backend = backend;
     this.#buffer = bytes;
     this.#length = bytes.length;
-    this.#baseContentId = over;
+    this.#baseContentId = baseContentId;
   }
 
   get bytes(): number {
@@ -117,7 +117,13 @@ export class BufferedDraft implements MountDraft {
     this.#free();
     const contentId = await this.#backend.contentIdOf(bytes);
     const { doneMs, ...plain } = options;
-    const content: PendingContent = { body: bytes, contentId, ino: this.#ino, over: this.#baseContentId, doneMs };
+    const content: PendingContent = {
+      body: bytes,
+      contentId,
+      ino: this.#ino,
+      baseContentId: this.#baseContentId,
+      doneMs,
+    };
     const receipt = await this.#backend.publish(path, content, plain);
     if (receipt === 'remote') return this.#publishToCluster(await this.#moveToCluster(), path, options);
     this.#baseContentId = contentId;
@@ -129,7 +135,7 @@ export class BufferedDraft implements MountDraft {
     if (this.#cluster !== undefined) return undefined;
     const bytes = this.#buffer.subarray(0, this.#length);
     const receipt = this.#backend.maybePublishAtOnce(
-      { ino: this.#ino, path, bytes, over: this.#baseContentId },
+      { ino: this.#ino, path, bytes, baseContentId: this.#baseContentId },
       options,
     );
     if (receipt === undefined) return undefined;
@@ -197,8 +203,8 @@ export class BufferedDraft implements MountDraft {
   }
 
   async #replay(draft: MountDraft): Promise<void> {
-    const { spans, cutTo, bytesMin, at } = this.#dirty;
-    if (cutTo !== undefined && cutTo < draft.bytes) await draft.resize(cutTo);
+    const { spans, truncatedTo, bytesMin, at } = this.#dirty;
+    if (truncatedTo !== undefined && truncatedTo < draft.bytes) await draft.resize(truncatedTo);
     for (const { start, end } of spans)
       await draft.write(at === 'end' ? 'end' : start, this.#buffer.subarray(start, end));
     if (draft.bytes < bytesMin) await draft.resize(bytesMin);

@@ -15,7 +15,7 @@ import { allShortcuts, noShortcuts, type Shortcuts } from '../../client/write/sh
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, OperationId } from '../../model/operation.ts';
 import { CommitWaiters } from './commit-waiters.ts';
-import { ChangeGroup, doneBefore, type GroupedChange } from './core/change-group.ts';
+import { ChangeGroup, writeBackInfoOf, type GroupedChange } from './core/change-group.ts';
 import type { LocalChange, ChangeContext } from './core/validation.ts';
 import type { CachedNode } from './core/tree-cache.ts';
 import { GroupJournal } from './journal/group-journal.ts';
@@ -256,7 +256,7 @@ export class ChangeQueue {
             : { ...change.operation, content };
         });
         const operationId = closed.group.operationId as OperationId | undefined;
-        const committing = lease.tell(operations, part.map(doneBefore), abandoned, operationId).then((index) => {
+        const committing = lease.tell(operations, part.map(writeBackInfoOf), abandoned, operationId).then((index) => {
           closed.remaining = closed.remaining.slice(part.length);
           closed.journal.supersede();
           onCommitted(part, index);

@@ -20,7 +20,7 @@ export interface LeaseManagerDeps extends SharedTreeDeps {
   readonly clock: Clock;
   readonly warn: (text: string) => void;
   /** Called when acknowledged changes to these paths and nodes were lost. */
-  readonly lost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
+  readonly onLost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
 }
 
 /**
@@ -31,7 +31,7 @@ export type ClaimedPart = 'node' | 'name' | 'nothing';
 
 interface Claim {
   readonly paths: readonly string[];
-  readonly over: Promise<void>;
+  readonly released: Promise<void>;
 }
 
 export class LeaseManager {
@@ -94,10 +94,10 @@ export class LeaseManager {
    */
   async withClaim<T>(paths: readonly string[], part: ClaimedPart, work: () => Promise<T>): Promise<T> {
     let releaseClaim = (): void => undefined;
-    const over = new Promise<void>((resolve) => {
+    const released = new Promise<void>((resolve) => {
       releaseClaim = resolve;
     });
-    const claim: Claim = { paths, over };
+    const claim: Claim = { paths, released };
     this.#claims.add(claim);
     const changesRoot = (tree: LeasedTree): boolean =>
       part !== 'nothing' && paths.some((path) => path === tree.path || (part === 'name' && isWithin(tree.path, path)));
@@ -148,7 +148,7 @@ export class LeaseManager {
           paths.some((path) => isWithin(path, claimedPath) || isWithin(claimedPath, path)),
         )
       )
-        return claim.over;
+        return claim.released;
     }
     return undefined;
   }
@@ -211,8 +211,8 @@ export class LeaseManager {
       }
       const tree = new LeasedTree(path, root, lease, {
         ...this.#deps,
-        refused: (change, error) => this.#onRejected(tree, change, error),
-        lost: (changes) => this.#onLost(tree, changes),
+        onRejected: (change, error) => this.#onRejected(tree, change, error),
+        onLost: (changes) => this.#onLost(tree, changes),
         claimed: (operation) => (this.#claims.size === 0 ? undefined : this.claimed(pathsOf(operation))),
       });
       this.#trees.add(tree);
@@ -261,7 +261,7 @@ export class LeaseManager {
 
   #reportLost(changes: readonly GroupedChange[]): void {
     const inos = new Set(changes.flatMap(({ node, directories }) => [node.ino, ...directories.map(({ ino }) => ino)]));
-    this.#deps.lost(
+    this.#deps.onLost(
       changes.flatMap(({ operation }) => pathsOf(operation)),
       inos,
     );

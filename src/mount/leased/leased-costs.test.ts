@@ -2,8 +2,14 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { refused } from '../../../test/contract/file-outcomes.ts';
-import { mkdir, must, newWorld, publish, type World } from '../../../test/mount-files/held-world.ts';
+import { assertRejects } from '../../../test/contract/file-outcomes.ts';
+import {
+  mkdir,
+  must,
+  createLeaseFixture,
+  publish,
+  type LeaseFixture,
+} from '../../../test/mount-files/lease-fixture.ts';
 import { patternBytes, readAll } from '../../../test/support/fake-client.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -14,24 +20,24 @@ import type { MountDraft } from './mount-draft.ts';
 
 const { signal } = new AbortController();
 
-async function draftOf({ files, paths }: World, path: string): Promise<MountDraft> {
+async function draftOf({ files, paths }: LeaseFixture, path: string): Promise<MountDraft> {
   const { ino } = await files.stat(path, 'never', signal);
   paths.set(ino as Ino, path);
   return files.draft(path, { ino, from: { kind: 'present' } }, signal);
 }
 
-async function textOf({ files }: World, path: string): Promise<string> {
+async function textOf({ files }: LeaseFixture, path: string): Promise<string> {
   const file = await files.open(path, signal);
   let text = '';
   for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) text += Buffer.from(part);
   return text;
 }
 
-async function miss({ files }: World, path: string): Promise<void> {
-  await refused(files.stat(path, 'never', signal), 'not-found');
+async function miss({ files }: LeaseFixture, path: string): Promise<void> {
+  await assertRejects(files.stat(path, 'never', signal), 'not-found');
 }
 
-function storedBy({ remote }: World): readonly SmallFileToStore[] {
+function storedBy({ remote }: LeaseFixture): readonly SmallFileToStore[] {
   const stored: SmallFileToStore[] = [];
   const { storeSmall } = remote.contents;
   remote.contents.storeSmall = (files, inner) => {
@@ -41,7 +47,7 @@ function storedBy({ remote }: World): readonly SmallFileToStore[] {
   return stored;
 }
 
-function openedBy({ remote }: World): string[] {
+function openedBy({ remote }: LeaseFixture): string[] {
   const opened: string[] = [];
   const open = remote.open.bind(remote);
   remote.open = (path, inner) => {
@@ -53,7 +59,7 @@ function openedBy({ remote }: World): string[] {
 
 for (const how of ['stays open', 'is opened each time']) {
   test(`a log that ${how} is uploaded in full only a few times, however often it is synced`, async () => {
-    const world = await newWorld();
+    const world = await createLeaseFixture();
     const stored = storedBy(world);
     const parts = [patternBytes(1024 * KiB), ...Array.from({ length: 20 }, (_, at) => patternBytes(100, at))];
     await must(world.files, publish('/w/log'));
@@ -72,7 +78,7 @@ for (const how of ['stays open', 'is opened each time']) {
 }
 
 test('a new file takes one operation, even with a stat of its directory before the next file is created', async () => {
-  const { files, remote, clock } = await newWorld();
+  const { files, remote, clock } = await createLeaseFixture();
   const timeIn = async (where: Pick<typeof files, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
   const counts: number[] = [];
   const take = remote.trees.take.bind(remote.trees);
@@ -99,7 +105,7 @@ test('a new file takes one operation, even with a stat of its directory before t
 });
 
 test('reopening a file sends no request until another client has changed it', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote } = world;
   await remote.run([publish('/w/old', 'first')], { signal });
   await must(files, publish('/w/new'));
@@ -119,7 +125,7 @@ test('reopening a file sends no request until another client has changed it', as
 });
 
 test('small files are prefetched in batches only when they are opened in name order from the start', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const names = Array.from({ length: 3 * limits.mountSiblingsMax }, (_, at) => `/w/${1000 + at}`);
   for (const name of names) await world.remote.run([publish(name, `text of ${name}`)], { signal });
   await must(world.files, publish('/w/takes-a-lease'));
@@ -140,7 +146,7 @@ test('small files are prefetched in batches only when they are opened in name or
 });
 
 test('a large file is edited without waiting for other changes, unless its quota needs their space', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote } = world;
   const content = { kind: 'inline', bytes: patternBytes(200 * KiB) } as const;
   await remote.run([{ ...publish('/w/large'), content } as never, publish('/w/old')], { signal });
@@ -164,7 +170,7 @@ test('a large file is edited without waiting for other changes, unless its quota
 });
 
 test('new files inherit the storage class of the leased directory, unless a subdirectory overrides it', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote } = world;
   await remote.run([mkdir('/w/cold'), { kind: 'set-policy', path: '/w/cold', storageClass: 'copies=2' }], { signal });
   const stored = storedBy(world);
@@ -178,7 +184,7 @@ test('new files inherit the storage class of the leased directory, unless a subd
 });
 
 test('a name is known to be absent only while the lease is held', async () => {
-  const { files } = await newWorld();
+  const { files } = await createLeaseFixture();
   await must(files, mkdir('/w/d'));
   await must(files, publish('/w/d/f'));
   assert.equal(
@@ -190,7 +196,7 @@ test('a name is known to be absent only while the lease is held', async () => {
 });
 
 test('sibling directories are prefetched once a program has listed two in a row', async () => {
-  const { remote, files } = await newWorld();
+  const { remote, files } = await createLeaseFixture();
   await remote.run(
     ['a', 'b', 'c', 'd'].map((name) => mkdir(`/w/${name}`)),
     { signal },
@@ -199,7 +205,7 @@ test('sibling directories are prefetched once a program has listed two in a row'
   const listedAfter = async (path: string) => {
     for await (const _ of files.list(path, signal));
     await settle();
-    return remote.asked.filter((each) => each.startsWith('list /w/')).join(', ');
+    return remote.requests.filter((each) => each.startsWith('list /w/')).join(', ');
   };
   await listedAfter('/w');
   assert.is(await listedAfter('/w/a'), 'list /w/a');
@@ -208,19 +214,19 @@ test('sibling directories are prefetched once a program has listed two in a row'
 });
 
 test('repeated lookups of a missing name acquire a lease and are then served locally', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   for (let i = 0; i < 100; i += 1) await miss(world, '/w/x');
-  assert.is(world.remote.asked.filter((each) => each === 'stat /w/x').length, limits.mountMissesForLease);
+  assert.is(world.remote.requests.filter((each) => each === 'stat /w/x').length, limits.mountMissesForLease);
 });
 
 test('a program that polls slowly, or searches for several names, takes no lease', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   for (let i = 0; i < 20; i += 1) await miss(world, `/w/${i % 2}`);
   for (let i = 0; i < 20; i += 1) {
     await miss(world, '/w/x');
     await world.clock.advance(limits.mountMissesApartMsMax + 1);
   }
-  assert.is(world.remote.trees.held.size, 0);
+  assert.is(world.remote.trees.leased.size, 0);
 });
 
 test.run();

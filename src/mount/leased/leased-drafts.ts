@@ -30,11 +30,11 @@ export interface LeasedDraftsDeps {
   readonly contents: ContentStore;
   readonly trees: LeaseManager;
   readonly versions: ProvisionalVersions;
-  readonly wholeStores: RewriteBudget;
+  readonly rewriteBudget: RewriteBudget;
   readonly recent: RecentFiles;
   readonly pathOf: (ino: Ino) => string | undefined;
   /** Called when writes to the file were lost with a lease. */
-  readonly lost: (ino: Ino) => void;
+  readonly onLost: (ino: Ino) => void;
 }
 
 /** Placeholders for receipt fields that only shell commands report. */
@@ -53,7 +53,7 @@ export class LeasedDrafts {
       contentIdOf: (bytes) => deps.contents.idOf(bytes),
       publish: (path, content, options) => this.#publish(path, content, options),
       maybePublishAtOnce: (draft, options) => this.#maybePublishAtOnce(draft, options),
-      begin: (ino, over, lastPath) => this.#begin(ino, over, lastPath),
+      begin: (ino, baseContentId, lastPath) => this.#begin(ino, baseContentId, lastPath),
     };
   }
 
@@ -106,7 +106,10 @@ export class LeasedDrafts {
     const file = await this.#deps.files.open(path, signal);
     const parts: Uint8Array[] = [];
     for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) parts.push(part);
-    return new BufferedDraft({ ino, path, bytes: concatBytes(parts), over: file.node.contentId }, this.#backend);
+    return new BufferedDraft(
+      { ino, path, bytes: concatBytes(parts), baseContentId: file.node.contentId },
+      this.#backend,
+    );
   }
 
   async #publish(
@@ -114,18 +117,18 @@ export class LeasedDrafts {
     content: PendingContent,
     { attributes = {}, extended, expect }: DraftPublishOptions,
   ): Promise<Receipt | 'remote'> {
-    const { body, contentId, ino, over } = content;
+    const { body, contentId, ino, baseContentId } = content;
     const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
-    const isEdit = ino !== undefined && over !== undefined && over !== this.#empty?.contentId;
-    if (isEdit && !this.#deps.wholeStores.allowsAnother({ ino, bytes })) return 'remote';
+    const isEdit = ino !== undefined && baseContentId !== undefined && baseContentId !== this.#empty?.contentId;
+    if (isEdit && !this.#deps.rewriteBudget.allowsAnother({ ino, bytes })) return 'remote';
     const plain = { kind: 'publish', path, content: contentOf(body), attributes, parents: 'must-exist' } as const;
     const operation = expect === undefined ? plain : { ...plain, expect };
-    const labels = await extended;
+    const extendedChanges = await extended;
     for (;;) {
       const tree = await this.#deps.trees.acquireFor([path]);
       if (tree === undefined || (ino !== undefined && tree.files.has(ino))) return 'remote';
       let outcome = await tree.change(
-        labels === undefined ? operation : { ...operation, extended: labels },
+        extendedChanges === undefined ? operation : { ...operation, extended: extendedChanges },
         { signal: this.#neverAborted },
         content,
       );
@@ -143,17 +146,23 @@ export class LeasedDrafts {
   }
 
   #maybePublishAtOnce(
-    { ino, path, bytes, over }: BufferedDraftStart,
+    { ino, path, bytes, baseContentId }: BufferedDraftStart,
     { attributes = {}, doneMs }: PlainPublishOptions,
   ): Receipt | undefined {
-    const { trees, contents, recent, wholeStores } = this.#deps;
+    const { trees, contents, recent, rewriteBudget } = this.#deps;
     const tree = trees.strictlyCovering(path);
-    if (tree === undefined || tree.files.has(ino) || !wholeStores.allowsAnother({ ino, bytes: bytes.length }))
+    if (tree === undefined || tree.files.has(ino) || !rewriteBudget.allowsAnother({ ino, bytes: bytes.length }))
       return undefined;
     const contentId = contents.maybeIdAtOnce(bytes);
     if (contentId === undefined) return undefined;
     const operation = { kind: 'publish', path, content: contentOf(bytes), attributes, parents: 'must-exist' } as const;
-    const outcome = tree.maybeChangeAtOnce(operation, undefined, { body: bytes, contentId, ino, over, doneMs });
+    const outcome = tree.maybeChangeAtOnce(operation, undefined, {
+      body: bytes,
+      contentId,
+      ino,
+      baseContentId,
+      doneMs,
+    });
     if (outcome?.ok !== true) return undefined;
     recent.putBytes(contentId, bytes);
     return { path, bytes: bytes.length, contentId, index: outcome.index, ...noReach };
@@ -178,7 +187,7 @@ export class LeasedDrafts {
   }
 
   async #clusterDraft(path: string, { ino, from }: DraftStart, signal: AbortSignal): Promise<MountDraft> {
-    const { remote, trees, versions, lost } = this.#deps;
+    const { remote, trees, versions, onLost } = this.#deps;
     const begin = (start: DraftStart['from']): Promise<MountDraft> =>
       remote.draft(path, { ino, from: start, hasNoQuota: trees.covering(path) !== undefined }, signal);
     const beginAtTrackers = (): Promise<MountDraft> =>
@@ -189,8 +198,8 @@ export class LeasedDrafts {
       trees,
       versions,
       signal: this.#neverAborted,
-      publishHere: this.#backend.publish,
-      lost: () => lost(ino),
+      publishLocally: this.#backend.publish,
+      onLost: () => onLost(ino),
     };
     return new JournaledDraft(draft, { ino, from }, deps);
   }
@@ -210,7 +219,7 @@ export class LeasedDrafts {
   }
 
   #maybeBufferedDraft(path: string, { ino, info }: CachedNode, bytes: Uint8Array): MountDraft | undefined {
-    if (bytes.length > 0 && !this.#deps.wholeStores.allowsAnother(info)) return undefined;
-    return new BufferedDraft({ ino, path, bytes, over: info.contentId }, this.#backend);
+    if (bytes.length > 0 && !this.#deps.rewriteBudget.allowsAnother(info)) return undefined;
+    return new BufferedDraft({ ino, path, bytes, baseContentId: info.contentId }, this.#backend);
   }
 }

@@ -1,6 +1,15 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { dump, mkdir, must, newWorld, publish, told, toldIn, unlink } from '../../../test/mount-files/held-world.ts';
+import {
+  dump,
+  mkdir,
+  must,
+  createLeaseFixture,
+  publish,
+  flushedGroups,
+  flushListeners,
+  unlink,
+} from '../../../test/mount-files/lease-fixture.ts';
 import { readAll } from '../../../test/support/fake-client.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -13,7 +22,7 @@ import type { LeasedFiles } from './leased-files.ts';
 const { signal } = new AbortController();
 
 test('create, write and close are flushed as one change, and entries removed before the flush are never sent', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote, clock } = world;
   await must(files, mkdir('/w/d'));
   const { ino } = await must(files, { ...publish('/w/d/f'), expect: { kind: 'absent' } });
@@ -23,11 +32,11 @@ test('create, write and close are flushed as one change, and entries removed bef
   await must(files, { kind: 'set-attributes', path: '/w/d/f', change: { uid: 7 }, follow: 'never' });
   await must(files, mkdir('/w/gone'), publish('/w/gone/x'));
   await must(files, unlink('/w/gone/x'), { kind: 'remove', path: '/w/gone', what: 'empty-directory' });
-  assert.equal(told(world), []);
+  assert.equal(flushedGroups(world), []);
 
   await clock.advance(limits.mountTellMsMax);
 
-  assert.equal(told(world), ['make-directory /w/d, publish /w/d/f']);
+  assert.equal(flushedGroups(world), ['make-directory /w/d, publish /w/d/f']);
   const remoteInfo = await remote.stat('/w/d/f', 'never', signal);
   const localInfo = await files.stat('/w/d/f', 'never', signal);
   assert.equal(
@@ -38,7 +47,7 @@ test('create, write and close are flushed as one change, and entries removed bef
 });
 
 test('cached mtimes match the trackers, even for a directory whose file was written some time after its creation', async () => {
-  const { files, remote, clock, paths } = await newWorld();
+  const { files, remote, clock, paths } = await createLeaseFixture();
   await must(files, mkdir('/w/d'));
   const { ino } = await must(files, publish('/w/d/f'));
   paths.set(ino as Ino, '/w/d/f');
@@ -59,7 +68,7 @@ test('cached mtimes match the trackers, even for a directory whose file was writ
 });
 
 test('a directory mtime that a program has read stays the same until the entries change again', async () => {
-  const { files, remote, clock } = await newWorld();
+  const { files, remote, clock } = await createLeaseFixture();
   const timeIn = async (where: Pick<LeasedFiles, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
   for (const statAt of [0, 1]) {
     const path = `/w/f${statAt}`;
@@ -82,7 +91,7 @@ test('a directory mtime that a program has read stays the same until the entries
 });
 
 test('the removals of a command are flushed separately, under its operation id', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote } = world;
   await must(files, publish('/w/a'), publish('/w/b'), publish('/w/c'));
   await files.flush();
@@ -90,8 +99,8 @@ test('the removals of a command are flushed separately, under its operation id',
   for (const each of ['a', 'b']) await files.run([unlink(`/w/${each}`)], { signal, operationId: 'rm' });
   await must(files, publish('/w/newer'), unlink('/w/newer'));
   await files.flush();
-  assert.equal(told(world).slice(1), ['publish /w/new', 'remove /w/a, remove /w/b']);
-  const commands = remote.trees.held.get('/w')?.commands ?? [];
+  assert.equal(flushedGroups(world).slice(1), ['publish /w/new', 'remove /w/a, remove /w/b']);
+  const commands = remote.trees.leased.get('/w')?.operationIds ?? [];
   assert.equal(
     commands.filter((command) => command !== undefined),
     ['rm'],
@@ -99,12 +108,12 @@ test('the removals of a command are flushed separately, under its operation id',
 });
 
 test('a directory that the mount has created or listed is served from the cache without requests', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote } = world;
   await remote.run([mkdir('/w/old'), ...['a', 'b', 'c'].map((each) => publish(`/w/old/${each}`))], { signal });
   await must(files, publish('/w/first'));
   await dump(files, '/w');
-  remote.asked.length = 0;
+  remote.requests.length = 0;
 
   await dump(files, '/w');
   await must(files, mkdir('/w/new'), ...['a', 'b'].map((each) => publish(`/w/new/${each}`)));
@@ -114,11 +123,11 @@ test('a directory that the mount has created or listed is served from the cache 
     await files.stat('/w/new/none', 'never', signal).catch((error: unknown) => isOffshoreError(error, 'not-found')),
     true,
   );
-  assert.equal(remote.asked, []);
+  assert.equal(remote.requests, []);
 });
 
 test('a file that is moved from outside into a newly created directory is visible there', async () => {
-  const { files, remote } = await newWorld();
+  const { files, remote } = await createLeaseFixture();
   await remote.run([mkdir('/w/here'), mkdir('/w/elsewhere'), publish('/w/elsewhere/f', 'text')], { signal });
   await must(files, mkdir('/w/here/new'));
   await must(files, { kind: 'rename', from: '/w/elsewhere/f', to: '/w/here/new/f', replace: 'allowed' });
@@ -130,7 +139,7 @@ test('a file that is moved from outside into a newly created directory is visibl
 });
 
 test('a listing reflects a write through a hard link outside the leased tree', async () => {
-  const { files, remote } = await newWorld();
+  const { files, remote } = await createLeaseFixture();
   await remote.run([mkdir('/w/here'), mkdir('/w/elsewhere')], { signal });
   const take = remote.trees.take.bind(remote.trees);
   // Deny the lease on /w, as if other clients were working there.
@@ -143,7 +152,7 @@ test('a listing reflects a write through a hard link outside the leased tree', a
 });
 
 test('replacing a hard link inside the leased tree updates the link count both inside and outside it', async () => {
-  const { files, remote } = await newWorld();
+  const { files, remote } = await createLeaseFixture();
   await remote.run([mkdir('/w/here'), mkdir('/w/elsewhere')], { signal });
   const take = remote.trees.take.bind(remote.trees);
   remote.trees.take = async (path, ...rest) => (path === '/w' ? undefined : take(path, ...rest));
@@ -164,7 +173,7 @@ test('replacing a hard link inside the leased tree updates the link count both i
 });
 
 test('local versions increase with every change, and stay below the version that the trackers assign', async () => {
-  const { files } = await newWorld();
+  const { files } = await createLeaseFixture();
   const versions: number[] = [];
   for (const each of ['a', 'b', 'c']) versions.push((await must(files, publish(`/w/${each}`))).version ?? 0);
   await files.flush();
@@ -177,9 +186,9 @@ test('local versions increase with every change, and stay below the version that
 });
 
 test('a file that changes during a flush stays dirty until the next flush', async () => {
-  const { files, remote } = await newWorld();
+  const { files, remote } = await createLeaseFixture();
   const { ino, version } = await must(files, publish('/w/f'));
-  const lease = remote.trees.held.get('/w');
+  const lease = remote.trees.leased.get('/w');
   assert.ok(lease !== undefined);
   const commit = lease.tell.bind(lease);
   let changed: Extract<Outcome, { ok: true }> | undefined;
@@ -195,7 +204,7 @@ test('a file that changes during a flush stays dirty until the next flush', asyn
     return index;
   };
   const committed: number[] = [];
-  toldIn.set(files, (nodes) => committed.push(...nodes));
+  flushListeners.set(files, (nodes) => committed.push(...nodes));
   await files.flush();
   assert.equal(committed, []);
   await files.flush();
@@ -211,10 +220,10 @@ test('a file that changes during a flush stays dirty until the next flush', asyn
 });
 
 test('a flush uploads content again after `reupload`, and one rejected change does not block the others', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote, warnings, lost } = world;
   await must(files, publish('/w/a', 'a'), publish('/w/b', 'b'), publish('/w/c', 'c'));
-  remote.trees.held
+  remote.trees.leased
     .get('/w')
     ?.failures.push(
       new OffshoreError('reupload', { refused: 1 }),
@@ -231,7 +240,7 @@ test('a flush uploads content again after `reupload`, and one rejected change do
 });
 
 test('a draft that outgrows memory spills to the cluster without losing data', async () => {
-  const { files, remote, paths } = await newWorld();
+  const { files, remote, paths } = await createLeaseFixture();
   const { ino } = await must(files, publish('/w/f'));
   paths.set(ino as Ino, '/w/f');
   const draft = await files.draft('/w/f', { ino: ino as Ino, from: { kind: 'present' } }, signal);
@@ -251,7 +260,7 @@ test('a draft that outgrows memory spills to the cluster without losing data', a
 });
 
 test('a small file is edited in memory, and is merged with a concurrent write by another client', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote, clock } = world;
   await remote.run([publish('/w/f', 'one\n')], { signal });
   const { ino } = await remote.stat('/w/f', 'never', signal);
@@ -271,7 +280,7 @@ test('a small file is edited in memory, and is merged with a concurrent write by
 });
 
 test('a watch reports changes by other clients, but not changes by the mount itself', async () => {
-  const { files, remote } = await newWorld();
+  const { files, remote } = await createLeaseFixture();
   const reported: string[] = [];
   const controller = new AbortController();
   const watching = (async () => {
@@ -289,7 +298,7 @@ test('a watch reports changes by other clients, but not changes by the mount its
 });
 
 test('a rename out of the leased tree runs on the trackers, after earlier changes are flushed', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote } = world;
   await remote.run([mkdir('/other')], { signal });
   await must(files, publish('/w/f', 'text'));
@@ -301,9 +310,9 @@ test('a rename out of the leased tree runs on the trackers, after earlier change
 });
 
 test('writers block at the limit of unflushed changes, and receive the error of a failed flush', async () => {
-  const { files, remote, clock } = await newWorld();
+  const { files, remote, clock } = await createLeaseFixture();
   await must(files, mkdir('/w/d'));
-  remote.trees.held.get('/w')?.failures.push(new OffshoreError('no-leader'), new OffshoreError('no-leader'));
+  remote.trees.leased.get('/w')?.failures.push(new OffshoreError('no-leader'), new OffshoreError('no-leader'));
   let done = 0;
   const failed: unknown[] = [];
   const writing = Array.from({ length: limits.mountUntoldMax + 50 }, async (_, i) => {

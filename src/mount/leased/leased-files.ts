@@ -49,7 +49,7 @@ export interface LeasedFilesDeps {
   /** Called when changes to these nodes have been committed in this log entry. */
   readonly onCommitted: (changes: readonly CommittedChange[], index: LogIndex) => void;
   /** Called when changes were lost: the kernel's cache of these paths and nodes must be invalidated. */
-  readonly lost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
+  readonly onLost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
 }
 
 export class LeasedFiles implements MountFiles {
@@ -68,22 +68,22 @@ export class LeasedFiles implements MountFiles {
     this.#deps = deps;
     this.#recent = new RecentFiles(deps.clock);
     this.#siblings = new SiblingReads({ remote: deps.remote, recent: this.#recent });
-    const wholeStores = new RewriteBudget();
+    const rewriteBudget = new RewriteBudget();
     this.#trees = new LeaseManager({
       ...deps,
       versions: this.#versions,
-      wholeStores,
+      rewriteBudget,
       onCommitted: (changes, index) => this.#onCommitted(changes, index),
-      lost: (paths, inos) => this.#onLost(paths, inos),
+      onLost: (paths, inos) => this.#onLost(paths, inos),
     });
     this.#drafts = new LeasedDrafts({
       ...deps,
       trees: this.#trees,
       versions: this.#versions,
-      wholeStores,
+      rewriteBudget,
       recent: this.#recent,
       files: this,
-      lost: (ino) => this.#onLost([], new Set([ino])),
+      onLost: (ino) => this.#onLost([], new Set([ino])),
     });
   }
 
@@ -320,6 +320,6 @@ export class LeasedFiles implements MountFiles {
     const nowMs = this.#deps.clock.monotonicMs();
     for (const [ino, lostMs] of this.#lost) if (nowMs >= lostMs + limits.mountLossToldMsMax) this.#lost.delete(ino);
     for (const ino of inos) this.#lost.set(ino, nowMs);
-    this.#deps.lost(paths, inos);
+    this.#deps.onLost(paths, inos);
   }
 }

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { NamespaceModel } from '../../../test/contract/namespace-model.ts';
-import { dump, mkdir, newWorld, publish } from '../../../test/mount-files/held-world.ts';
+import { dump, mkdir, createLeaseFixture, publish } from '../../../test/mount-files/lease-fixture.ts';
 import { runs, sequence } from '../../../test/support/properties.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { LeasedFiles } from './leased-files.ts';
@@ -76,7 +76,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 test('operations in a leased tree match the model, and the trackers have the same tree after the flush', async () => {
   await fc.assert(
     fc.asyncProperty(sequence(step, 40), async (steps) => {
-      const world = await newWorld();
+      const world = await createLeaseFixture();
       const { files, remote, clock, warnings } = world;
       const model = new NamespaceModel();
       model.perform(mkdir('/w'), 1);

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must, newWorld, publish, unlink } from '../../../test/mount-files/held-world.ts';
+import { must, createLeaseFixture, publish, unlink } from '../../../test/mount-files/lease-fixture.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
@@ -9,28 +9,28 @@ import { limits } from '../../base/limits.ts';
 const { signal } = new AbortController();
 
 test('a recall flushes all changes and releases the lease, and the mount backs off before it takes another', async () => {
-  const world = await newWorld();
+  const world = await createLeaseFixture();
   const { files, remote, clock } = world;
   await must(files, publish('/w/f', 'text'));
-  remote.trees.held.get('/w')?.recall();
+  remote.trees.leased.get('/w')?.recall();
   await settle();
-  assert.is(remote.trees.held.size, 0);
+  assert.is(remote.trees.leased.size, 0);
   assert.is((await remote.stat('/w/f', 'never', signal)).bytes, 4);
   await must(files, publish('/w/g'));
-  assert.is(remote.trees.held.size, 0);
+  assert.is(remote.trees.leased.size, 0);
   await clock.advance(limits.mountRecallRestMs);
   await must(files, publish('/w/h'));
-  assert.is(remote.trees.held.size, 1);
+  assert.is(remote.trees.leased.size, 1);
   await clock.advance(limits.mountLeaseIdleMs);
-  assert.is(remote.trees.held.size, 0, 'an idle lease is released');
+  assert.is(remote.trees.leased.size, 0, 'an idle lease is released');
 });
 
 test('losing a lease discards unflushed changes, and fsync reports the loss once', async () => {
-  const { files, remote, warnings, lost } = await newWorld();
+  const { files, remote, warnings, lost } = await createLeaseFixture();
   const { ino } = await must(files, publish('/w/kept', 'kept'));
   await files.sync(ino as Ino);
   const gone = await must(files, publish('/w/gone', 'gone'));
-  remote.trees.held.get('/w')?.lose();
+  remote.trees.leased.get('/w')?.lose();
   await settle();
   assert.is(warnings.length, 1);
   assert.match(warnings[0] ?? '', /^could not save the last change in \/w: /);
@@ -53,9 +53,9 @@ test('losing a lease discards unflushed changes, and fsync reports the loss once
 });
 
 test('while the trackers are unreachable, reads and writes block and nothing is lost', async () => {
-  const { files, remote, clock, warnings } = await newWorld();
+  const { files, remote, clock, warnings } = await createLeaseFixture();
   const { ino } = await must(files, publish('/w/before', 'one'));
-  const reconnect = remote.trees.held.get('/w')?.silence();
+  const reconnect = remote.trees.leased.get('/w')?.disconnect();
   const finished: string[] = [];
   const watch = async (what: string, work: Promise<unknown>): Promise<void> => {
     const result = await work.then(
@@ -81,9 +81,9 @@ test('while the trackers are unreachable, reads and writes block and nothing is 
 });
 
 test('calls time out while the trackers are unreachable, and changes are flushed once they are back', async () => {
-  const { files, remote, clock } = await newWorld();
+  const { files, remote, clock } = await createLeaseFixture();
   const { ino } = await must(files, publish('/w/f', 'text'));
-  const reconnect = remote.trees.held.get('/w')?.silence();
+  const reconnect = remote.trees.leased.get('/w')?.disconnect();
   const codes: string[] = [];
   for (const work of [files.sync(ino as Ino), files.stat('/w/f', 'never', signal), must(files, unlink('/w/f'))])
     void work.catch((error: unknown) => codes.push((error as OffshoreError).code));
@@ -95,9 +95,9 @@ test('calls time out while the trackers are unreachable, and changes are flushed
 });
 
 test('a mount exits even if the trackers are unreachable, and warns about unflushed changes', async () => {
-  const { files, remote, clock, warnings } = await newWorld();
+  const { files, remote, clock, warnings } = await createLeaseFixture();
   await must(files, publish('/w/f', 'text'));
-  remote.trees.held.get('/w')?.silence();
+  remote.trees.leased.get('/w')?.disconnect();
   let state = 'ending';
   void files.close().then(() => {
     state = 'done';
@@ -110,9 +110,9 @@ test('a mount exits even if the trackers are unreachable, and warns about unflus
 });
 
 test('a transient flush error is reported to the waiting fsync, and the flush is retried', async () => {
-  const { files, remote, clock, warnings } = await newWorld();
+  const { files, remote, clock, warnings } = await createLeaseFixture();
   const { ino } = await must(files, publish('/w/f', 'text'));
-  remote.trees.held.get('/w')?.failures.push(new OffshoreError('no-leader'));
+  remote.trees.leased.get('/w')?.failures.push(new OffshoreError('no-leader'));
   assert.is(
     await files.sync(ino as Ino).then(
       () => 'well',

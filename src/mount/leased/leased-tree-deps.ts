@@ -18,16 +18,16 @@ export interface SharedTreeDeps {
   readonly contents: ContentStore;
   readonly clock: Clock;
   readonly versions: ProvisionalVersions;
-  readonly wholeStores: RewriteBudget;
+  readonly rewriteBudget: RewriteBudget;
   readonly user?: User | undefined;
   /** Called when changes to these nodes have been committed in this log entry. */
   readonly onCommitted: (changes: readonly CommittedChange[], index: LogIndex) => void;
 }
 
 export interface LeasedTreeDeps extends SharedTreeDeps {
-  readonly refused: (change: GroupedChange, error: OffshoreError) => void;
+  readonly onRejected: (change: GroupedChange, error: OffshoreError) => void;
   /** Called with the changes that are discarded because the lease was lost. */
-  readonly lost: (changes: readonly GroupedChange[]) => void;
+  readonly onLost: (changes: readonly GroupedChange[]) => void;
   /** If a direct request to the trackers overlaps the operation, resolves when that request completes. */
   readonly claimed: (operation: Operation) => Promise<void> | undefined;
 }

@@ -69,17 +69,22 @@ export class LeasedTree {
       leaseSignal: this.#lost,
       abandoned: this.#abandoned.signal,
       onCommitted: (changes, index) => applyCommit(changes, index, deps),
-      onRejected: deps.refused,
-      onLost: deps.lost,
+      onRejected: deps.onRejected,
+      onLost: deps.onLost,
       onGroupCommitted: (group) => releaseGroup(group, this.#cache),
     });
     this.#lookups = new TreeLookups({
       ...deps,
       cache: this.#cache,
-      lost: this.#lost,
-      committed: () => this.#queue.lastCommitted,
+      leaseSignal: this.#lost,
+      lastCommitted: () => this.#queue.lastCommitted,
     });
-    this.files = new SyncedFiles({ lease, clock: deps.clock, lost: this.#lost, settle: () => this.flush(this.#lost) });
+    this.files = new SyncedFiles({
+      lease,
+      clock: deps.clock,
+      leaseSignal: this.#lost,
+      flushTree: () => this.flush(this.#lost),
+    });
     onAbort(this.#lost, () => {
       this.#state = 'closed';
     });

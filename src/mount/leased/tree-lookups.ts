@@ -18,9 +18,9 @@ export interface TreeLookupsDeps {
   readonly remote: Pick<RemoteFiles, 'stat' | 'list'>;
   readonly versions: ProvisionalVersions;
   readonly cache: TreeCache;
-  readonly lost: AbortSignal;
+  readonly leaseSignal: AbortSignal;
   /** The number of the last committed change. */
-  readonly committed: () => number;
+  readonly lastCommitted: () => number;
 }
 
 export class TreeLookups {
@@ -70,10 +70,10 @@ export class TreeLookups {
     const dentry = this.#deps.cache.find(path);
     if (!isDentry(dentry) || dentry.node?.info.kind !== 'directory' || dentry.node.coverage === 'complete') return;
     const { node } = dentry;
-    const isCommitted = Math.max(dentry.changed, node.changed) <= this.#deps.committed();
+    const isCommitted = Math.max(dentry.changed, node.changed) <= this.#deps.lastCommitted();
     if (!isCommitted || this.#listing.has(node) || (node.info.children ?? 0) > limits.listPageDefault) return;
     // A program that needs the listing requests it again.
-    this.#fetchDirectory(node, path, this.#deps.lost).catch(() => undefined);
+    this.#fetchDirectory(node, path, this.#deps.leaseSignal).catch(() => undefined);
   }
 
   /** Concurrent callers share one request for the directory. */
@@ -90,7 +90,7 @@ export class TreeLookups {
   async #list(directory: CachedNode, path: string): Promise<void> {
     const { generation } = this.#deps.cache;
     const entries: DirectoryEntry[] = [];
-    for await (const entry of this.#deps.remote.list(path, this.#deps.lost)) entries.push(entry);
+    for await (const entry of this.#deps.remote.list(path, this.#deps.leaseSignal)) entries.push(entry);
     if (this.#deps.cache.generation !== generation) return;
     for (const { name, node } of entries) {
       this.#deps.versions.observe(node.version);

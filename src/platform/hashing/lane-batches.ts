@@ -13,10 +13,10 @@ interface PendingHash {
 }
 
 export class LaneBatches {
-  readonly #lanes: Pick<Sha256Lanes, 'nameEach'>;
+  readonly #lanes: Pick<Sha256Lanes, 'hashEach'>;
   #pending: PendingHash[] = [];
 
-  constructor(sha256: Pick<Sha256Lanes, 'nameEach'>) {
+  constructor(sha256: Pick<Sha256Lanes, 'hashEach'>) {
     this.#lanes = sha256;
   }
 
@@ -35,7 +35,7 @@ export class LaneBatches {
       const bodies = pending.slice(0, lanes).map(({ bytes }) => bytes);
       const longest = bodies[0] as Uint8Array;
       const shouldBatch = totalBytes(bodies) >= limits.laneBodiesMin * longest.length;
-      for (const chunk of shouldBatch ? this.#lanes.nameEach(bodies) : [nameInline(longest)])
+      for (const chunk of shouldBatch ? this.#lanes.hashEach(bodies) : [nameInline(longest)])
         pending.shift()?.resolve(chunk);
     }
   }

@@ -7,11 +7,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../base/limits.ts';
 import { hashInline, hashPool } from '../hash-pool.ts';
-import { type Missing, skipGroupIf } from '../../../test/support/skip.ts';
+import { type MissingRequirement, skipGroupIf } from '../../../test/support/skip.ts';
 import { laneHasher } from './lane-hasher.ts';
 import { Sha256Lanes } from './sha256-lanes.ts';
 
-const missing: Missing | undefined =
+const missing: MissingRequirement | undefined =
   process.platform === 'linux' && process.arch === 'x64' && !process.config.variables.node_shared_openssl
     ? undefined
     : { kind: 'processor feature', reason: 'hashing in lanes needs x64 Linux and the OpenSSL built into Node.js' };
@@ -77,9 +77,9 @@ testLanes('a receiver hashes sequentially only if midstates are missing or wrong
 
 testLanes('concurrent bodies of any number, length and alignment each get the correct SHA-256', async () => {
   const lanes = open();
-  const nameEach = lanes.nameEach.bind(lanes);
+  const nameEach = lanes.hashEach.bind(lanes);
   let inLanes = 0;
-  lanes.nameEach = (bodies) => {
+  lanes.hashEach = (bodies) => {
     inLanes += bodies.length;
     return nameEach(bodies);
   };

@@ -44,7 +44,7 @@ export class Sha256Lanes {
   }
 
   /** Up to eight bodies, on the calling thread. It takes as long as 2.5 sequential hashes of the longest. */
-  nameEach(bodies: readonly Uint8Array[]): readonly ChunkId[] {
+  hashEach(bodies: readonly Uint8Array[]): readonly ChunkId[] {
     const initial = this.#newContext();
     const states = new Uint32Array(lanes * stateWords);
     for (let word = 0; word < stateWords; word += 1) states.fill(initial[word] ?? 0, word * lanes, (word + 1) * lanes);

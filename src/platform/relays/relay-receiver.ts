@@ -49,7 +49,7 @@ type State =
       readonly kind: 'body';
       readonly head: RelayHead;
       readonly lease: BorrowedBuffer;
-      readonly beganMs: number;
+      readonly startedMs: number;
       at: number;
     };
 
@@ -60,7 +60,7 @@ export class RelayReceiver {
   readonly #borrower: string;
   readonly #socket: Socket;
   /** Receives the greeting, frame heads, and the first bytes of a body that had to wait for a buffer. */
-  readonly #small = Buffer.allocUnsafeSlow(4 * KiB);
+  readonly #scratch = Buffer.allocUnsafeSlow(4 * KiB);
   readonly #inFlight = new Set<Promise<void>>();
   #state: State = { kind: 'greeting', at: 0 };
   #stopWaiting: () => void = () => undefined;
@@ -91,7 +91,7 @@ export class RelayReceiver {
     this.#socket.write(`${lines.join('\r\n')}${greetingEnd}`);
     this.#socket.on('error', () => this.#socket.destroy());
     this.#socket.on('end', () => this.#socket.destroy());
-    this.#socket.on('close', () => this.#closed());
+    this.#socket.on('close', () => this.#handleClose());
     this.#socket.setTimeout(limits.relayIdleMsMax, () => {
       if (this.#inFlight.size === 0) this.#socket.destroy();
     });
@@ -114,11 +114,11 @@ export class RelayReceiver {
     const state = this.#state;
     switch (state.kind) {
       case 'greeting':
-        return this.#small.subarray(state.at);
+        return this.#scratch.subarray(state.at);
       case 'head':
-        return this.#small.subarray(state.at, relayHeadLength(this.#small.subarray(0, state.at)));
+        return this.#scratch.subarray(state.at, relayHeadLength(this.#scratch.subarray(0, state.at)));
       case 'waiting':
-        return this.#small.subarray(0, Math.min(this.#small.length, state.head.bodyBytes));
+        return this.#scratch.subarray(0, Math.min(this.#scratch.length, state.head.bodyBytes));
       case 'body':
         return state.lease.bytes.subarray(state.at, state.head.bodyBytes);
     }
@@ -153,9 +153,9 @@ export class RelayReceiver {
 
   #consumeGreeting(state: Extract<State, { kind: 'greeting' }>, length: number): boolean {
     state.at += length;
-    const text = this.#small.toString('latin1', 0, state.at);
+    const text = this.#scratch.toString('latin1', 0, state.at);
     const end = text.indexOf(greetingEnd);
-    if (end < 0) return state.at < this.#small.length || this.#refuse('the upgrade response is too long');
+    if (end < 0) return state.at < this.#scratch.length || this.#refuse('the upgrade response is too long');
     // No frame may arrive before this seeder has reported that it is ready.
     if (!text.startsWith('HTTP/1.1 101 ') || end + greetingEnd.length !== text.length) return this.#refuse(undefined);
     this.#state = { kind: 'head', at: 0 };
@@ -165,7 +165,7 @@ export class RelayReceiver {
 
   #consumeHead(state: Extract<State, { kind: 'head' }>, length: number): boolean {
     state.at += length;
-    const bytes = this.#small.subarray(0, state.at);
+    const bytes = this.#scratch.subarray(0, state.at);
     if (state.at < relayHeadLength(bytes)) return true;
     let head: RelayHead;
     try {
@@ -177,7 +177,7 @@ export class RelayReceiver {
     this.#state = { kind: 'waiting', head };
     let reading: 'continues' | 'pauses' = 'continues';
     this.#stopWaiting = this.#deps.buffers.acquire(this.#borrower, (lease) => {
-      this.#state = { kind: 'body', head, lease, beganMs: this.#deps.clock.monotonicMs(), at: 0 };
+      this.#state = { kind: 'body', head, lease, startedMs: this.#deps.clock.monotonicMs(), at: 0 };
       this.#watch(0);
       if (reading === 'pauses') this.#socket.resume();
     });
@@ -191,10 +191,10 @@ export class RelayReceiver {
 
   #consumeBody(state: Extract<State, { kind: 'body' }>, length: number, into: Uint8Array): boolean {
     const { head, lease } = state;
-    if (into.buffer === this.#small.buffer) lease.bytes.set(into.subarray(0, length), state.at);
+    if (into.buffer === this.#scratch.buffer) lease.bytes.set(into.subarray(0, length), state.at);
     state.at += length;
     if (state.at < head.bodyBytes) {
-      const isSlow = this.#deps.clock.monotonicMs() - state.beganMs > limits.relayBufferMsMax;
+      const isSlow = this.#deps.clock.monotonicMs() - state.startedMs > limits.relayBufferMsMax;
       if (isSlow && lease.isPooled) lease.moveOut(state.at, head.bodyBytes);
       return true;
     }
@@ -227,7 +227,7 @@ export class RelayReceiver {
   }
 
   /** The buffer can be released only now, when the kernel no longer writes into it. */
-  #closed(): void {
+  #handleClose(): void {
     this.#stopWaiting();
     this.#stopWatching();
     if (this.#state.kind === 'body') this.#state.lease.release();

@@ -41,7 +41,7 @@ export class RelaySender {
   readonly #onReady: () => void;
   readonly #pending = new Map<number, Pending>();
   /** The start of an incomplete response. */
-  #rest: Uint8Array = emptyBytes;
+  #partialResponse: Uint8Array = emptyBytes;
   #requests = 0;
 
   constructor(to: string, socket: Socket, { clock, acceptsMidstates, onReady, onClose }: RelaySenderOptions) {
@@ -75,11 +75,11 @@ export class RelaySender {
     const request = this.#requests;
     const midstates = this.#acceptsMidstates ? frame.midstates : undefined;
     const cancel = this.#clock.schedule(limits.requestTimeoutMs, () => this.#fail('timeout'));
-    let off = (): void => undefined;
+    let unsubscribe = (): void => undefined;
     try {
       return await new Promise<Answer>((resolve, reject) => {
         this.#pending.set(request, { resolve, reject });
-        off = onAbort(signal, () => reject(toAbortError(signal)));
+        unsubscribe = onAbort(signal, () => reject(toAbortError(signal)));
         this.#socket.cork();
         this.#socket.write(encodeRelayHead({ ...frame, midstates, request, bodyBytes: totalBytes(body) }));
         for (const part of body) this.#socket.write(part);
@@ -87,7 +87,7 @@ export class RelaySender {
       });
     } finally {
       cancel();
-      off();
+      unsubscribe();
       this.#pending.delete(request);
     }
   }
@@ -101,10 +101,14 @@ export class RelaySender {
   }
 
   #receive(bytes: Uint8Array): void {
-    this.#rest = this.#rest.length === 0 ? bytes : concatBytes([this.#rest, bytes]);
+    this.#partialResponse = this.#partialResponse.length === 0 ? bytes : concatBytes([this.#partialResponse, bytes]);
     try {
-      for (let found = decodeRelayResponse(this.#rest); found !== undefined; found = decodeRelayResponse(this.#rest)) {
-        this.#rest = this.#rest.subarray(found.end);
+      for (
+        let found = decodeRelayResponse(this.#partialResponse);
+        found !== undefined;
+        found = decodeRelayResponse(this.#partialResponse)
+      ) {
+        this.#partialResponse = this.#partialResponse.subarray(found.end);
         this.#handleResponse(found.response);
       }
     } catch (error) {

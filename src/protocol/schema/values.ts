@@ -64,7 +64,7 @@ export const className = v.pipe(
 export const classNumber = typedAs<ClassCode>(v.pipe(whole, v.maxValue(0xffff)));
 export const incarnation = typedAs<Incarnation>(hex(32));
 /** The name of a node that registers or is added. */
-export const newName = typedAs<NodeName>(
+export const validNodeName = typedAs<NodeName>(
   v.pipe(
     v.string(),
     v.regex(

@@ -48,7 +48,7 @@ export class NodeAccess implements Gate {
       list,
       clock,
       // The leader issues a certificate to a node that reports none.
-      certified: () => (identity.hasLegacyCertificate ? 0 : identity.certified),
+      certified: () => (identity.hasLegacyCertificate ? 0 : identity.issuerSecretNumber),
       onPass: ({ own }) => own?.certificate !== undefined && identity.setCertificate(own.certificate),
     });
   }

@@ -134,7 +134,7 @@ export class NodeIdentity {
     return this.list.trust.nodes.some((node) => node.key === this.key && node.state !== 'removed' && node.url !== url);
   }
 
-  get certified(): number {
+  get issuerSecretNumber(): number {
     return this.#certificate.number;
   }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { savedForms } from '../../../test/support/saved-forms.ts';
+import { textEncodings } from '../../../test/support/text-encodings.ts';
 import { makeTempFolder, removeTempFolder } from '../../../test/support/temp-folder.ts';
 import { curve, issueCertificate, toPem } from '../../security/certificate.ts';
 import { readCertificateFiles } from './certificate-files.ts';
@@ -34,7 +34,7 @@ test.before(async () => {
 test.after(() => removeTempFolder(directory));
 
 test('PEM files are read the same in every text encoding and with every line ending', () => {
-  for (const [name, save] of Object.entries(savedForms))
+  for (const [name, save] of Object.entries(textEncodings))
     assert.equal(read(save(leaf + root), save(key)), { cert: leaf + root, key }, name);
   createSecureContext(read(leaf + root, key));
 });

@@ -7,7 +7,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../base/errors.ts';
 import { fileOf } from '../../../test/support/fake-client.ts';
-import { bytes, withGateway } from '../../../test/support/gateway-desk.ts';
+import { bytes, withGateway } from '../../../test/support/gateway-fixture.ts';
 
 const { signal } = new AbortController();
 

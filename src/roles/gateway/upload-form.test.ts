@@ -4,7 +4,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fileOf } from '../../../test/support/fake-client.ts';
-import { withGateway } from '../../../test/support/gateway-desk.ts';
+import { withGateway } from '../../../test/support/gateway-fixture.ts';
 
 const { signal } = new AbortController();
 const html = { accept: 'text/html,application/xhtml+xml' };

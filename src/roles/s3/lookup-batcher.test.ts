@@ -25,10 +25,10 @@ function setUp(cacheBytes = MiB) {
     return { common: {}, stateTag, nodes: [{}], results };
   };
   const newCaller = () => {
-    const places = new KeyLookupBatcher({ trackers: { query } as never, clock: nodeClock, cache });
+    const batcher = new KeyLookupBatcher({ trackers: { query } as never, clock: nodeClock, cache });
     return (keys: string, overrides = {}) =>
       Promise.all(
-        [...keys].map(async (key) => (await places.find({ bucket: 'b', key, ...overrides }, signal)).storageClass),
+        [...keys].map(async (key) => (await batcher.find({ bucket: 'b', key, ...overrides }, signal)).storageClass),
       );
   };
   cache.revalidate(tracker.stateTag);

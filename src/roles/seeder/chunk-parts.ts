@@ -44,7 +44,7 @@ export class ChunkParts {
   }
 
   async read(classCode: ClassCode, chunks: readonly ChunkWithParts[], signal: AbortSignal): Promise<Uint8Array> {
-    mustFit(chunks);
+    validateParts(chunks);
     const layout = await this.#layout(signal);
     const found = await mapLimit(
       chunks,
@@ -63,7 +63,7 @@ export class ChunkParts {
     to: WriteRequest,
     signal: AbortSignal,
   ): Promise<BundleAnswer> {
-    mustFit(chunks);
+    validateParts(chunks);
     const { layout, hasher } = this.#deps;
     const current = await layout.atLeast(to.known, signal);
     const found = await mapLimit(
@@ -163,7 +163,7 @@ export class ChunkParts {
   }
 }
 
-function mustFit(chunks: readonly ChunkWithParts[]): void {
+function validateParts(chunks: readonly ChunkWithParts[]): void {
   let sum = 0;
   for (const { bytes, parts } of chunks) {
     for (const part of parts) {

@@ -133,7 +133,7 @@ export class Coordinator {
         }
         if (flights.every(({ pending, failure }) => pending === 0 && failure === undefined)) request.onBodiesUnused?.();
       };
-      if (first === 'needed') cancelLate = this.#spare.whenLate(() => this.#relayTo(this.#relayGroups(flights), request, settle));
+      if (first === 'needed') cancelLate = this.#spare.scheduleHedge(() => this.#relayTo(this.#relayGroups(flights), request, settle));
       this.#storeOwn(flights, request, settle, reject);
       this.#relayTo(this.#relayGroups(flights, first), request, settle);
       settle();
@@ -216,7 +216,7 @@ export class Coordinator {
         const wanted = held.filter(({ body }) => this.#isStillWanted(body.key));
         if (wanted.length > 0) this.#relay(target, wanted, { classCode, known, stamp }, () => undefined);
       };
-      for (const relay of group) this.#spare.hold(`${target.id} ${classCode} ${known} ${stamp}`, relay, send);
+      for (const relay of group) this.#spare.defer(`${target.id} ${classCode} ${known} ${stamp}`, relay, send);
     }
   }
 

@@ -31,7 +31,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   const relays = new RelaySenders({ clock, allowsPlain: (url) => dialer?.isPlainTo(url) ?? true });
   const intake = new RelayIntake({}, { ...deps, hasher, dialer, station: () => seeder.station() });
   const seeder = await Seeder.open({ ...options, host: options.host ?? hostname() }, {
-    ...deps, files, openKv: checkedOpen(openLevelKv, files), hasher, sha256: sha256Of, drawIncarnation, relays, invited: (text) => intake.invited(text),
+    ...deps, files, openKv: checkedOpen(openLevelKv, files), hasher, sha256: sha256Of, drawIncarnation, relays, invited: (text) => intake.acceptInvitation(text),
     gate: access, send: dialer?.send ?? deps.send,
   });
 

@@ -1,17 +1,17 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { never } from '../../../test/support/seeder-world.ts';
-import { type PeerProgram, peersOf } from '../../../test/support/tracker-peers.ts';
+import { type PeerKind, fakePeers } from '../../../test/support/tracker-peers.ts';
 import { TrackerWorld } from '../../../test/support/tracker-world.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { firstLevel, supportedLevel } from '../../storage/meta/core/levels.ts';
 import { changeLevel, type LevelDeps } from './format-level.ts';
 
-async function levelOne(t2: PeerProgram, t3: PeerProgram): Promise<{ world: TrackerWorld; deps: LevelDeps }> {
+async function levelOne(t2: PeerKind, t3: PeerKind): Promise<{ world: TrackerWorld; deps: LevelDeps }> {
   const world = await TrackerWorld.founded(firstLevel);
   return {
     world,
-    deps: { raft: world.raft, proposer: world.proposer, clock: world.clock, send: peersOf(world, { t2, t3 }) },
+    deps: { raft: world.raft, proposer: world.proposer, clock: world.clock, send: fakePeers(world, { t2, t3 }) },
   };
 }
 

@@ -7,7 +7,7 @@ import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { SeederId } from '../../base/ids.ts';
 
-interface Hold {
+interface HeartbeatHold {
   untilMs: number;
   readonly released: AbortController;
 }
@@ -15,7 +15,7 @@ interface Hold {
 export class HeartbeatHolds {
   readonly #clock: Clock;
   /** The latest hold of each seeder. */
-  readonly #holds = new Map<SeederId, Hold>();
+  readonly #holds = new Map<SeederId, HeartbeatHold>();
 
   constructor(deps: { readonly clock: Clock }) {
     this.#clock = deps.clock;
@@ -44,7 +44,7 @@ export class HeartbeatHolds {
     for (const hold of this.#holds.values()) this.#end(hold);
   }
 
-  #end(hold: Hold): void {
+  #end(hold: HeartbeatHold): void {
     hold.untilMs = Math.min(hold.untilMs, this.#clock.monotonicMs());
     hold.released.abort(notNeeded);
   }

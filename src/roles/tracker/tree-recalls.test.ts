@@ -8,7 +8,7 @@ import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { Operation } from '../../model/operation.ts';
-import { LeaseHolder, told } from '../../../test/meta/lease-holder.ts';
+import { LeaseHolder, flushOf } from '../../../test/meta/lease-holder.ts';
 import { inlineFile } from '../../../test/meta/state-world.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
 import { never } from '../../../test/support/seeder-world.ts';
@@ -60,7 +60,7 @@ test('a read waits until the lease is released, and sees every change flushed be
   await settleAll();
   assert.equal([proposed(), hasResponded], [['recall-leases'], false]);
   assert.type(world.state.machine.treeLeases()[0]?.recalled, 'number');
-  await ann.must(told(world.state, [[inlineFile('/t/f', 'newest')]]));
+  await ann.must(flushOf(world.state, [[inlineFile('/t/f', 'newest')]]));
   world.wakeUps.recheck();
   await settleAll();
   assert.is(hasResponded, false);

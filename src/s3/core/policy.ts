@@ -28,7 +28,7 @@ import { copySourceOf, parseNonNegativeInteger, type S3Request } from './request
 export function readPolicy(text: string, bucket: string, level: number): readonly Statement[] {
   try {
     const statements = parsePolicy(text);
-    for (const statement of statements) check(statement, bucket, level);
+    for (const statement of statements) validateStatement(statement, bucket, level);
     return statements;
   } catch (error) {
     throw error instanceof PolicyError ? new S3Error('MalformedPolicy', error.message) : error;
@@ -78,7 +78,7 @@ export function settingActionOf({ method, key, query }: S3Request): Action | und
   return name && (method === 'GET' ? `Get${name}` : `Put${name}`);
 }
 
-export interface Requester {
+export interface PolicyRequester {
   readonly user: string | undefined;
   readonly origin: string;
   readonly address: string;
@@ -86,7 +86,7 @@ export interface Requester {
 
 export function contextOf(
   request: S3Request,
-  { user, origin, address }: Requester,
+  { user, origin, address }: PolicyRequester,
   action: Action | undefined,
 ): RequestContext {
   const { headers, query } = request;
@@ -112,7 +112,7 @@ export function contextOf(
   };
 }
 
-function check(statement: Statement, bucket: string, level: number): void {
+function validateStatement(statement: Statement, bucket: string, level: number): void {
   const { buckets, actions, onBucket, keyPatterns, exceptKeys } = statement;
   const other = buckets.find((name) => !matches(name, bucket));
   if (other !== undefined)

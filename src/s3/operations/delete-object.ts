@@ -104,7 +104,7 @@ async function remove(call: S3Call, deletion: Deletion): Promise<string | undefi
   });
   if (deletion.key === call.request.key && authorized.state.current !== undefined)
     call.directoryCache.add(call, authorized);
-  const bypasses =
+  const bypassesGovernance =
     authorized.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
   const { change } = await authorized.commit((state, random) => {
     const version = id === undefined ? (state.current ?? state.older[0]) : findVersion(state, id);
@@ -115,7 +115,9 @@ async function remove(call: S3Call, deletion: Deletion): Promise<string | undefi
     return deleteVersion(
       state,
       id,
-      lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypasses ? 'bypass' : 'enforce',
+      lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypassesGovernance
+        ? 'bypass'
+        : 'enforce',
     );
   });
   return authorized.settings.versioning === undefined ? undefined : change.version;

@@ -20,7 +20,7 @@ interface UploadEntry {
   /** Empty for a common prefix. */
   readonly id: string;
   readonly uid: number;
-  readonly beganMs: number;
+  readonly initiatedMs: number;
 }
 
 export async function listUploads(call: S3Call): Promise<HttpReply> {
@@ -44,7 +44,7 @@ export async function listUploads(call: S3Call): Promise<HttpReply> {
     const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length);
     const entry = at < 0 ? { key, id: name } : { key: key.slice(0, at + delimiter.length), id: '' };
     if (compareUtf8(entry.key, afterKey) > 0 || (entry.key === afterKey && afterId !== '' && entry.id > afterId))
-      candidates.push({ ...entry, wholeKey: key, uid: node.uid, beganMs: writtenMs });
+      candidates.push({ ...entry, wholeKey: key, uid: node.uid, initiatedMs: writtenMs });
   }
   candidates.sort((left, right) => compareUtf8(left.key, right.key) || compareUtf8(left.id, right.id));
   const mayList = listPermissionChecker(call, authorized);
@@ -56,7 +56,7 @@ export async function listUploads(call: S3Call): Promise<HttpReply> {
   }
   const page = found.slice(0, count);
   const rows: Element[] = [];
-  for (const { key, id, uid, beganMs } of page.filter((each) => each.id !== '')) {
+  for (const { key, id, uid, initiatedMs } of page.filter((each) => each.id !== '')) {
     const name = await cluster.userName(uid, signal);
     rows.push([
       'Upload',
@@ -66,7 +66,7 @@ export async function listUploads(call: S3Call): Promise<HttpReply> {
         userElement('Initiator', name),
         userElement('Owner', name),
         ['StorageClass', 'STANDARD'],
-        ['Initiated', formatIsoTime(beganMs)],
+        ['Initiated', formatIsoTime(initiatedMs)],
       ],
     ]);
   }

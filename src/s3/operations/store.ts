@@ -60,7 +60,7 @@ export async function store(
 ): Promise<StoredObject> {
   const { request, signal, clock } = call;
   const { files } = authorized.client;
-  const beganMs = clock.monotonicMs();
+  const startedMs = clock.monotonicMs();
   let stored: StoredObject = { record: {}, headers: {} };
   const commit = async (
     newRecord: ObjectRecord,
@@ -68,7 +68,7 @@ export async function store(
     write: (state: KeyState, random: string) => KeyChange,
   ): Promise<Outcome | undefined> => {
     // The bucket's settings may have changed while the body was being received.
-    if (clock.monotonicMs() - beganMs > limits.s3InfoCacheMs) await authorized.refresh();
+    if (clock.monotonicMs() - startedMs > limits.s3InfoCacheMs) await authorized.refresh();
     let record = newRecord;
     const { change, outcome } = await authorized.commit(async (state, random) => {
       if (state.current !== undefined && isRetry(state, newRecord.writer)) {

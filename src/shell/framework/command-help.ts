@@ -161,13 +161,13 @@ function optionRows(commandClass: ShellCommandClass): (readonly [string, string]
 
 /** Formats `PATH`, `[PATH]`, `PATH…` or `[PATH]…`. A name that already has its own notation is kept. */
 function operandText({ name, need, count }: Operands): string {
-  if (!/^[a-z]+$/.test(name)) return name.includes('|') ? verbsText(name, need) : name;
+  if (!/^[a-z]+$/.test(name)) return name.includes('|') ? subcommandsText(name, need) : name;
   const shown = need === 'required' ? name.toUpperCase() : `[${name.toUpperCase()}]`;
   return count === 'many' ? `${shown}…` : shown;
 }
 
 /** The help lists such a command's forms below the synopsis, so the synopsis shows only the verbs. */
-function verbsText(name: string, need: Operands['need']): string {
+function subcommandsText(name: string, need: Operands['need']): string {
   // No regular expression: the bundle is read as one byte per character, and regex literals are not escaped.
   const verbs = name.endsWith(' …') ? name.slice(0, -2) : name;
   return need === 'required' || verbs.startsWith('[') ? verbs : `[${verbs}]`;

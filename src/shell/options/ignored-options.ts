@@ -11,7 +11,7 @@ import type { Registry } from '../framework/registry.ts';
 /** Options of a profile that no command declares. */
 export const profileOnlyOptions: readonly string[] = ['tracker', 'cwd'];
 
-const verbAliases: Readonly<Record<string, string>> = { rm: 'remove', list: 'ls' };
+const subcommandAliases: Readonly<Record<string, string>> = { rm: 'remove', list: 'ls' };
 
 /** Every long option, both plain (`transfers`) and qualified by its command (`put.transfers`). */
 export function allOptionNames({ classes }: Registry): ReadonlySet<string> {
@@ -46,10 +46,10 @@ export function profileWarnings(profile: Profile, registry: Registry): readonly 
 export function subcommandWarnings(commandClass: ShellCommandClass, words: readonly string[]): readonly string[] {
   const typed = words.map((word) => word.split('=')[0] ?? '');
   return shapeOf(commandClass).options.flatMap(({ names, about }) => {
-    const verbs = /^([a-z]+(?:, [a-z]+)*): /.exec(about)?.[1]?.split(', ');
+    const subcommands = /^([a-z]+(?:, [a-z]+)*): /.exec(about)?.[1]?.split(', ');
     const usedOption = names.find((name) => typed.includes(name));
-    if (verbs === undefined || usedOption === undefined) return [];
-    const applies = ['ls', 'set', ...words].some((word) => verbs.includes(verbAliases[word] ?? word));
-    return applies ? [] : [`${usedOption} was ignored: it applies only to ${verbs.join(' and ')}`];
+    if (subcommands === undefined || usedOption === undefined) return [];
+    const applies = ['ls', 'set', ...words].some((word) => subcommands.includes(subcommandAliases[word] ?? word));
+    return applies ? [] : [`${usedOption} was ignored: it applies only to ${subcommands.join(' and ')}`];
   });
 }

@@ -14,7 +14,7 @@ export class DirectorySyncs {
   sync(directory: string): Promise<void> {
     const previous = this.#last.get(directory);
     if (previous?.hasBegun === false) return previous.ended;
-    const begin = async (): Promise<void> => {
+    const start = async (): Promise<void> => {
       next.hasBegun = true;
       try {
         await this.#sync(directory);
@@ -22,7 +22,7 @@ export class DirectorySyncs {
         if (this.#last.get(directory) === next) this.#last.delete(directory);
       }
     };
-    const next = { ended: (previous?.ended ?? Promise.resolve()).then(begin, begin), hasBegun: false };
+    const next = { ended: (previous?.ended ?? Promise.resolve()).then(start, start), hasBegun: false };
     this.#last.set(directory, next);
     return next.ended;
   }

@@ -8,7 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withCluster } from '../../cluster/live-cluster.ts';
 import { readRecipe } from '../../s3/clients/recipes.ts';
-import { writeClientsTree } from '../../support/clients-tree.ts';
+import { writeSampleTree } from '../../support/sample-tree.ts';
 import { toldOptions } from '../../support/told-options.ts';
 import { DavUser } from '../dav-user.ts';
 
@@ -24,7 +24,7 @@ const { names } = toldOptions(
 const failed = await withCluster({ gateways: 1 }, async (cluster, signal) => {
   await cluster.must(['user', 'add', 'ann']);
   const { url, key } = await DavUser.withKey(cluster, '--user', 'ann', '--path', '/home/ann');
-  writeClientsTree(cluster.path('tree'), 100);
+  writeSampleTree(cluster.path('tree'), 100);
   const scripts = resolve('test/dav/clients');
   const env = {
     ...process.env,

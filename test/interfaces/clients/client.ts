@@ -42,6 +42,6 @@ export function mustSucceed<Response extends { readonly status: number; readonly
   throw (status >= 400 && status < 500) || status === 507 ? new Refused(message) : new Error(message);
 }
 
-export function inUrl(path: string): string {
+export function encodePath(path: string): string {
   return path.split('/').map(encodeURIComponent).join('/');
 }

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { DavUser } from '../../dav/dav-user.ts';
-import { type Client, inUrl, mustSucceed, Refused, type Upload } from './client.ts';
+import { type Client, encodePath, mustSucceed, Refused, type Upload } from './client.ts';
 
 type Item = Record<string, string | undefined>;
 
@@ -16,7 +16,7 @@ export class ConsoleClient implements Client {
   static async logIn(link: string): Promise<ConsoleClient> {
     const { origin, hash } = new URL(link);
     const gateway = new DavUser(origin);
-    const { headers } = mustSucceed(await gateway.ask('POST', '/api/login', { origin }, hash.slice(1)));
+    const { headers } = mustSucceed(await gateway.request('POST', '/api/login', { origin }, hash.slice(1)));
     return new ConsoleClient(gateway, (headers['set-cookie'] ?? []).map((each) => each.split(';')[0]).join('; '));
   }
 
@@ -26,7 +26,7 @@ export class ConsoleClient implements Client {
   }
 
   async read(path: string, query = ''): Promise<string> {
-    return mustSucceed(await this.#gateway.ask('GET', `/files${inUrl(path)}${query}`, this.#headers)).text;
+    return mustSucceed(await this.#gateway.request('GET', `/files${encodePath(path)}${query}`, this.#headers)).text;
   }
 
   readAt(path: string, index: number): Promise<string> {
@@ -72,8 +72,8 @@ export class ConsoleClient implements Client {
   }
 
   async #call(name: string, body: object | string): Promise<Item[]> {
-    const sent = typeof body === 'string' ? body : JSON.stringify(body);
-    const { text } = mustSucceed(await this.#gateway.ask('POST', `/api/${name}`, this.#headers, sent));
+    const payload = typeof body === 'string' ? body : JSON.stringify(body);
+    const { text } = mustSucceed(await this.#gateway.request('POST', `/api/${name}`, this.#headers, payload));
     const lines = text
       .trim()
       .split('\n')

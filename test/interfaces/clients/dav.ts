@@ -1,7 +1,7 @@
 // The WebDAV client.
 
 import type { DavUser } from '../../dav/dav-user.ts';
-import { type Client, inUrl, mustSucceed, type Upload } from './client.ts';
+import { type Client, encodePath, mustSucceed, type Upload } from './client.ts';
 
 export class DavClient implements Client {
   readonly name = 'dav';
@@ -12,15 +12,15 @@ export class DavClient implements Client {
   }
 
   read(path: string): Promise<string> {
-    return this.#request('GET', `/dav${inUrl(path)}`);
+    return this.#request('GET', `/dav${encodePath(path)}`);
   }
 
   readAt(path: string, index: number): Promise<string> {
-    return this.#request('GET', `/past/${index}${inUrl(path)}`);
+    return this.#request('GET', `/past/${index}${encodePath(path)}`);
   }
 
   async list(path: string): Promise<readonly string[]> {
-    const text = await this.#request('PROPFIND', `/dav${inUrl(path)}/`, { depth: '1' });
+    const text = await this.#request('PROPFIND', `/dav${encodePath(path)}/`, { depth: '1' });
     return [...text.matchAll(/<D:response><D:href>[^<]*?([^</]*)\/?<\/D:href>/g)]
       .slice(1)
       .map(([, name = '']) => decodeURIComponent(name));
@@ -28,26 +28,26 @@ export class DavClient implements Client {
 
   async write(path: string, { content, mtimeMs }: Upload): Promise<void> {
     const headers = mtimeMs === undefined ? {} : { 'x-oc-mtime': String(mtimeMs / 1000) };
-    await this.#request('PUT', `/dav${inUrl(path)}`, headers, content);
+    await this.#request('PUT', `/dav${encodePath(path)}`, headers, content);
   }
 
   async remove(path: string): Promise<void> {
-    await this.#request('DELETE', `/dav${inUrl(path)}`);
+    await this.#request('DELETE', `/dav${encodePath(path)}`);
   }
 
   async mkdir(path: string): Promise<void> {
-    await this.#request('MKCOL', `/dav${inUrl(path)}`);
+    await this.#request('MKCOL', `/dav${encodePath(path)}`);
   }
 
   async rename(from: string, to: string): Promise<void> {
-    await this.#request('MOVE', `/dav${inUrl(from)}`, { destination: `/dav${inUrl(to)}` });
+    await this.#request('MOVE', `/dav${encodePath(from)}`, { destination: `/dav${encodePath(to)}` });
   }
 
   async copy(from: string, to: string): Promise<void> {
-    await this.#request('COPY', `/dav${inUrl(from)}`, { destination: `/dav${inUrl(to)}` });
+    await this.#request('COPY', `/dav${encodePath(from)}`, { destination: `/dav${encodePath(to)}` });
   }
 
-  async #request(...request: Parameters<DavUser['ask']>): Promise<string> {
-    return mustSucceed(await this.#user.ask(...request)).text;
+  async #request(...request: Parameters<DavUser['request']>): Promise<string> {
+    return mustSucceed(await this.#user.request(...request)).text;
   }
 }

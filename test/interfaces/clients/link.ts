@@ -1,7 +1,7 @@
-// A guest who has the URL of a link but no key. `below` is a path relative to the shared directory, or empty.
+// A guest who has the URL of a link but no key. `relativePath` is a path relative to the shared directory, or empty.
 
 import { DavUser } from '../../dav/dav-user.ts';
-import { inUrl, mustSucceed } from './client.ts';
+import { encodePath, mustSucceed } from './client.ts';
 
 export class LinkClient {
   readonly #gateway: DavUser;
@@ -13,16 +13,16 @@ export class LinkClient {
     this.#path = pathname;
   }
 
-  async read(below: string): Promise<string> {
-    return mustSucceed(await this.#gateway.ask('GET', this.#path + inUrl(below))).text;
+  async read(relativePath: string): Promise<string> {
+    return mustSucceed(await this.#gateway.request('GET', this.#path + encodePath(relativePath))).text;
   }
 
-  async list(below: string): Promise<readonly string[]> {
-    const lines = (await this.read(below === '' ? '' : `${below}/`)).split('\n');
+  async list(relativePath: string): Promise<readonly string[]> {
+    const lines = (await this.read(relativePath === '' ? '' : `${relativePath}/`)).split('\n');
     return lines.filter((line) => line !== '').map((line) => decodeURIComponent(line.replace(/\/$/, '')));
   }
 
-  async add(name: string, content: string): Promise<void> {
-    mustSucceed(await this.#gateway.ask('PUT', this.#path + inUrl(name), {}, content));
+  async upload(name: string, content: string): Promise<void> {
+    mustSucceed(await this.#gateway.request('PUT', this.#path + encodePath(name), {}, content));
   }
 }

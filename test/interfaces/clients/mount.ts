@@ -4,41 +4,41 @@ import * as fs from 'node:fs/promises';
 import type { LiveCluster } from '../../cluster/live-cluster.ts';
 import { type Client, Refused, type Upload } from './client.ts';
 
-const refusals = 'EACCES EPERM ENOENT ENOTDIR EISDIR EEXIST ENOTEMPTY ELOOP EINVAL EDQUOT'.split(' ');
+const refusalCodes = 'EACCES EPERM ENOENT ENOTDIR EISDIR EEXIST ENOTEMPTY ELOOP EINVAL EDQUOT'.split(' ');
 
 export class MountClient implements Client {
   readonly name = 'mount';
-  readonly #top: string;
-  readonly #serving: ReturnType<LiveCluster['start']>;
+  readonly #mountPoint: string;
+  readonly #mountProcess: ReturnType<LiveCluster['start']>;
 
   /** Disables kernel caching, because the model reads through each interface immediately after a change. */
   static async mount(cluster: LiveCluster, name: string, env: Readonly<Record<string, string>>): Promise<MountClient> {
-    const top = cluster.path(`mount-${name}`);
-    await fs.mkdir(top, { recursive: true });
-    const serving = cluster.start(['mount', '-o', 'cache=0', top], { env, timeoutMs: 2 ** 31 - 1 });
+    const mountPoint = cluster.path(`mount-${name}`);
+    await fs.mkdir(mountPoint, { recursive: true });
+    const mountProcess = cluster.start(['mount', '-o', 'cache=0', mountPoint], { env, timeoutMs: 2 ** 31 - 1 });
     await new Promise<void>((done, fail) => {
-      serving.child.stderr?.on('data', (part: Buffer) => part.includes('is mounted at') && done());
-      void serving.done.then(({ stderr }) => fail(new Error(`mount exited: ${stderr}`)));
+      mountProcess.child.stderr?.on('data', (part: Buffer) => part.includes('is mounted at') && done());
+      void mountProcess.done.then(({ stderr }) => fail(new Error(`mount exited: ${stderr}`)));
     });
-    return new MountClient(top, serving);
+    return new MountClient(mountPoint, mountProcess);
   }
 
-  private constructor(top: string, serving: ReturnType<LiveCluster['start']>) {
-    this.#top = top;
-    this.#serving = serving;
+  private constructor(mountPoint: string, mountProcess: ReturnType<LiveCluster['start']>) {
+    this.#mountPoint = mountPoint;
+    this.#mountProcess = mountProcess;
   }
 
   read(path: string): Promise<string> {
-    return call(fs.readFile(this.#top + path, 'utf8'));
+    return translateErrors(fs.readFile(this.#mountPoint + path, 'utf8'));
   }
 
   list(path: string): Promise<readonly string[]> {
-    return call(fs.readdir(this.#top + path));
+    return translateErrors(fs.readdir(this.#mountPoint + path));
   }
 
   async write(path: string, { content, mode = 0o644 }: Upload): Promise<void> {
-    const file = await call(fs.open(this.#top + path, 'w', mode));
-    await call(
+    const file = await translateErrors(fs.open(this.#mountPoint + path, 'w', mode));
+    await translateErrors(
       file
         .writeFile(content)
         .then(() => file.sync())
@@ -48,38 +48,38 @@ export class MountClient implements Client {
 
   /** Not recursive, like `rm -d`, because no system call removes a whole tree. */
   async remove(path: string): Promise<void> {
-    const isDirectory = (await call(fs.lstat(this.#top + path))).isDirectory();
-    await call(isDirectory ? fs.rmdir(this.#top + path) : fs.unlink(this.#top + path));
+    const isDirectory = (await translateErrors(fs.lstat(this.#mountPoint + path))).isDirectory();
+    await translateErrors(isDirectory ? fs.rmdir(this.#mountPoint + path) : fs.unlink(this.#mountPoint + path));
   }
 
   async mkdir(path: string): Promise<void> {
-    await call(fs.mkdir(this.#top + path, 0o755));
+    await translateErrors(fs.mkdir(this.#mountPoint + path, 0o755));
   }
 
   rename(from: string, to: string): Promise<void> {
-    return call(fs.rename(this.#top + from, this.#top + to));
+    return translateErrors(fs.rename(this.#mountPoint + from, this.#mountPoint + to));
   }
 
   symlink(target: string, path: string): Promise<void> {
-    return call(fs.symlink(target, this.#top + path));
+    return translateErrors(fs.symlink(target, this.#mountPoint + path));
   }
 
   chmod(path: string, mode: number): Promise<void> {
-    return call(fs.chmod(this.#top + path, mode));
+    return translateErrors(fs.chmod(this.#mountPoint + path, mode));
   }
 
   touch(path: string, mtimeMs: number): Promise<void> {
-    return call(fs.utimes(this.#top + path, new Date(mtimeMs), new Date(mtimeMs)));
+    return translateErrors(fs.utimes(this.#mountPoint + path, new Date(mtimeMs), new Date(mtimeMs)));
   }
 
   async close(): Promise<void> {
-    this.#serving.child.kill('SIGTERM');
-    await this.#serving.done;
+    this.#mountProcess.child.kill('SIGTERM');
+    await this.#mountProcess.done;
   }
 }
 
-function call<Value>(pending: Promise<Value>): Promise<Value> {
+function translateErrors<Value>(pending: Promise<Value>): Promise<Value> {
   return pending.catch((error: NodeJS.ErrnoException) => {
-    throw refusals.includes(error.code ?? '') ? new Refused(error.code) : error;
+    throw refusalCodes.includes(error.code ?? '') ? new Refused(error.code) : error;
   });
 }

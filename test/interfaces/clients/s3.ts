@@ -1,6 +1,13 @@
 // The S3 client. It accepts only paths below `/s3`.
 
-import { type S3Response, type RequestOptions, encoded, type S3User, target, textsIn } from '../../s3/s3-user.ts';
+import {
+  type S3Response,
+  type RequestOptions,
+  uriEncode,
+  type S3User,
+  objectPath,
+  elementTexts,
+} from '../../s3/s3-user.ts';
 import { type Client, mustSucceed, type Upload } from './client.ts';
 
 export class S3Client implements Client {
@@ -12,7 +19,7 @@ export class S3Client implements Client {
   }
 
   async request(method: string, path: string, query = '', options: RequestOptions = {}): Promise<S3Response> {
-    const response = await this.#user.ask(method, targetOf(path) + query, options);
+    const response = await this.#user.request(method, targetOf(path) + query, options);
     return mustSucceed({ ...response, text: response.bytes.toString() });
   }
 
@@ -24,10 +31,10 @@ export class S3Client implements Client {
   async list(path: string): Promise<readonly string[]> {
     const [bucket, key] = split(path);
     const prefix = key === '' ? '' : `${key}/`;
-    const query = `?list-type=2&encoding-type=url&delimiter=%2F&prefix=${encoded(prefix)}`;
+    const query = `?list-type=2&encoding-type=url&delimiter=%2F&prefix=${uriEncode(prefix)}`;
     const { text } = await this.request('GET', `/s3/${bucket}`, query);
     return [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)]
-      .map(([, found = '']) => decodeURIComponent(found).slice(prefix.length).replace(/\/$/, ''))
+      .map(([, encodedKey = '']) => decodeURIComponent(encodedKey).slice(prefix.length).replace(/\/$/, ''))
       .filter((name) => name !== '');
   }
 
@@ -35,7 +42,8 @@ export class S3Client implements Client {
   async versions(bucketPath: string): Promise<readonly string[]> {
     const { text } = await this.request('GET', bucketPath, '?versions&encoding-type=url');
     return [...text.matchAll(/<Version>(.*?)<\/Version>/g)].map(
-      ([, each = '']) => `${decodeURIComponent(textsIn(each, 'Key')[0] ?? '')} ${textsIn(each, 'VersionId')[0]}`,
+      ([, each = '']) =>
+        `${decodeURIComponent(elementTexts(each, 'Key')[0] ?? '')} ${elementTexts(each, 'VersionId')[0]}`,
     );
   }
 
@@ -73,5 +81,5 @@ function split(path: string): readonly [bucket: string, key: string] {
 
 function targetOf(path: string): string {
   const [bucket, key] = split(path);
-  return key === '' ? `/${bucket}` : target(bucket, key);
+  return key === '' ? `/${bucket}` : objectPath(bucket, key);
 }

@@ -8,15 +8,15 @@ import { resolve } from 'node:path';
 import type { LiveCluster } from '../../cluster/live-cluster.ts';
 import { type Client, Refused, type Upload } from './client.ts';
 
-const end = /\n@status (\d+)\n$/;
+const statusMarker = /\n@status (\d+)\n$/;
 
 export class ShellClient implements Client {
   readonly name = 'shell';
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #scratch: string;
   readonly #closed: Promise<unknown>;
-  #last: Promise<unknown> = Promise.resolve();
-  #errors = '';
+  #queue: Promise<unknown> = Promise.resolve();
+  #stderr = '';
 
   constructor(cluster: LiveCluster, env: Readonly<Record<string, string>>) {
     this.#scratch = cluster.path(`upload-${randomUUID()}`);
@@ -27,19 +27,19 @@ export class ShellClient implements Client {
     this.#child.stdin.on('error', () => undefined);
     this.#child.stdout.setEncoding('utf8');
     this.#child.stderr.setEncoding('utf8').on('data', (part: string) => {
-      this.#errors += part;
+      this.#stderr += part;
     });
   }
 
   /** Runs a command after all earlier ones have finished, and returns its standard output. */
-  run(...words: readonly string[]): Promise<string> {
-    const result = this.#last.then(() => this.#run(words.map(quoted).join(' ')));
-    this.#last = result.catch(() => undefined);
+  run(...args: readonly string[]): Promise<string> {
+    const result = this.#queue.then(() => this.#run(args.map(quoted).join(' ')));
+    this.#queue = result.catch(() => undefined);
     return result;
   }
 
-  async json(...words: readonly string[]): Promise<Record<string, string>[]> {
-    const lines = (await this.run(...words, '--json')).split('\n');
+  async json(...args: readonly string[]): Promise<Record<string, string>[]> {
+    const lines = (await this.run(...args, '--json')).split('\n');
     return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
   }
 
@@ -106,23 +106,23 @@ export class ShellClient implements Client {
 
   async #run(line: string): Promise<string> {
     const { stdin, stdout } = this.#child;
-    this.#errors = '';
+    this.#stderr = '';
     stdin.write(`${line}; STATUS=$?; echo; echo "@status $STATUS"\n`);
     const output = await new Promise<string>((done, fail) => {
       let text = '';
-      const onEnd = (): void => fail(new Error(`the shell exited during ${line}: ${this.#errors}`));
+      const onEnd = (): void => fail(new Error(`the shell exited during ${line}: ${this.#stderr}`));
       const onData = (part: string): void => {
         text += part;
-        if (!end.test(text)) return;
+        if (!statusMarker.test(text)) return;
         stdout.off('data', onData).off('end', onEnd);
         done(text);
       };
       stdout.on('data', onData).on('end', onEnd);
     });
-    const status = Number(end.exec(output)?.[1]);
-    if (status === 0) return output.replace(end, '');
+    const status = Number(statusMarker.exec(output)?.[1]);
+    if (status === 0) return output.replace(statusMarker, '');
     await new Promise(setImmediate);
-    const message = `exit ${status}: ${this.#errors.trim()}`;
+    const message = `exit ${status}: ${this.#stderr.trim()}`;
     throw /internal error|Try '/i.test(message) ? new Error(`${line}: ${message}`) : new Refused(message);
   }
 }

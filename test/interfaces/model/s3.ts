@@ -1,7 +1,7 @@
 // Models S3, which does not follow symbolic links, creates missing parent directories, and keeps noncurrent versions.
 
-import { assume, has, must, type View } from './access.ts';
-import { create, mustUnlink } from './changes.ts';
+import { assume, hasPermission, must, type AccountView } from './access.ts';
+import { create, authorizeUnlink } from './changes.ts';
 import {
   type Account,
   type Bucket,
@@ -11,26 +11,26 @@ import {
   entryAt,
   type Node,
   newNode,
-  type Place,
+  type ResolvedPath,
   type Right,
   type State,
 } from './tree.ts';
 
-export interface Put {
+export interface PutOptions {
   readonly content: string;
   readonly isPublic: boolean;
   readonly requestsLock: boolean;
 }
 
 /** A request that a policy allows runs with the permissions of the bucket's `owner`. */
-export function getObject(view: View, path: string, owner: Account): string {
-  mustCover(view, path, 'read');
+export function getObject(view: AccountView, path: string, owner: Account): string {
+  checkScope(view, path, 'read');
   const entry = entryAt(view.state, path);
   must(entry?.node.kind === 'file', 'there is no such key');
   must(!view.isDeniedByPolicy(entry), 'the bucket policy denies reading');
   const bucket = bucketAt(entry);
   const canRead = (account: Account): boolean =>
-    entry.ancestors.every((each) => has(account, each, 'x')) && has(account, entry.node, 'r');
+    entry.ancestors.every((each) => hasPermission(account, each, 'x')) && hasPermission(account, entry.node, 'r');
   const byModes = view.account.name !== 'nobody' && canRead(view.account);
   const byPolicy = bucket?.settings.policy !== undefined && bucket.key.startsWith(`${bucket.settings.policy.allowed}/`);
   must(byModes || (byPolicy && canRead(owner)), 'neither the modes nor the policy allow it');
@@ -42,57 +42,63 @@ export function getObject(view: View, path: string, owner: Account): string {
  * directories.
  */
 export function listObjects(
-  view: View,
+  view: AccountView,
   path: string,
 ): { readonly required: readonly string[]; readonly allowed: readonly string[] } {
   must(view.account.name !== 'nobody', 'the bucket is not public');
   const entry = entryAt(view.state, path);
   must(entry?.node.kind === 'directory', 'there is no such prefix');
   const children = [...view.list(path).children].filter(([, { kind }]) => kind !== 'symlink');
-  const isListed = entry.ancestors.slice(2).every((each) => has(view.account, each, 'r'));
+  const isListed = entry.ancestors.slice(2).every((each) => hasPermission(view.account, each, 'r'));
   const files = children.filter(([, { kind }]) => kind === 'file' && isListed);
   return { required: files.map(([name]) => name), allowed: children.map(([name]) => name) };
 }
 
 /** Returns the new object. */
-export function putObject(view: View, path: string, { content, isPublic, requestsLock }: Put): Node {
+export function putObject(view: AccountView, path: string, { content, isPublic, requestsLock }: PutOptions): Node {
   const { account } = view;
-  const place = placeOfKey(view, path, 'write');
-  const { top, settings } = bucketOf(place);
+  const resolved = resolveKey(view, path, 'write');
+  const { bucketRoot, settings } = bucketOf(resolved);
   assume((!isPublic && !requestsLock) || account.rights === undefined);
   must(!requestsLock || settings.lock !== 'none', 'the bucket has no object lock');
-  must(!requestsLock || account.uid === 0 || account.groups.includes(top.gid), "only the bucket's group can set locks");
-  const old = place.node;
+  must(
+    !requestsLock || account.uid === 0 || account.groups.includes(bucketRoot.gid),
+    "only the bucket's group can set locks",
+  );
+  const old = resolved.node;
   const isInPlace = old?.uid === account.uid && !settings.versions;
-  if (old !== undefined && !isInPlace) retire(view, { ...place, node: old });
-  const node = isInPlace ? old : create(view, place, { kind: 'file', mode: 0 });
+  if (old !== undefined && !isInPlace) unlinkCurrentVersion(view, { ...resolved, node: old });
+  const node = isInPlace ? old : create(view, resolved, { kind: 'file', mode: 0 });
   const isLocked = requestsLock || settings.lock === 'by default';
   return Object.assign(node, { content, mode: isPublic ? 0o664 : 0o660, mtimeMs: undefined, isLocked });
 }
 
-export function deleteObject(view: View, path: string): void {
+export function deleteObject(view: AccountView, path: string): void {
   assume(entryAt(view.state, path)?.node.kind === 'file');
-  retire(view, placeOfKey(view, path, 'remove') as Entry);
+  unlinkCurrentVersion(view, resolveKey(view, path, 'remove') as Entry);
 }
 
 /** Unlinks the current version, and keeps it as a noncurrent version if the bucket is versioned. */
-function retire(view: View, entry: Entry): void {
+function unlinkCurrentVersion(view: AccountView, entry: Entry): void {
   const { settings, key } = bucketOf(entry);
-  mustUnlink(view, entry, view.grants(entry.ancestors, 'remove') ? 'remove' : 'write');
+  authorizeUnlink(view, entry, view.grants(entry.ancestors, 'remove') ? 'remove' : 'write');
   entry.parent.children.delete(entry.name);
-  if (settings.versions) settings.older.push({ key, node: entry.node });
+  if (settings.versions) settings.noncurrent.push({ key, node: entry.node });
 }
 
 /** Resolves an object key and creates its missing directories, which inherit their parent's owner and mode. */
-function placeOfKey(view: View, path: string, right: Right): Place {
+function resolveKey(view: AccountView, path: string, right: Right): ResolvedPath {
   const { state, account } = view;
-  mustCover(view, path, right);
+  checkScope(view, path, right);
   const names = path.split('/').slice(1);
   const name = names.pop() as string;
   const ancestors = [state.root];
   for (const each of names) {
     const parent = ancestors.at(-1) as Node;
-    must(has(account, parent, parent.children.has(each) ? 'x' : 'wx'), 'no permission on an ancestor directory');
+    must(
+      hasPermission(account, parent, parent.children.has(each) ? 'x' : 'wx'),
+      'no permission on an ancestor directory',
+    );
     const node =
       parent.children.get(each) ??
       newNode(state, { kind: 'directory', uid: parent.uid, gid: parent.gid, mode: parent.mode });
@@ -105,21 +111,25 @@ function placeOfKey(view: View, path: string, right: Right): Place {
   const node = parent.children.get(name);
   assume(node?.kind !== 'directory');
   must(
-    has(account, parent, 'wx') && node?.kind !== 'symlink',
+    hasPermission(account, parent, 'wx') && node?.kind !== 'symlink',
     'no write permission on the parent, or the key is a symbolic link',
   );
   return { path, name, ancestors, parent, node };
 }
 
-function mustCover(view: View, path: string, right: Right): void {
+function checkScope(view: AccountView, path: string, right: Right): void {
   must(view.state.scopes.get(view.account.label)?.isRevoked !== true, 'the key was revoked');
   const names = path.split('/').slice(0, -1);
   const ancestors = names.flatMap((_, at) => entryAt(view.state, names.slice(0, at + 1).join('/'))?.node ?? []);
   must(view.grants(ancestors, right), `the key lacks the ${right} right for this path`);
 }
 
-function bucketOf(place: Place): { readonly top: Node; readonly settings: Bucket; readonly key: string } {
-  const bucket = bucketAt(place);
+function bucketOf(resolved: ResolvedPath): {
+  readonly bucketRoot: Node;
+  readonly settings: Bucket;
+  readonly key: string;
+} {
+  const bucket = bucketAt(resolved);
   assume(bucket !== undefined);
   return bucket;
 }
@@ -128,10 +138,10 @@ function bucketOf(place: Place): { readonly top: Node; readonly settings: Bucket
 export function lockedVersions(state: State): { readonly bucket: string; readonly key: string; readonly node: Node }[] {
   const entries = entriesOf(state);
   return entries
-    .flatMap(({ path: bucket, node: top }) => [
-      ...(top.bucket?.older ?? []).map((older) => ({ bucket, ...older })),
+    .flatMap(({ path: bucket, node: bucketRoot }) => [
+      ...(bucketRoot.bucket?.noncurrent ?? []).map((version) => ({ bucket, ...version })),
       ...entries
-        .filter(({ ancestors }) => top.bucket && ancestors[2] === top)
+        .filter(({ ancestors }) => bucketRoot.bucket && ancestors[2] === bucketRoot)
         .map(({ path, node }) => ({ bucket, key: path.slice(bucket.length + 1), node })),
     ])
     .filter(({ node }) => node.isLocked);

@@ -22,7 +22,7 @@ export interface Bucket {
   /** The GetObject statements of the policy: one prefix is public, and another is denied to one user. */
   readonly policy?: { readonly allowed: string; readonly denied: string; readonly deniedUser: string };
   /** Noncurrent versions, oldest first, excluding delete markers. */
-  readonly older: { readonly key: string; readonly node: Node }[];
+  readonly noncurrent: { readonly key: string; readonly node: Node }[];
 }
 
 export interface Node {
@@ -65,7 +65,7 @@ export interface State {
 }
 
 /** A directory entry, which need not exist. `ancestors` lists the directories from the root to the parent. */
-export interface Place {
+export interface ResolvedPath {
   readonly path: string;
   readonly name: string;
   readonly ancestors: readonly Node[];
@@ -73,7 +73,7 @@ export interface Place {
   readonly node: Node | undefined;
 }
 
-export type Entry = Place & { readonly node: Node };
+export type Entry = ResolvedPath & { readonly node: Node };
 
 export function newNode(
   state: Pick<State, 'nextId'>,
@@ -85,12 +85,12 @@ export function newNode(
 
 /** Returns all entries below the root, in preorder. */
 export function entriesOf({ root }: State): Entry[] {
-  const below = (ancestors: readonly Node[], parent: Node, path: string): Entry[] =>
+  const walk = (ancestors: readonly Node[], parent: Node, path: string): Entry[] =>
     [...parent.children].flatMap(([name, node]) => [
       { path: `${path}/${name}`, name, ancestors, parent, node },
-      ...below([...ancestors, node], node, `${path}/${name}`),
+      ...walk([...ancestors, node], node, `${path}/${name}`),
     ]);
-  return below([root], root, '');
+  return walk([root], root, '');
 }
 
 /** Does not follow symbolic links. */
@@ -103,9 +103,9 @@ export function nodesIn(node: Node): Node[] {
 }
 
 /** Includes noncurrent versions, because they count towards quotas. */
-export function bytesIn(top: Node): number {
-  return nodesIn(top)
-    .flatMap((node) => [node, ...(node.bucket?.older.map((older) => older.node) ?? [])])
+export function bytesIn(root: Node): number {
+  return nodesIn(root)
+    .flatMap((node) => [node, ...(node.bucket?.noncurrent.map((version) => version.node) ?? [])])
     .reduce((sum, { kind, content }) => sum + (kind === 'file' ? Buffer.byteLength(content) : 0), 0);
 }
 
@@ -113,13 +113,13 @@ export function bytesIn(top: Node): number {
 export function bucketAt({
   ancestors,
   path,
-}: Pick<Place, 'ancestors' | 'path'>):
-  | { readonly top: Node; readonly settings: Bucket; readonly key: string }
+}: Pick<ResolvedPath, 'ancestors' | 'path'>):
+  | { readonly bucketRoot: Node; readonly settings: Bucket; readonly key: string }
   | undefined {
-  const top = ancestors[2];
-  return top?.bucket && { top, settings: top.bucket, key: path.split('/').slice(3).join('/') };
+  const bucketRoot = ancestors[2];
+  return bucketRoot?.bucket && { bucketRoot, settings: bucketRoot.bucket, key: path.split('/').slice(3).join('/') };
 }
 
-export function isAtOrBelow(path: string, top: string): boolean {
-  return `${path}/`.startsWith(`${top}/`);
+export function isAtOrBelow(path: string, ancestor: string): boolean {
+  return `${path}/`.startsWith(`${ancestor}/`);
 }

@@ -21,8 +21,8 @@ export const ann: Requester = { kind: 'key', id: 'ann' };
 export const ben: Requester = { kind: 'key', id: 'ben' };
 export const cy: Requester = { kind: 'key', id: 'cy' };
 
-export const drawHex = (bytes: number): string => randomBytes(bytes).toString('hex');
-export const keyNamed = (id = drawHex(10)): HashedKey => ({ id, hash: drawHex(32) });
+export const randomHex = (bytes: number): string => randomBytes(bytes).toString('hex');
+export const generateKey = (id = randomHex(10)): HashedKey => ({ id, hash: randomHex(32) });
 
 export const mkdir = (path: string, mode = 0o755): Operation => ({
   kind: 'make-directory',
@@ -31,7 +31,7 @@ export const mkdir = (path: string, mode = 0o755): Operation => ({
   parents: 'make',
 });
 export const put = (path: string, attributes: AttributeChange = {}): Operation => ({
-  ...inlineFile(path, drawHex(4)),
+  ...inlineFile(path, randomHex(4)),
   attributes,
 });
 export const mv = (from: string, to: string): Operation => ({ kind: 'rename', from, to, replace: 'allowed' });
@@ -48,7 +48,7 @@ export class AccessWorld {
   readonly state: StateWorld;
 
   /** Each user has a home directory with mode 700. `/team` has mode 2775 and group staff, and `/tmp` has mode 1777. */
-  static async make(level: number = supportedLevel): Promise<AccessWorld> {
+  static async create(level: number = supportedLevel): Promise<AccessWorld> {
     const world = new AccessWorld(await StateWorld.ready(4, level));
     const authority = { number: 1, key: `02${'ab'.repeat(32)}` };
     await world.mustChange(undefined, {
@@ -56,13 +56,13 @@ export class AccessWorld {
       access: 'closed',
       chunks: 'tls',
       authority,
-      firstKey: keyNamed('root'),
+      firstKey: generateKey('root'),
     });
     for (const name of ['ann', 'ben', 'cy']) {
       await world.mustChange(root, { kind: 'add-user', name, groups: name === 'cy' ? [] : ['staff'] });
       await world.mustChange(root, {
         kind: 'add-key',
-        key: keyNamed(name),
+        key: generateKey(name),
         user: name,
         name,
         use: 'files',
@@ -107,7 +107,7 @@ export class AccessWorld {
   }
 
   async run(by: Requester, operations: readonly Operation[]): Promise<readonly Outcome[]> {
-    const operation = drawHex(16) as OperationId;
+    const operation = randomHex(16) as OperationId;
     const result = await this.state.command({ kind: 'batch', operation, user: this.actor(by).name, by, operations });
     if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
     return result.outcomes;
@@ -143,9 +143,9 @@ export class AccessWorld {
   }
 
   /** Creates a key for the same user that is scoped to a directory. */
-  async key(by: Requester, path: string, given: readonly Right[] = rights): Promise<Requester> {
-    const [key, user] = [keyNamed(), this.actor(by).name];
-    const scopes = [{ ino: await this.queries(by).directoryAt(path, user), rights: given }];
+  async key(by: Requester, path: string, grantedRights: readonly Right[] = rights): Promise<Requester> {
+    const [key, user] = [generateKey(), this.actor(by).name];
+    const scopes = [{ ino: await this.queries(by).directoryAt(path, user), rights: grantedRights }];
     await this.mustChange(by, { kind: 'add-key', key, user, name: 'limited', use: 'files', scopes });
     return { kind: 'key', id: key.id };
   }
@@ -153,8 +153,8 @@ export class AccessWorld {
   newLink(path: string, kind: Share['kind'] = 'read'): Extract<AccessChange, { kind: 'add-link' }> {
     return {
       kind: 'add-link',
-      id: drawHex(8),
-      hash: drawHex(32),
+      id: randomHex(8),
+      hash: randomHex(32),
       share: { kind, path },
       ends: timeAfter(this.now, day),
     };
@@ -168,7 +168,7 @@ export class AccessWorld {
 
   /** Returns the hash of the invitation. */
   async invite(by: Requester, name = this.actor(by).name): Promise<string> {
-    const hash = drawHex(32);
+    const hash = randomHex(32);
     await this.mustChange(by, {
       kind: 'invite',
       invitation: { hash, role: 'user', name, ends: timeAfter(this.now, day) },
@@ -176,7 +176,7 @@ export class AccessWorld {
     return hash;
   }
 
-  logIn(user: string, hash: string, key = keyNamed()): Promise<string> {
+  logIn(user: string, hash: string, key = generateKey()): Promise<string> {
     return this.change(undefined, {
       kind: 'log-in',
       admission: { kind: 'invitation', hash },
@@ -188,7 +188,7 @@ export class AccessWorld {
   }
 
   async browser(by: Requester): Promise<Requester> {
-    const key = keyNamed();
+    const key = generateKey();
     const code = await this.logIn(this.actor(by).name, await this.invite(by), key);
     if (code !== 'ok') throw new Error(`log-in: ${code}`);
     return { kind: 'key', id: key.id };

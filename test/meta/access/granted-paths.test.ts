@@ -13,7 +13,7 @@ const denied = 'permission-denied';
 
 /** Sets up private directories of ann next to the directory that she shares. ben can rename all of them. */
 async function teamWorld(level?: number): Promise<AccessWorld> {
-  const world = await AccessWorld.make(level);
+  const world = await AccessWorld.create(level);
   await world.must(ann, mkdir('/team/a/pub', 0o775), put('/team/a/pub/f'), set('/team/a', { mode: 0o2775 }));
   await world.must(
     ann,
@@ -35,17 +35,17 @@ const swaps: Readonly<Record<string, readonly Operation[]>> = {
 for (const [name, steps] of Object.entries(swaps)) {
   test(`links deny access after part of their path is replaced by ${name}`, async () => {
     const world = await teamWorld();
-    const [folder, file] = [await world.link(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub/f')];
+    const [directory, file] = [await world.link(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub/f')];
     const [add, write] = [await world.link(ann, '/team/a/pub', 'add'), await world.link(ann, '/team/a/pub/w', 'write')];
-    const uses = async (): Promise<readonly string[]> => [
-      await world.read(folder, '/team/a/pub/f'),
+    const tryLinks = async (): Promise<readonly string[]> => [
+      await world.read(directory, '/team/a/pub/f'),
       await world.read(file, '/team/a/pub/f'),
       await world.code(add, put('/team/a/pub/new')),
       await world.code(write, put('/team/a/pub/w')),
     ];
-    assert.equal(await uses(), ['ok', 'ok', 'ok', 'ok']);
+    assert.equal(await tryLinks(), ['ok', 'ok', 'ok', 'ok']);
     await world.must(ben, ...steps);
-    assert.equal(await uses(), [denied, denied, denied, denied]);
+    assert.equal(await tryLinks(), [denied, denied, denied, denied]);
   });
 
   test(`a level 4 link is not redirected by ${name}, before or after the level is raised`, async () => {
@@ -115,23 +115,23 @@ test("neither a link nor a key can be created through another user's symbolic li
 for (const level of [4, 5])
   test(`level ${level} keys and links survive two restores of ancestor directories, and an undo`, async () => {
     const world = await teamWorld(level);
-    const users = [
+    const requesters = [
       await world.key(ann, '/team/a/pub'),
       await world.link(ann, '/team/a/pub'),
       await world.link(ann, '/team/a/pub/f'),
     ];
     if (level === 4) await world.raiseLevel();
     await world.sweepLinks();
-    const mustWork = async (): Promise<void> => {
-      for (const by of users) assert.is(await world.read(by, '/team/a/pub/f'), 'ok');
+    const assertReadable = async (): Promise<void> => {
+      for (const by of requesters) assert.is(await world.read(by, '/team/a/pub/f'), 'ok');
     };
     const at = world.state.index;
     await world.restore(ann, '/team/a', at);
-    await mustWork();
+    await assertReadable();
     const second = await world.restore(root, '/team', at);
-    await mustWork();
+    await assertReadable();
     await world.must(root, world.undo(second));
-    await mustWork();
+    await assertReadable();
   });
 
 test('a key follows its restored directory through a rename, and never covers a copy or a new directory', async () => {
@@ -156,17 +156,17 @@ test('a key that was created after a restore still works when the restore is und
 
 test('keys and links work again when their directory is restored from a snapshot after the trash was emptied', async () => {
   const world = await teamWorld();
-  const users = [await world.key(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub')];
+  const requesters = [await world.key(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub')];
   const at = await world.restore(ann, '/team/a', world.state.index);
   await world.must(root, { kind: 'make-snapshot', name: 'kept', at }, rm('/team/a'));
   await world.state.command({ kind: 'collect-now', what: 'history' });
   await forget(world.state);
   await world.restore(root, '/team/a', at);
-  for (const by of users) assert.is(await world.read(by, '/team/a/pub/f'), 'ok');
+  for (const by of requesters) assert.is(await world.read(by, '/team/a/pub/f'), 'ok');
 });
 
 test("another user's symbolic link in a world-writable sticky directory is not followed, even by root", async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   await world.must(ann, put('/team/f'));
   const at = await world.must(cy, symlink('/tmp/file', '/team/f'), symlink('/tmp/dir', '/team'));
   for (const by of [ann, root]) {
@@ -185,20 +185,20 @@ test("another user's symbolic link in a world-writable sticky directory is not f
 });
 
 test("a symbolic link is followed if it belongs to the directory's owner, or if the directory is not sticky", async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   await world.must(root, symlink('/tmp/roots', '/team/f'));
   await world.must(ben, symlink('/team/bens', '/team/f'));
   await world.must(ann, put('/tmp/roots'), put('/team/bens'));
 });
 
 test("at format level 4, a write follows another user's symbolic link, as it does on older trackers", async () => {
-  const world = await AccessWorld.make(4);
+  const world = await AccessWorld.create(4);
   await world.must(cy, symlink('/tmp/file', '/team/f'));
   assert.is(await world.code(ann, put('/tmp/file')), 'ok');
 });
 
 test('path resolution for a key scoped to a deep directory takes a linear number of reads', async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   const deep = `/home/ann${'/d'.repeat(100)}`;
   await world.must(
     ann,

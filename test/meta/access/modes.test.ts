@@ -9,8 +9,8 @@ import { AccessWorld, ann, ben, cy, mkdir, mv, put, root, set } from './access-w
 
 const denied = 'permission-denied';
 
-async function backups(level?: number): Promise<AccessWorld> {
-  const world = await AccessWorld.make(level);
+async function backupWorld(level?: number): Promise<AccessWorld> {
+  const world = await AccessWorld.create(level);
   await world.must(
     ann,
     mkdir('/tmp/b', 0o755),
@@ -22,7 +22,7 @@ async function backups(level?: number): Promise<AccessWorld> {
 }
 
 test('a key without the read right cannot give other users access to a file or directory', async () => {
-  const world = await backups();
+  const world = await backupWorld();
   await world.must(ann, mkdir('/tmp/b/sticky', 0o1777));
   const narrowed = await world.must(ann, set('/tmp/b/dump', { mode: 0o600 }));
   const acl = { name: s3Attributes.object, value: btoa('{"acl":"public-read"}') };
@@ -49,7 +49,7 @@ test('a key without the read right cannot give other users access to a file or d
 });
 
 test('overwriting a file with a write-only key or an upload link does not widen its permissions', async () => {
-  const world = await backups();
+  const world = await backupWorld();
   const writers = [
     await world.key(ann, '/tmp/b', ['write']),
     await world.key(root, '/tmp/b', ['write']),
@@ -62,7 +62,7 @@ test('overwriting a file with a write-only key or an upload link does not widen 
 });
 
 test('a key without the read right can do everything that a backup program needs', async () => {
-  const world = await backups();
+  const world = await backupWorld();
   const key = await world.key(ann, '/tmp/b', ['list', 'write', 'remove']);
   await world.must(key, mkdir('/tmp/b/new'), put('/tmp/b/part', { mode: 0o644 }), mv('/tmp/b/part', '/tmp/b/new/f'));
   await world.must(
@@ -75,7 +75,7 @@ test('a key without the read right can do everything that a backup program needs
 });
 
 test("replacing a colleague's read-only file does not widen its permissions", async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   await world.must(ann, put('/team/plan', { mode: 0o640 }));
   await world.must(ben, put('/team/plan'));
   assert.equal(
@@ -84,7 +84,7 @@ test("replacing a colleague's read-only file does not widen its permissions", as
   );
 });
 
-const withoutMode = (path: string): Operation => ({
+const mkdirWithoutMode = (path: string): Operation => ({
   kind: 'make-directory',
   path,
   mode: 0o755,
@@ -93,8 +93,8 @@ const withoutMode = (path: string): Operation => ({
 });
 
 test('entries created without a mode in a group-writable set-gid directory are group-writable', async () => {
-  const world = await AccessWorld.make();
-  await world.must(ann, withoutMode('/team/a/b'), put('/team/a/b/f'));
+  const world = await AccessWorld.create();
+  await world.must(ann, mkdirWithoutMode('/team/a/b'), put('/team/a/b/f'));
   await world.must(await world.link(ann, '/team', 'add'), put('/team/sent'));
   const modes = await Promise.all(
     ['/team/a', '/team/a/b', '/team/a/b/f', '/team/sent'].map((path) => world.mode(path)),
@@ -104,13 +104,13 @@ test('entries created without a mode in a group-writable set-gid directory are g
 });
 
 test('group write permission is not added to explicit modes, or in other directories', async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   await world.must(
     ann,
     mkdir('/team/a'),
     put('/team/f', { mode: 0o644 }),
-    withoutMode('/team/a/b'),
-    withoutMode('/tmp/a'),
+    mkdirWithoutMode('/team/a/b'),
+    mkdirWithoutMode('/tmp/a'),
     put('/tmp/f'),
   );
   const modes = await Promise.all(
@@ -120,7 +120,7 @@ test('group write permission is not added to explicit modes, or in other directo
 });
 
 test('at format level 4, modes are applied as on older trackers', async () => {
-  const world = await backups(4);
+  const world = await backupWorld(4);
   await world.must(ann, put('/team/f'), mkdir('/team/a/b'));
   await world.must(await world.key(ann, '/tmp/b', ['write']), set('/tmp/b/dump', { mode: 0o644 }));
   assert.equal([await world.mode('/team/f'), await world.mode('/team/a')], ['644', '2755']);

@@ -4,18 +4,18 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { TrustedNode } from '../../../src/model/access.ts';
 import { accessFact, nodesFact } from '../../../src/storage/meta/core/access/records.ts';
-import { AccessWorld, drawHex } from './access-world.ts';
+import { AccessWorld, randomHex } from './access-world.ts';
 
 test('the address of a rejoining node is updated only above format level 4', async () => {
-  const world = await AccessWorld.make(4);
+  const world = await AccessWorld.create(4);
   const { rows } = world.state.machine;
   const join = (node: TrustedNode): Promise<void> =>
     world.mustChange(undefined, { kind: 'join', admission: { kind: 'holds-secret', number: 1 }, node });
   const node: TrustedNode = {
-    key: drawHex(32),
+    key: randomHex(32),
     role: 'tracker',
     name: 't2',
-    incarnation: drawHex(16),
+    incarnation: randomHex(16),
     url: 'https://old:7001',
     state: 'joined',
   };

@@ -9,7 +9,7 @@ import { AccessWorld, ann, put, root } from './access-world.ts';
 async function withBrowser(
   level?: number,
 ): Promise<{ world: AccessWorld; browser: Requester; link: Requester; code: string }> {
-  const world = await AccessWorld.make(level);
+  const world = await AccessWorld.create(level);
   await world.must(ann, put('/home/ann/f'));
   const browser = await world.browser(ann);
   return { world, browser, link: await world.link(browser, '/home/ann'), code: await world.invite(browser) };
@@ -49,7 +49,7 @@ test('a revoked link stays invalid when the list of revocations overflows', asyn
 });
 
 test('revoking a key of root invalidates the invitations that it issued for other users', async () => {
-  const world = await AccessWorld.make();
+  const world = await AccessWorld.create();
   const stolen = await world.browser(root);
   const invitation = await world.invite(stolen, 'ann');
   await world.mustChange(root, { kind: 'remove-key', id: stolen.id });

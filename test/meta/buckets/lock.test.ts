@@ -11,41 +11,41 @@ import { formatLock, s3Attributes, toAttribute } from '../../../src/model/s3.ts'
 import { deleteKey, deleteVersion, setExtendedOperation, recordAttribute } from '../../../src/s3/core/changes.ts';
 import { findVersion } from '../../../src/s3/core/key-state.ts';
 import { ann, ben, mkdir, mv, put, rm, root, set } from '../access/access-world.ts';
-import { isLeased, leasedWorld, mustBeSound } from '../lease-holder.ts';
+import { isLeased, leasedWorld, mustBeConsistent } from '../lease-holder.ts';
 import { inlineFile } from '../state-world.ts';
-import { copy, link, TeamBucket, top, versioned, viaS3 } from './team-bucket.ts';
+import { copy, link, TeamBucket, bucketPath, versioned, viaS3 } from './team-bucket.ts';
 
 const lockFor = ({ world }: TeamBucket, mode: 'COMPLIANCE' | 'GOVERNANCE' = 'COMPLIANCE'): string =>
   formatLock({ mode, untilMs: world.state.wallMs + 90 * day, hold: 'NONE' });
 const settings = (record: object): Operation =>
-  setExtendedOperation(top, toAttribute(s3Attributes.bucket, JSON.stringify(record)));
+  setExtendedOperation(bucketPath, toAttribute(s3Attributes.bucket, JSON.stringify(record)));
 
 test('not even root can hide a locked version with a rename, an attribute change or chmod', async () => {
   const bucket = await TeamBucket.locked();
   const { world } = bucket;
   const older = await bucket.put(ann, 'd/k', { lock: lockFor(bucket) });
   const current = await bucket.put(ann, 'd/k', { lock: lockFor(bucket) });
-  await world.must(ann, put(`${top}/free`), mkdir(`${top}/empty`));
-  const [file, versionsPath] = [`${top}/d/k`, `${top}/.s3~versions/d/k/.s3~self`];
+  await world.must(ann, put(`${bucketPath}/free`), mkdir(`${bucketPath}/empty`));
+  const [file, versionsPath] = [`${bucketPath}/d/k`, `${bucketPath}/.s3~versions/d/k/.s3~self`];
   const attempts: readonly Operation[] = [
-    ...[file, `${top}/d`, `${versionsPath}/${older}`, versionsPath, `${top}/.s3~versions`].flatMap(
+    ...[file, `${bucketPath}/d`, `${versionsPath}/${older}`, versionsPath, `${bucketPath}/.s3~versions`].flatMap(
       (from): Operation[] => [
-        mv(from, `${top}/other`),
-        mv(from, `${top}/.s3~aside`),
-        { kind: 'rename', from: `${top}/empty`, to: from, replace: 'exchange' },
+        mv(from, `${bucketPath}/other`),
+        mv(from, `${bucketPath}/.s3~aside`),
+        { kind: 'rename', from: `${bucketPath}/empty`, to: from, replace: 'exchange' },
       ],
     ),
     mv(`${versionsPath}/${older}`, `${versionsPath}/${'f'.repeat(20)}`),
-    mv(top, '/s3/other'),
+    mv(bucketPath, '/s3/other'),
     put(`${versionsPath}/${'0'.repeat(20)}`),
     setExtendedOperation(file, { name: s3Attributes.object }),
     setExtendedOperation(file, recordAttribute({ version: older })),
     setExtendedOperation(file, toAttribute(versionAttribute, older)),
-    setExtendedOperation(top, { name: s3Attributes.bucket }),
+    setExtendedOperation(bucketPath, { name: s3Attributes.bucket }),
     settings({ versioning: { status: 'Suspended', since: 0 } }),
     settings({ versioning: { status: 'Enabled', since: 1_000_000 } }),
     set(file, { mode: 0 }),
-    set(`${top}/d`, { mode: 0o600 }),
+    set(`${bucketPath}/d`, { mode: 0o600 }),
   ];
   for (const user of [ann, root])
     for (const attempt of attempts)
@@ -61,35 +61,35 @@ test('S3 can still move a locked version when a delete marker is added or remove
   await bucket.change(ben, 'k', (state) => deleteVersion(state, marker), marker);
   await bucket.put(ann, 'k/below');
   const { current } = await bucket.state('k');
-  assert.equal([current?.name, current?.path], [id, `${top}/k/.s3~self`]);
+  assert.equal([current?.name, current?.path], [id, `${bucketPath}/k/.s3~self`]);
 });
 
 test('the default retention locks files that are written, copied, moved or restored into the bucket', async () => {
   const bucket = await TeamBucket.locked(30);
   const { world } = bucket;
-  const at = await world.must(ann, put('/home/ann/a'), put('/home/ann/b'), inlineFile(`${top}/created`, ''));
+  const at = await world.must(ann, put('/home/ann/a'), put('/home/ann/b'), inlineFile(`${bucketPath}/created`, ''));
   assert.is(await bucket.lockedDays('created'), 0);
   await world.must(
     ann,
-    put(`${top}/created`),
-    put(`${top}/put`),
-    copy('/home/ann/a', `${top}/copied`),
-    mv('/home/ann/b', `${top}/moved`),
+    put(`${bucketPath}/created`),
+    put(`${bucketPath}/put`),
+    copy('/home/ann/a', `${bucketPath}/copied`),
+    mv('/home/ann/b', `${bucketPath}/moved`),
   );
-  await world.must(root, put(`${top}/by-root`));
-  await world.restore(ann, '/home/ann/a', at, `${top}/restored`);
+  await world.must(root, put(`${bucketPath}/by-root`));
+  await world.restore(ann, '/home/ann/a', at, `${bucketPath}/restored`);
   for (const name of ['created', 'put', 'copied', 'moved', 'by-root', 'restored']) {
     assert.is(await bucket.lockedDays(name), 30, name);
-    assert.is(await world.code(root, rm(`${top}/${name}`)), 'permission-denied', name);
+    assert.is(await world.code(root, rm(`${bucketPath}/${name}`)), 'permission-denied', name);
   }
-  await mustBeSound(world.state);
+  await mustBeConsistent(world.state);
 });
 
 test('a file that the default retention locked keeps its version id through chmod and later versions', async () => {
   const bucket = await TeamBucket.locked(30);
-  await bucket.world.must(ann, put(`${top}/k`));
+  await bucket.world.must(ann, put(`${bucketPath}/k`));
   const id = (await bucket.state('k')).current?.name;
-  await bucket.world.must(ann, set(`${top}/k`, { mode: 0o660 }));
+  await bucket.world.must(ann, set(`${bucketPath}/k`, { mode: 0o660 }));
   assert.is((await bucket.state('k')).current?.name, id);
   await bucket.put(ben, 'k');
   assert.equal(
@@ -103,17 +103,17 @@ test('an incoming file cannot keep its own lock or version id, and trees and har
   const { world } = bucket;
   const id = await bucket.put(ann, 'source', { lock: lockFor(bucket) });
   const expired = toAttribute(s3Attributes.lock, 'GOVERNANCE 1 OFF');
-  await world.must(ann, copy(`${top}/source`, `${top}/copy`), {
-    ...inlineFile(`${top}/expired`, 'x'),
+  await world.must(ann, copy(`${bucketPath}/source`, `${bucketPath}/copy`), {
+    ...inlineFile(`${bucketPath}/expired`, 'x'),
     extended: [expired],
   });
   assert.equal([await bucket.lockedDays('copy'), await bucket.lockedDays('expired')], [30, 30]);
   assert.is.not((await bucket.state('copy')).current?.name, id);
   await world.must(ann, mkdir('/home/ann/d'), put('/home/ann/d/f'), link('/home/ann/d/f', '/home/ann/second'));
   for (const attempt of [
-    mv('/home/ann/d', `${top}/d`),
-    link('/home/ann/d/f', `${top}/f`),
-    mv('/home/ann/second', `${top}/f`),
+    mv('/home/ann/d', `${bucketPath}/d`),
+    link('/home/ann/d/f', `${bucketPath}/f`),
+    mv('/home/ann/second', `${bucketPath}/f`),
   ])
     assert.is(await world.code(ann, attempt), 'permission-denied', JSON.stringify(attempt));
 });
@@ -125,7 +125,7 @@ test("a hard link from a user's own locked bucket does not let them lift another
   await world.must(
     ben,
     mkdir('/s3/own'),
-    link(`${top}/k`, '/s3/own/k'),
+    link(`${bucketPath}/k`, '/s3/own/k'),
     setExtendedOperation('/s3/own', toAttribute(s3Attributes.lock, '')),
   );
   await bucket.put(ben, 'k');
@@ -136,7 +136,7 @@ test("a hard link from a user's own locked bucket does not let them lift another
 });
 
 test('/s3 cannot be renamed once a locked bucket has been moved into it', async () => {
-  const { world } = await TeamBucket.make();
+  const { world } = await TeamBucket.create();
   await world.must(
     ann,
     mkdir('/home/ann/b'),
@@ -149,23 +149,27 @@ test('/s3 cannot be renamed once a locked bucket has been moved into it', async 
 
 test('enabling object lock waits for the leases inside the bucket', async () => {
   const { world, ann: holder, bob } = await leasedWorld();
-  await world.mkdir(`${top}/d`);
-  await holder.take(`${top}/d`);
-  assert.ok(isLeased(await bob.send([setExtendedOperation(top, toAttribute(s3Attributes.lock, ''))])));
+  await world.mkdir(`${bucketPath}/d`);
+  await holder.take(`${bucketPath}/d`);
+  assert.ok(isLeased(await bob.send([setExtendedOperation(bucketPath, toAttribute(s3Attributes.lock, ''))])));
 });
 
 test('root can restore versions and locks from another cluster, and new versions sort before them', async () => {
-  const [old, bucket] = [await TeamBucket.make(), await TeamBucket.make()];
+  const [old, bucket] = [await TeamBucket.create(), await TeamBucket.create()];
   await old.world.must(root, inlineFile('/tmp/x', 'x'));
   const content = (await old.world.queries(root).stat('/tmp/x', 'never')).contentId;
   const [newer, older] = ['ffff00000000aaaaaaaa', 'ffff00000009aaaaaaaa'];
   const restored = (path: string, version: string): Operation => ({
-    ...inlineFile(`${top}/${path}`, 'x'),
+    ...inlineFile(`${bucketPath}/${path}`, 'x'),
     parents: 'make',
     extended: [recordAttribute({ content, version }), toAttribute(s3Attributes.lock, lockFor(bucket))],
   });
   await bucket.world.must(root, restored('k', newer), restored(`.s3~versions/k/.s3~self/${older}`, older));
-  await bucket.world.must(root, settings(versioned), setExtendedOperation(top, toAttribute(s3Attributes.lock, '')));
+  await bucket.world.must(
+    root,
+    settings(versioned),
+    setExtendedOperation(bucketPath, toAttribute(s3Attributes.lock, '')),
+  );
   const newest = await bucket.put(root, 'k');
   const state = await bucket.state('k');
   assert.equal([state.current?.name, ...state.older.map(({ name }) => name)], [newest, newer, older]);
@@ -175,8 +179,11 @@ test('root can restore versions and locks from another cluster, and new versions
 test('below level 5, locked buckets behave as in the previous release', async () => {
   const bucket = await TeamBucket.locked(30, 4);
   await bucket.put(ann, 'k', { lock: lockFor(bucket) });
-  await bucket.world.must(ann, put(`${top}/plain`), mv(`${top}/k`, `${top}/.s3~aside`));
-  assert.equal([(await bucket.stat('plain')).extended, await bucket.world.mode(`${top}/plain`)], [undefined, '644']);
+  await bucket.world.must(ann, put(`${bucketPath}/plain`), mv(`${bucketPath}/k`, `${bucketPath}/.s3~aside`));
+  assert.equal(
+    [(await bucket.stat('plain')).extended, await bucket.world.mode(`${bucketPath}/plain`)],
+    [undefined, '644'],
+  );
 });
 
 test.run();

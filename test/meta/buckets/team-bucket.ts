@@ -16,9 +16,9 @@ import { readXml } from '../../../src/s3/read-xml.ts';
 import { PermissionChecker } from '../../../src/storage/meta/core/access/permission-checker.ts';
 import { day } from '../../../src/base/limits.ts';
 import type { Ino } from '../../../src/base/ids.ts';
-import { AccessWorld, ann, drawHex, mkdir, root, set } from '../access/access-world.ts';
+import { AccessWorld, ann, randomHex, mkdir, root, set } from '../access/access-world.ts';
 
-export const top = '/s3/team';
+export const bucketPath = '/s3/team';
 export const versioned: BucketRecord = { versioning: { status: 'Enabled', since: 0 } };
 
 export const xml = (text: string) => readXml(Buffer.from(`<X>${text}</X>`), 'X');
@@ -36,10 +36,10 @@ export const link = (from: string, to: string): Operation => ({ kind: 'link', fr
 export class TeamBucket {
   readonly world: AccessWorld;
 
-  static async make(settings: BucketRecord = {}, level?: number): Promise<TeamBucket> {
-    const world = await AccessWorld.make(level);
+  static async create(settings: BucketRecord = {}, level?: number): Promise<TeamBucket> {
+    const world = await AccessWorld.create(level);
     await world.must(root, mkdir('/s3', 0o1777));
-    await world.must(ann, mkdir(top, 0o2771), set(top, { gid: world.staff }));
+    await world.must(ann, mkdir(bucketPath, 0o2771), set(bucketPath, { gid: world.staff }));
     const bucket = new TeamBucket(world);
     await bucket.configure(settings);
     return bucket;
@@ -48,8 +48,8 @@ export class TeamBucket {
   /** Creates a bucket with object lock, and with a default retention if `days` is given. */
   static async locked(days?: number, level?: number): Promise<TeamBucket> {
     const rule = `<Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>${days}</Days></DefaultRetention></Rule>`;
-    const bucket = await TeamBucket.make({ ...versioned, lock: days === undefined ? undefined : xml(rule) }, level);
-    await bucket.world.must(viaS3(ann), setExtendedOperation(top, toAttribute(s3Attributes.lock, '')));
+    const bucket = await TeamBucket.create({ ...versioned, lock: days === undefined ? undefined : xml(rule) }, level);
+    await bucket.world.must(viaS3(ann), setExtendedOperation(bucketPath, toAttribute(s3Attributes.lock, '')));
     return bucket;
   }
 
@@ -61,12 +61,12 @@ export class TeamBucket {
     const record = { ...bucketRecordOf(await this.stat('')), ...changed };
     await this.world.must(
       viaS3(ann),
-      setExtendedOperation(top, toAttribute(s3Attributes.bucket, JSON.stringify(record))),
+      setExtendedOperation(bucketPath, toAttribute(s3Attributes.bucket, JSON.stringify(record))),
     );
   }
 
   stat(name: string): Promise<NodeInfo> {
-    return this.world.queries(root).stat(name === '' ? top : `${top}/${name}`, 'never');
+    return this.world.queries(root).stat(name === '' ? bucketPath : `${bucketPath}/${name}`, 'never');
   }
 
   async lockedDays(name: string): Promise<number> {
@@ -87,19 +87,19 @@ export class TeamBucket {
     plan: (state: KeyState, random: string) => KeyChange,
     version?: string,
   ): Promise<KeyChange> {
-    const change = plan(await this.state(key, version, user), drawHex(4));
+    const change = plan(await this.state(key, version, user), randomHex(4));
     await this.world.must(viaS3(user), together(...change.operations));
     return change;
   }
 
   /** PutObject. Returns the name of the version. */
-  async put(user: Requester, key: string, { lock, ...labels }: ObjectRecord = {}): Promise<string> {
-    const content = { kind: 'inline', bytes: Buffer.from(drawHex(4)) } as const;
+  async put(user: Requester, key: string, { lock, ...metadata }: ObjectRecord = {}): Promise<string> {
+    const content = { kind: 'inline', bytes: Buffer.from(randomHex(4)) } as const;
     const [sample] = await this.world.run(root, [
       { kind: 'publish', path: '/tmp/id', content, attributes: {}, parents: 'must-exist' },
     ]);
     const record = {
-      ...labels,
+      ...metadata,
       content: mustExist(sample?.ok === true ? sample.contentId : undefined, 'the sample must be stored'),
     };
     const object = { content, record, mode: 0o660, lock, uid: this.world.actor(user).uid };
@@ -109,19 +109,19 @@ export class TeamBucket {
   /** ListObjectVersions. Returns the key of each version. */
   async keys(user = root): Promise<readonly string[]> {
     const { rows } = await this.world.state.machine.queries.pinned((view) => {
-      const may = new PermissionChecker(view, this.world.actor(viaS3(user)));
+      const permissions = new PermissionChecker(view, this.world.actor(viaS3(user)));
       const query = { bucket: 'team', prefix: '', delimiter: '', limit: 1000, versions: 'all' } as const;
-      return listKeys(view, mustBucket(view, 'team'), query, (directory) => may.has(directory, 'rx'));
+      return listKeys(view, mustBucket(view, 'team'), query, (directory) => permissions.has(directory, 'rx'));
     });
     return rows.map(({ key }) => key);
   }
 
   /** The leader's sweep, page by page. */
-  async pages(bucket = 'team', scoped: readonly Ino[] = []): Promise<SweepIterator> {
+  async sweepPages(bucket = 'team', scoped: readonly Ino[] = []): Promise<SweepIterator> {
     const { world } = this;
     const node = await world.queries(root).stat(`/s3/${bucket}`, 'never');
     const nowMs = world.state.wallMs;
-    const sweep = { bucket, node, actor: world.actor(asOwnerOf(node.ino)), nowMs, random: drawHex(4) };
+    const sweep = { bucket, node, actor: world.actor(asOwnerOf(node.ino)), nowMs, random: randomHex(4) };
     return sweepBucket(
       { ...sweep, emptyBeforeMs: nowMs - 7 * day, scoped: new Set(scoped) },
       {
@@ -140,9 +140,9 @@ export class TeamBucket {
   }
 
   /** Advances the clock, runs the sweep, and returns the remaining keys. */
-  async after(days: number, scoped: readonly Ino[] = []): Promise<readonly string[]> {
+  async sweepAfter(days: number, scoped: readonly Ino[] = []): Promise<readonly string[]> {
     this.world.state.wallMs += days * day;
-    for await (const _ of await this.pages('team', scoped));
+    for await (const _ of await this.sweepPages('team', scoped));
     return this.keys();
   }
 

@@ -18,7 +18,7 @@ export const leaseBugs: readonly PlantedBug[] = [
     file: 'src/storage/meta/core/whole-batch.ts',
     find: '    draft.rollbackHeld();\n',
     replace: '',
-    detectors: ['cluster simulator', 'test/meta/tree-reach.test.ts'],
+    detectors: ['cluster simulator', 'test/meta/tree-footprint.test.ts'],
   },
   {
     id: 'recall-is-lost',
@@ -48,8 +48,8 @@ export const leaseBugs: readonly PlantedBug[] = [
     id: 'silent-holder-goes-on',
     what: 'A disconnected client keeps using its tree after its lease may have expired.',
     file: 'src/client/trees/cluster-tree.ts',
-    find: 'return leftMs <= limits.treeLeaseMarginMs;',
-    replace: 'return leftMs <= -60_000;',
+    find: 'return remainingMs <= limits.treeLeaseMarginMs;',
+    replace: 'return remainingMs <= -60_000;',
     detectors: ['cluster simulator', 'test/client/trees.test.ts'],
   },
   {

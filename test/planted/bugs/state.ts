@@ -15,7 +15,7 @@ export const stateBugs: readonly PlantedBug[] = [
     file: 'src/storage/meta/shared-view.ts',
     find: 'const flushed = this.#deps.flush();',
     replace: 'const flushed = undefined;',
-    detectors: ['simulator', 'test/meta/unwritten.test.ts'],
+    detectors: ['simulator', 'test/meta/write-back.test.ts'],
   },
   {
     id: 'log-compacted-beyond-the-stored-state', what: 'The log is compacted past entries whose rows have not been flushed.',
@@ -29,7 +29,7 @@ export const stateBugs: readonly PlantedBug[] = [
     file: 'src/storage/meta/machine.ts',
     find: ' && group[at].term === term',
     replace: '',
-    detectors: ['test/meta/anticipated.test.ts'],
+    detectors: ['test/meta/speculative-apply.test.ts'],
   },
   {
     id: 'applied-by-the-own-clock', what: 'Each tracker applies an entry with its own time instead of the time in the entry.',

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withCluster } from '../../cluster/live-cluster.ts';
-import { writeClientsTree } from '../../support/clients-tree.ts';
+import { writeSampleTree } from '../../support/sample-tree.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { text, toldOptions } from '../../support/told-options.ts';
 import { S3User } from '../s3-user.ts';
@@ -39,7 +39,7 @@ const isolatedEnv = {
 
 const failed = await withCluster({ s3: 1 }, async (cluster, signal) => {
   const { url, key } = await S3User.add(cluster, 'ann');
-  writeClientsTree(cluster.path('tree'), 1100);
+  writeSampleTree(cluster.path('tree'), 1100);
   const scripts = resolve('test/s3/clients');
   let failures = 0;
   for (const client of options.names) {

@@ -54,7 +54,7 @@ function record(line: string): void {
   problems.set(test, problems.get(test) ?? problem);
 }
 
-const exitCode = await withCluster({ trackers: 1, seeders: 1, s3: 1 }, async (cluster, over) => {
+const exitCode = await withCluster({ trackers: 1, seeders: 1, s3: 1 }, async (cluster, signal) => {
   const program = options.program === '' ? cluster.path('functional') : resolve(options.program);
   if (options.program === '')
     execFileSync('go', ['build', '-o', program, 'functional_tests.go'], { cwd: suite, stdio: 'inherit' });
@@ -71,7 +71,7 @@ const exitCode = await withCluster({ trackers: 1, seeders: 1, s3: 1 }, async (cl
     RUN_ON_FAIL: '1',
     AWS_EC2_METADATA_DISABLED: 'true',
   };
-  const child = spawn(program, [], { cwd: cluster.path(''), env, stdio: ['ignore', 'pipe', 'inherit'], signal: over });
+  const child = spawn(program, [], { cwd: cluster.path(''), env, stdio: ['ignore', 'pipe', 'inherit'], signal });
   createInterface({ input: child.stdout }).on('line', record);
   return (await once(child, 'close'))[0] as number | null;
 });

@@ -11,7 +11,7 @@ const user = new S3User(url, key);
 process.on('message', async (path: string) => {
   const requestOptions = { body: name, headers: { 'if-none-match': '*', 'amz-sdk-invocation-id': randomUUID() } };
   for (;;) {
-    const status = await user.ask('PUT', path, requestOptions).then(
+    const status = await user.request('PUT', path, requestOptions).then(
       (response) => response.status,
       () => 503,
     );

@@ -5,9 +5,9 @@ import { type LiveCluster, withCluster } from '../../cluster/live-cluster.ts';
 import { whyNoMount } from '../../support/mounted-cluster.ts';
 import { toldOptions, whole } from '../../support/told-options.ts';
 import { addS3Key, S3User } from '../s3-user.ts';
-import { joinManyParts, listManyKeys } from './large.ts';
+import { completeLargeUpload, listManyKeys } from './large.ts';
 import { raceForLocks } from './lock-race.ts';
-import { shareOneTree } from './shared-tree.ts';
+import { checkSharedTree } from './shared-tree.ts';
 
 const options = toldOptions(
   {
@@ -26,28 +26,30 @@ const options = toldOptions(
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function tree(cluster: LiveCluster, user: S3User): Promise<string> {
-  const why = whyNoMount();
-  if (why !== undefined) print(`SKIPPED: the mount: ${why}`);
-  const point = why === undefined ? cluster.path('mounted') : undefined;
-  if (point !== undefined) {
-    mkdirSync(point);
-    await cluster.must(['mount', '--detach', point]);
+  const noMountReason = whyNoMount();
+  if (noMountReason !== undefined) print(`SKIPPED: the mount: ${noMountReason}`);
+  const mountPoint = noMountReason === undefined ? cluster.path('mounted') : undefined;
+  if (mountPoint !== undefined) {
+    mkdirSync(mountPoint);
+    await cluster.must(['mount', '--detach', mountPoint]);
   }
-  return shareOneTree(cluster, user, { ...options, point }).finally(() => point && cluster.must(['umount', point]));
+  return checkSharedTree(cluster, user, { ...options, mountPoint }).finally(
+    () => mountPoint && cluster.must(['umount', mountPoint]),
+  );
 }
 
 const proofs = {
   locks: (cluster: LiveCluster, user: S3User) => raceForLocks(cluster, user, options.rounds),
   tree,
   keys: (cluster: LiveCluster, user: S3User) => listManyKeys(cluster, user, options.keys, print),
-  parts: (_: LiveCluster, user: S3User) => joinManyParts(user),
+  parts: (_: LiveCluster, user: S3User) => completeLargeUpload(user),
 };
 
 for (const name of options.names) {
   // A single tracker creates a million files three times as fast, and does not affect the speed of listing.
-  const shape = name === 'locks' ? {} : { trackers: 1, seeders: 1 };
+  const clusterOptions = name === 'locks' ? {} : { trackers: 1, seeders: 1 };
   print(
-    `${name}: ${await withCluster({ ...shape, s3: 1, gateways: name === 'tree' ? 1 : 0 }, async (cluster) => proofs[name](cluster, new S3User(cluster.url('s3-1'), await addS3Key(cluster))))}`,
+    `${name}: ${await withCluster({ ...clusterOptions, s3: 1, gateways: name === 'tree' ? 1 : 0 }, async (cluster) => proofs[name](cluster, new S3User(cluster.url('s3-1'), await addS3Key(cluster))))}`,
   );
 }
 print(`${options.names.length} passed, 0 failed`);

@@ -71,7 +71,7 @@ function failuresIn(report: string): Map<string, string> {
   return failures;
 }
 
-const failures = await withCluster({ s3: 1 }, async (cluster, over) => {
+const failures = await withCluster({ s3: 1 }, async (cluster, signal) => {
   const [conf, report] = [cluster.path('s3tests.conf'), cluster.path('report.xml')];
   writeFileSync(conf, await configuration(cluster));
   const args = [
@@ -95,7 +95,7 @@ const failures = await withCluster({ s3: 1 }, async (cluster, over) => {
     AWS_DEFAULT_REGION: 'us-east-1',
     no_proxy: '127.0.0.1',
   };
-  await once(spawn(options.python, args, { cwd: suite, env, stdio: 'inherit', signal: over }), 'exit');
+  await once(spawn(options.python, args, { cwd: suite, env, stdio: 'inherit', signal }), 'exit');
   return failuresIn(readFileSync(report, 'utf8'));
 });
 

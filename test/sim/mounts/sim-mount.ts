@@ -40,7 +40,7 @@ export class SimMount {
   #parent: KernelNode;
 
   /** `directory` is the name of a top-level directory. */
-  static async enter(directory: string, { files, process }: { files: RemoteFiles; process: Clock }, seed = 1) {
+  static async start(directory: string, { files, process }: { files: RemoteFiles; process: Clock }, seed = 1) {
     const table = new NodeTable(await files.stat('/', 'never', signal));
     const deps = { remote: files, device, clock: process, rng: seededRng(seed), machineOf: () => '0123456789' };
     const mount = new SimMount(new MountContext({ cacheMs: 0 }, table, { ...deps, warn: () => undefined }));
@@ -75,9 +75,9 @@ export class SimMount {
     };
   }
 
-  rename(from: string, to: string, how: keyof typeof renameFlags = 'never'): Promise<void> {
+  rename(from: string, to: string, mode: keyof typeof renameFlags = 'never'): Promise<void> {
     const parent = this.#parent;
-    return this.#names.rename({ parent, name: from }, { parent, name: to }, renameFlags[how], caller);
+    return this.#names.rename({ parent, name: from }, { parent, name: to }, renameFlags[mode], caller);
   }
 
   remove(name: string): Promise<void> {

@@ -10,7 +10,7 @@ type DiskChange = CallParams<'changeSeeder'>['request']['change'];
 
 interface DiskAction {
   readonly text: string;
-  readonly verb: string;
+  readonly submitLabel: string;
   readonly change: DiskChange;
 }
 
@@ -20,27 +20,31 @@ export function showDiskDialog({ id: seeder, name, state, zone, partitions }: Se
     state === 'cordoned' || state === 'draining'
       ? {
           text: 'Return to service',
-          verb: `Return ${name} to service`,
+          submitLabel: `Return ${name} to service`,
           change: { kind: 'maintenance', seeder, to: 'off' },
         }
       : {
           text: 'Start maintenance (temporary downtime)',
-          verb: 'Start maintenance',
+          submitLabel: 'Start maintenance',
           change: { kind: 'maintenance', seeder, to: 'on' },
         },
     partitions === 0
       ? {
           text: 'Remove (the disk holds no data)',
-          verb: `Remove ${name}`,
+          submitLabel: `Remove ${name}`,
           change: { kind: 'remove', seeder, data: 'moved' },
         }
-      : { text: 'Drain (move its data to other disks)', verb: `Drain ${name}`, change: { kind: 'drain', seeder } },
+      : {
+          text: 'Drain (move its data to other disks)',
+          submitLabel: `Drain ${name}`,
+          change: { kind: 'drain', seeder },
+        },
     {
       text: 'Remove permanently (the disk has failed)',
-      verb: `Remove ${name} permanently`,
+      submitLabel: `Remove ${name} permanently`,
       change: { kind: 'remove', seeder, data: 'lost' },
     },
-    { text: 'Move to another zone', verb: 'Change zone', change: { kind: 'label', seeder } },
+    { text: 'Move to another zone', submitLabel: 'Change zone', change: { kind: 'label', seeder } },
   ];
   const choose = async (option: DiskAction | undefined): Promise<void> => {
     if (option?.change.kind !== 'label') return option && previewChange(option);
@@ -70,13 +74,13 @@ export async function showReplaceDialog(name: string): Promise<void> {
 function replaceAction({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): DiskAction {
   return {
     text: 'Replace (a new disk was installed)',
-    verb: `Replace ${name}`,
+    submitLabel: `Replace ${name}`,
     change: { kind: 'remove', seeder, data: 'lost' },
   };
 }
 
 /** A change that would make data unreadable is refused here; the shell can force it. */
-async function previewChange({ verb, change }: DiskAction): Promise<void> {
+async function previewChange({ submitLabel, change }: DiskAction): Promise<void> {
   const { bytes, ms, risk, pillars } = await call('changeSeeder', {
     request: { change, mode: 'plan', danger: 'refuse' },
   });
@@ -87,8 +91,8 @@ async function previewChange({ verb, change }: DiskAction): Promise<void> {
     closeDialog();
   };
   void showDialog(
-    verb,
-    <Form submitLabel={verb} onSubmit={run}>
+    submitLabel,
+    <Form submitLabel={submitLabel} onSubmit={run}>
       <p>
         {bytes === 0
           ? 'No data will be moved.'

@@ -73,17 +73,17 @@ export function Load() {
         )
       ) : (
         <div class="charts">
-          {metrics.map((measure) => {
-            const nodeMinutes = nodes.filter(({ role }) => role === measure.role).map(({ minutes = [] }) => minutes);
+          {metrics.map((metric) => {
+            const nodeMinutes = nodes.filter(({ role }) => role === metric.role).map(({ minutes = [] }) => minutes);
             const points = starts.map((start) => ({
               ms: start * 60_000,
-              value: measure.value(
+              value: metric.value(
                 nodeMinutes.map((minutes) =>
                   minutes.filter(({ minute }) => minute >= start && minute < start + barMinutes),
                 ),
               ),
             }));
-            return <Chart key={measure.title} measure={measure} points={points} />;
+            return <Chart key={metric.title} metric={metric} points={points} />;
           })}
         </div>
       )}
@@ -92,10 +92,10 @@ export function Load() {
 }
 
 function Chart({
-  measure: { title, text },
+  metric: { title, text },
   points,
 }: {
-  readonly measure: ChartMetric;
+  readonly metric: ChartMetric;
   readonly points: readonly { readonly ms: number; readonly value: number }[];
 }) {
   const peak = Math.max(...points.map(({ value }) => value));

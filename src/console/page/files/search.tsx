@@ -52,8 +52,14 @@ export function Search() {
   const sinceMs =
     number('days') === 0 ? 0 : Math.max(0, Math.floor(Date.now() / hourMs) * hourMs - number('days') * 24 * hourMs);
   const words = query.get('words') ?? '';
-  const kinds = Object.entries(extensions).find(([kind]) => kind === query.get('kind'))?.[1] ?? [];
-  const results = useQuery('search', { path, words, endings: kinds, bytesMin: number('mb') * 1_000_000, sinceMs });
+  const selectedExtensions = Object.entries(extensions).find(([kind]) => kind === query.get('kind'))?.[1] ?? [];
+  const results = useQuery('search', {
+    path,
+    words,
+    endings: selectedExtensions,
+    bytesMin: number('mb') * 1_000_000,
+    sinceMs,
+  });
   const params = Object.fromEntries(query);
   const count = results.items.length;
   return (

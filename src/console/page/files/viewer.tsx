@@ -68,14 +68,14 @@ export function Viewer({ path, at, entry }: ViewerProps) {
         </nav>
       )}
       <div class="view">
-        <Content key={`${path} ${entry.content}`} path={path} at={at} entry={entry} />
+        <Preview key={`${path} ${entry.content}`} path={path} at={at} entry={entry} />
       </div>
       <Details path={path} at={at} entry={entry} />
     </>
   );
 }
 
-function Content({ path, at, entry }: ViewerProps) {
+function Preview({ path, at, entry }: ViewerProps) {
   const [hasFailed, setFailed] = useState(false);
   // The content id gives each version its own URL, so the browser's cache is never stale.
   const url = href('files', path, { at, content: entry.content });
@@ -93,10 +93,10 @@ function Content({ path, at, entry }: ViewerProps) {
   if (kind === 'film') return <video src={url} controls preload="metadata" onError={fail} />;
   if (kind === 'sound') return <audio src={url} controls onError={fail} />;
   if (extensionOf(entry.name) === 'pdf') return <iframe src={url} title={entry.name} />;
-  return <Text url={url} path={path} entry={entry} fail={setFailed} />;
+  return <TextPreview url={url} path={path} entry={entry} fail={setFailed} />;
 }
 
-function Text({
+function TextPreview({
   url,
   path,
   entry: { bytes },

@@ -10,7 +10,7 @@ import { Button, ErrorMessage } from './page.tsx';
 interface DialogState {
   readonly title: string;
   readonly content: ComponentChildren;
-  readonly closed: () => void;
+  readonly onClosed: () => void;
 }
 
 const activeDialog = signal<DialogState | undefined>(undefined);
@@ -18,16 +18,16 @@ const prompt = signal<DialogState | undefined>(undefined);
 
 /** Resolves when the dialog is closed or replaced. */
 export function showDialog(title: string, content: ComponentChildren): Promise<void> {
-  activeDialog.peek()?.closed();
-  return new Promise((closed) => {
-    activeDialog.value = { title, content, closed };
+  activeDialog.peek()?.onClosed();
+  return new Promise((onClosed) => {
+    activeDialog.value = { title, content, onClosed };
   });
 }
 
 /** A question from background work. It waits behind the user's dialogs, which cannot replace or close it. */
 export function showPrompt(title: string, content: ComponentChildren): Promise<void> {
-  return new Promise((closed) => {
-    prompt.value = { title, content, closed };
+  return new Promise((onClosed) => {
+    prompt.value = { title, content, onClosed };
   });
 }
 
@@ -38,7 +38,7 @@ function close(slot: Signal<DialogState | undefined>): void {
   const open = slot.peek();
   if (open === undefined) return;
   document.querySelector('dialog')?.close();
-  open.closed();
+  open.onClosed();
   slot.value = undefined;
 }
 

@@ -36,9 +36,9 @@ export async function runChange(
   work: () => Promise<FileChangeResult>,
   done: (count: number, extent: 'all' | 'part') => string,
 ): Promise<boolean> {
-  const changed = await attempt(errorPrefix, work);
-  if (changed === undefined) return false;
-  const { operation, done: count, problem } = changed;
+  const result = await attempt(errorPrefix, work);
+  if (result === undefined) return false;
+  const { operation, done: count, problem } = result;
   const summary =
     count === 0 && problem !== undefined ? `${errorPrefix}.` : done(count, problem === undefined ? 'all' : 'part');
   notice.value = {

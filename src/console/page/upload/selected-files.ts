@@ -2,15 +2,15 @@
 
 import { isOsMetadataFile } from '../../../model/console.ts';
 
-/** `below` is relative. An empty folder has no file. */
+/** `relativePath` is relative. An empty folder has no file. */
 export interface SelectedFile {
-  readonly below: string;
+  readonly relativePath: string;
   readonly file?: File;
 }
 
 export async function* pickedFiles(files: readonly File[]): AsyncGenerator<SelectedFile, void, undefined> {
   for (const file of files)
-    if (!isOsMetadataFile(file.name)) yield { below: file.webkitRelativePath || file.name, file };
+    if (!isOsMetadataFile(file.name)) yield { relativePath: file.webkitRelativePath || file.name, file };
 }
 
 /** The entries must be read before the event handler returns. */
@@ -24,11 +24,11 @@ async function* walk(
   prefix: string,
 ): AsyncGenerator<SelectedFile, void, undefined> {
   for (const entry of entries) {
-    const below = prefix + entry.name;
+    const relativePath = prefix + entry.name;
     if (isOsMetadataFile(entry.name)) continue;
     if (entry.isFile) {
       yield {
-        below,
+        relativePath,
         file: await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)),
       };
       continue;
@@ -38,7 +38,7 @@ async function* walk(
       new Promise((resolve, reject) => reader.readEntries(resolve, reject));
     // Chrome returns at most 100 entries per call.
     let batch = await read();
-    if (batch.length === 0) yield { below };
-    for (; batch.length > 0; batch = await read()) yield* walk(batch, `${below}/`);
+    if (batch.length === 0) yield { relativePath };
+    for (; batch.length > 0; batch = await read()) yield* walk(batch, `${relativePath}/`);
   }
 }

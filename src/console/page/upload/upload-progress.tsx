@@ -29,13 +29,13 @@ export function UploadProgressBar() {
   );
 }
 
-function progressText({ files, bytes, filesSent, bytesSent, startedMs, waits }: ActiveUpload): string {
+function progressText({ files, bytes, filesSent, bytesSent, startedMs, retryCause }: ActiveUpload): string {
   const done =
     startedMs === undefined
       ? 'Preparing upload'
       : `${numberText(filesSent)} of ${countText(files, 'file')} · ${sizeText(bytesSent)} of ${sizeText(bytes)}`;
-  if (waits !== undefined)
-    return `${done} · waiting for ${waits.problem.status === 401 ? 'you to log in' : waits.problem.status === 0 ? 'the gateway' : 'the cluster'}`;
+  if (retryCause !== undefined)
+    return `${done} · waiting for ${retryCause.problem.status === 401 ? 'you to log in' : retryCause.problem.status === 0 ? 'the gateway' : 'the cluster'}`;
   return startedMs === undefined || bytesSent === 0
     ? done
     : `${done} · ${durationText(((Date.now() - startedMs) * (bytes - bytesSent)) / bytesSent)} left`;

@@ -22,7 +22,7 @@ export interface ActiveUpload {
   readonly bytesSent: number;
   /** Absent while the files are being scanned. */
   readonly startedMs?: number;
-  readonly waits?: ApiError | undefined;
+  readonly retryCause?: ApiError | undefined;
   readonly stop: () => void;
 }
 
@@ -42,13 +42,13 @@ async function run(folder: string, found: AsyncIterable<SelectedFile>): Promise<
     state = { ...state, ...changes };
     if (!stopped.signal.aborted) activeUpload.value = state;
   };
-  const refusals: string[] = [];
+  const rejections: string[] = [];
   const progress: UploadObserver = {
     operation: generateId(),
     abort: stopped.signal,
     onSent: (files, bytes) => update({ filesSent: state.filesSent + files, bytesSent: state.bytesSent + bytes }),
-    onRejected: (path, reason) => void refusals.push(`“${nameOf(path)}”: ${reason}.`),
-    onWaiting: (waits) => update({ waits }),
+    onRejected: (path, reason) => void rejections.push(`“${nameOf(path)}”: ${reason}.`),
+    onWaiting: (retryCause) => update({ retryCause }),
   };
   let [skipped, errorText] = [0, ''];
   update({});
@@ -56,10 +56,10 @@ async function run(folder: string, found: AsyncIterable<SelectedFile>): Promise<
   saveLocal('unfinished', nameOf(folder));
   try {
     const [all, folders] = [[] as UploadFile[], [] as string[]];
-    for await (const { below: relative, file } of found) {
+    for await (const { relativePath, file } of found) {
       stopped.signal.throwIfAborted();
-      if (file === undefined) folders.push(childPath(folder, relative));
-      else all.push({ path: childPath(folder, relative), file });
+      if (file === undefined) folders.push(childPath(folder, relativePath));
+      else all.push({ path: childPath(folder, relativePath), file });
     }
     const files = await resolveConflicts(all, progress);
     const bytes = files.reduce((sum, { file }) => sum + file.size, 0);
@@ -87,13 +87,13 @@ async function run(folder: string, found: AsyncIterable<SelectedFile>): Promise<
       ? `Uploaded ${countText(state.filesSent, 'file')} to “${nameOf(folder)}”.`
       : 'No files were uploaded.',
     skipped > 0 ? `Skipped ${countText(skipped, 'existing file')}.` : '',
-    refusals.length > 0 ? `Could not upload ${countText(refusals.length, 'file')}. ${refusals[0]}` : '',
+    rejections.length > 0 ? `Could not upload ${countText(rejections.length, 'file')}. ${rejections[0]}` : '',
     errorText,
   ];
   activeUpload.value = undefined;
   notice.value = {
     text: messages.filter(Boolean).join(' '),
-    isError: errorText !== '' || refusals.length > 0,
+    isError: errorText !== '' || rejections.length > 0,
     operation: state.filesSent > 0 ? progress.operation : undefined,
   };
   localChangeCount.value += 1;

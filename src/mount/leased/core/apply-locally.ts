@@ -166,16 +166,16 @@ function unlink(tree: TreeCache, { directory, name, node }: Dentry, { number }: 
 
 function recordNameChange(
   node: CachedNode,
-  spots: readonly Dentry[],
+  dentries: readonly Dentry[],
   context: ChangeContext,
 ): Omit<LocalChange, 'operation'> {
   node.changed = context.number;
   return {
     node,
     what: 'names',
-    spots,
+    dentries,
     times: touch(
-      spots.map(({ directory }) => directory),
+      dentries.map(({ directory }) => directory),
       context,
     ),
   };

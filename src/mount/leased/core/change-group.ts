@@ -83,12 +83,12 @@ export class ChangeGroup {
   }
 
   add(
-    { operation, node, what, spots, times }: LocalChange,
+    { operation, node, what, dentries, times }: LocalChange,
     { number, version, wallMs, operationId }: ChangeContext,
   ): void {
     this.#last = number;
-    this.#dentries.push(...spots);
-    for (const { directory } of spots) this.#observed.delete(directory);
+    this.#dentries.push(...dentries);
+    for (const { directory } of dentries) this.#observed.delete(directory);
     for (const [directory, mtimeMs] of times) if (!this.#times.has(directory)) this.#times.set(directory, mtimeMs);
     if (this.#changes.size === 0) this.#operationId = operationId;
     else if (this.#operationId !== operationId) this.#operationId = undefined;
@@ -108,7 +108,7 @@ export class ChangeGroup {
         return;
       }
     }
-    const directories = spots.map(({ directory }) => directory);
+    const directories = dentries.map(({ directory }) => directory);
     if (nodeChanges !== undefined && this.cancelsCreation(operation, node)) {
       this.#elide(node, nodeChanges);
       return;
@@ -124,7 +124,7 @@ export class ChangeGroup {
     }
     // An exchange of names depends on both nodes.
     if (what === 'names')
-      for (const each of new Set([node, ...spots.map((dentry) => dentry.node)]))
+      for (const each of new Set([node, ...dentries.map((dentry) => dentry.node)]))
         if (each !== undefined) this.#countDependent(each, 1);
     if (what === 'names') return;
     if (nodeChanges === undefined) this.#byNode.set(node, [change]);
@@ -205,7 +205,7 @@ export class ChangeGroup {
   }
 }
 
-export function doneBefore({ node, what, wallMs }: GroupedChange): WriteBackInfo {
+export function writeBackInfoOf({ node, what, wallMs }: GroupedChange): WriteBackInfo {
   return what === 'creates' ? { wallMs, ino: node.ino } : { wallMs };
 }
 

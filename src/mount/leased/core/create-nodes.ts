@@ -73,7 +73,7 @@ export function createNode(
     operation,
     node,
     what: 'creates',
-    spots: [dentry],
+    dentries: [dentry],
     times: touch([dentry.directory], context),
   };
   return { outcome: { ok: true, index: version, ino, version }, change };

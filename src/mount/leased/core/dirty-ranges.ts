@@ -8,7 +8,7 @@ export interface DirtySpan {
 export interface DirtyRanges {
   readonly spans: readonly DirtySpan[];
   /** The smallest size that the file was truncated to. Nothing beyond it comes from the previous version. */
-  readonly cutTo?: number | undefined;
+  readonly truncatedTo?: number | undefined;
   /** The size set by the last resize. The file must be at least this long. */
   readonly bytesMin: number;
   /** `end`: all writes were appends. */
@@ -26,7 +26,7 @@ export function afterWrite(before: DirtyRanges, span: DirtySpan, at: number | 'e
   const spans = before.spans.slice(0, isContiguous ? -1 : undefined);
   spans.push(isContiguous ? { start: last.start, end: Math.max(last.end, span.end) } : span);
   return {
-    cutTo: before.cutTo,
+    truncatedTo: before.truncatedTo,
     bytesMin: before.bytesMin,
     spans: spans.length > spansMax ? [enclosingSpan(spans)] : spans,
     at: at === 'end' && before.at !== 'offsets' ? 'end' : 'offsets',
@@ -38,7 +38,7 @@ export function afterResize(before: DirtyRanges, from: number, to: number): Dirt
   const spans = before.spans
     .filter(({ start }) => start < to)
     .map(({ start, end }) => ({ start, end: Math.min(end, to) }));
-  return { spans, cutTo: Math.min(before.cutTo ?? to, to), bytesMin: to, at: 'offsets' };
+  return { spans, truncatedTo: Math.min(before.truncatedTo ?? to, to), bytesMin: to, at: 'offsets' };
 }
 
 function enclosingSpan(spans: readonly DirtySpan[]): DirtySpan {

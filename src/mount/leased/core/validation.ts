@@ -35,7 +35,7 @@ export interface LocalChange {
   /** `writes`: changes the attributes or content of an existing node. `names`: changes only directory entries. */
   readonly what: 'creates' | 'writes' | 'names';
   /** The directory entries that it changes. */
-  readonly spots: readonly Dentry[];
+  readonly dentries: readonly Dentry[];
   /** The previous modification times of their directories. */
   readonly times: readonly (readonly [CachedNode, WallMillis])[];
 }
@@ -115,6 +115,6 @@ export function recordWrite(
   node.changed = number;
   return {
     outcome: { ok: true, index: version, ino: node.ino, version },
-    change: { operation, node, what: 'writes', spots: [], times: [] },
+    change: { operation, node, what: 'writes', dentries: [], times: [] },
   };
 }

@@ -27,7 +27,7 @@ export interface PendingContent {
   /** The path must resolve to this inode. */
   readonly ino?: Ino | undefined;
   /** The content that the write is based on. The file must still have it. */
-  readonly over?: ContentId | undefined;
+  readonly baseContentId?: ContentId | undefined;
   /** When the program wrote the bytes. Defaults to the current time. */
   readonly doneMs?: WallMillis | undefined;
 }
@@ -41,14 +41,15 @@ export function publish(
   content: PendingContent,
 ): LocalResult {
   const { path, expect, parents, attributes, extended = [] } = operation;
-  const { contentId, ino, over } = content;
+  const { contentId, ino, baseContentId } = content;
   const dentry = resolveDentry(tree, path);
   if (!isDentry(dentry)) return dentry;
   const { node } = dentry;
   if (ino !== undefined && node?.ino !== ino) return refused('changed', path);
   if (node?.info.kind === 'directory') return refused('is-a-directory', path);
   const isLocal = node === undefined || (node.info.kind === 'file' && !hasExternalLinks(node));
-  if (!isLocal || parents === 'make' || (over !== undefined && node?.info.contentId !== over)) return needsTrackers;
+  if (!isLocal || parents === 'make' || (baseContentId !== undefined && node?.info.contentId !== baseContentId))
+    return needsTrackers;
   const refusal = checkPrecondition(expect, node, path);
   if (refusal !== undefined) return refusal;
   const after = extendedAfter(node?.info.extended, extended, path);

@@ -8,7 +8,7 @@ import type { TreeLeaseHandle, JournalWriter } from '../../../client/tree-leases
 import type { GroupedOperation } from '../../../model/operation.ts';
 import { patchBetween } from '../../../model/patch.ts';
 import { groupRecord } from '../../../protocol/journal-record.ts';
-import { type ChangeGroup, doneBefore, type GroupedChange } from '../core/change-group.ts';
+import { type ChangeGroup, writeBackInfoOf, type GroupedChange } from '../core/change-group.ts';
 import { isInBuckets, pathsOf } from '../core/paths.ts';
 
 export interface GroupJournalDeps {
@@ -104,7 +104,7 @@ export class GroupJournal {
       edits.map(({ change, id, operation, before }) => {
         if (operation === undefined) return { id };
         const steps = patchBetween({ before, after: contentOf(operation) });
-        return { id, change: { operation, done: doneBefore(change), steps } };
+        return { id, change: { operation, done: writeBackInfoOf(change), steps } };
       }),
     );
     if (record.length > limits.journalRecordBytesMax) return false;

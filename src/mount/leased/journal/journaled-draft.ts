@@ -27,9 +27,9 @@ export interface JournaledDraftDeps {
   readonly versions: ProvisionalVersions;
   readonly signal: AbortSignal;
   /** Publishes a version as a change of the leased tree, if there is one. */
-  readonly publishHere: DraftBackend['publish'];
+  readonly publishLocally: DraftBackend['publish'];
   /** Called when unsynced writes were lost with the lease. */
-  readonly lost: () => void;
+  readonly onLost: () => void;
 }
 
 /** An upper bound on the size of a step in a record, excluding its data. */
@@ -136,7 +136,7 @@ export class JournaledDraft implements MountDraft {
   }
 
   drop(): void {
-    if (this.#tree?.lost.aborted === true && this.#stepsSynced < this.#steps) this.#deps.lost();
+    if (this.#tree?.lost.aborted === true && this.#stepsSynced < this.#steps) this.#deps.onLost();
     this.#tree?.files.abandon(this.#ino);
     this.#deps.versions.setBase(this, undefined);
     this.#draft.drop();
@@ -149,11 +149,11 @@ export class JournaledDraft implements MountDraft {
 
   /** Waits only until the chunks are durable. The version is committed in its order, like that of a small file. */
   async #maybePublishLocally(path: string, { doneMs, ...options }: MountPublishOptions): Promise<Receipt | undefined> {
-    const { trees, publishHere } = this.#deps;
+    const { trees, publishLocally } = this.#deps;
     if (this.hasRecords || isInBuckets(path) || trees.covering(path)?.state !== 'held') return undefined;
     const queue: QueueVersion = async (body, expect) => {
       const content = { body, contentId: body.content.contentId, ino: this.#ino, doneMs };
-      const receipt = await publishHere(path, content, { ...options, expect });
+      const receipt = await publishLocally(path, content, { ...options, expect });
       return receipt === 'remote' ? undefined : receipt.index;
     };
     return this.#draft.handOver?.(path, queue, options.signal);

@@ -12,7 +12,7 @@ async function forfeitsAfter(code: ErrorCodeName, ms: number): Promise<boolean> 
   const clock = new ManualClock({ wallMs: 1 });
   const done = async () => undefined;
   const lease = { hasJournal: true, journalStream: () => ({ append: done, clear: done }), forfeit: done };
-  const files = new SyncedFiles({ lease, clock, lost: new AbortController().signal, settle: done });
+  const files = new SyncedFiles({ lease, clock, leaseSignal: new AbortController().signal, flushTree: done });
   const owner = { isRemoved: false, publishSynced: () => Promise.reject(new OffshoreError(code)), discardSynced: done };
   await files.append({ path: '/d/f', ino: 5, version: 1 } as JournaledFile, new Uint8Array(1), owner);
   for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += limits.mountTellMsMax) {

@@ -15,9 +15,9 @@ import type { DraftOwner } from '../mount-draft.ts';
 export interface SyncedFilesDeps {
   readonly lease: Pick<TreeLeaseHandle, 'hasJournal' | 'journalStream' | 'forfeit'>;
   readonly clock: Clock;
-  readonly lost: AbortSignal;
+  readonly leaseSignal: AbortSignal;
   /** Commits the other changes of the tree. */
-  readonly settle: () => Promise<void>;
+  readonly flushTree: () => Promise<void>;
 }
 
 interface SyncedFile {
@@ -27,7 +27,7 @@ interface SyncedFile {
   readonly waiters: Set<() => void>;
   cancelTimer: CancelTimer;
   /** When its draft first failed with one of `draftFaults`. */
-  brokenMs?: number;
+  firstFailureMs?: number;
 }
 
 /** The draft itself cannot be published, for example because chunks that it stored long ago were collected. */
@@ -40,7 +40,7 @@ export class SyncedFiles {
 
   constructor(deps: SyncedFilesDeps) {
     this.#deps = deps;
-    onAbort(deps.lost, () => {
+    onAbort(deps.leaseSignal, () => {
       for (const [ino, { owner }] of this.#files) {
         this.remove(ino);
         // The next `fsync` or `close` of the file reports a failure.
@@ -67,11 +67,11 @@ export class SyncedFiles {
 
   /** After this call the file has a stream, even if the call throws. */
   append(file: JournaledFile, record: Uint8Array, owner: DraftOwner): Promise<void> {
-    const { lease, clock, lost } = this.#deps;
+    const { lease, clock, leaseSignal } = this.#deps;
     const { ino } = file;
     const stream = this.#files.get(ino)?.stream ?? lease.journalStream();
     if (!this.has(ino)) this.#files.set(ino, { owner, stream, waiters: new Set(), cancelTimer: this.#flushLater(ino) });
-    return within(lost, limits.requestTimeoutMs, clock, (signal) => stream.append(record, signal, file));
+    return within(leaseSignal, limits.requestTimeoutMs, clock, (signal) => stream.append(record, signal, file));
   }
 
   /** The file was published. */
@@ -92,7 +92,7 @@ export class SyncedFiles {
   forfeit(reason: OffshoreError): void {
     if (this.#isForfeited) return;
     this.#isForfeited = true;
-    void this.#deps.lease.forfeit(reason, this.#deps.settle());
+    void this.#deps.lease.forfeit(reason, this.#deps.flushTree());
   }
 
   async flush(): Promise<void> {
@@ -128,7 +128,7 @@ export class SyncedFiles {
   /** The leader needs only the records. Retrying forever would block every program in the tree. */
   #maybeForfeit(file: SyncedFile, error: OffshoreError): void {
     const nowMs = this.#deps.clock.monotonicMs();
-    file.brokenMs ??= nowMs;
-    if (nowMs - file.brokenMs >= limits.requestTimeoutMs) this.forfeit(error);
+    file.firstFailureMs ??= nowMs;
+    if (nowMs - file.firstFailureMs >= limits.requestTimeoutMs) this.forfeit(error);
   }
 }

@@ -22,9 +22,9 @@ export class DeferredRelays<Relay> {
   /** Called for each small write. After a pause, and periodically, a write goes to all seeders to find the fastest. */
   plan(): 'all' | 'needed' {
     const nowMs = this.#clock.monotonicMs();
-    const follows = nowMs - this.#lastWriteMs < limits.deferredRelayMs;
+    const isInBurst = nowMs - this.#lastWriteMs < limits.deferredRelayMs;
     this.#lastWriteMs = nowMs;
-    if (follows && nowMs - this.#lastRaceMs < limits.relayProbeIntervalMs) return 'needed';
+    if (isInBurst && nowMs - this.#lastRaceMs < limits.relayProbeIntervalMs) return 'needed';
     this.#beginRace();
     return 'all';
   }
@@ -39,7 +39,7 @@ export class DeferredRelays<Relay> {
   /**
    * Starts a timer for the seeders that were tried first. Unless it is cancelled, `sendToOthers` lets the others race them.
    */
-  whenLate(sendToOthers: () => void): CancelTimer {
+  scheduleHedge(sendToOthers: () => void): CancelTimer {
     return this.#clock.schedule(limits.relayHedgeMs, () => {
       this.#beginRace();
       sendToOthers();
@@ -52,7 +52,7 @@ export class DeferredRelays<Relay> {
   }
 
   /** Relays with the same `name` can share a request. The first relay's `send` receives them all. */
-  hold(name: string, relay: Relay, send: (relays: readonly Relay[]) => void): void {
+  defer(name: string, relay: Relay, send: (relays: readonly Relay[]) => void): void {
     const pack = this.#packs.get(name) ?? this.#open(name, send);
     if (pack.relays.push(relay) >= limits.deferredRelaysMax) pack.flush();
   }

@@ -55,7 +55,7 @@ export class RelayIntake {
    * coordinator closes an earlier connection only when the new one is ready, so a forged invitation cannot close
    * anything.
    */
-  invited(text: string): void {
+  acceptInvitation(text: string): void {
     const [, id, token] = /^(\d{1,10}):([0-9a-f]{32})$/.exec(text) ?? [];
     const layout = this.#deps.station().layout.current();
     if (token === undefined || layout === undefined || this.#stopping.signal.aborted) return;

@@ -153,7 +153,7 @@ async function withFixture(
   const one = world.seeder(1, { relays: senders });
   const two = world.seeder(2, {
     store: await new StoreDisk().open({ segmentBytes: 2 * MiB }),
-    invited: (text) => intake.invited(text),
+    invited: (text) => intake.acceptInvitation(text),
   });
   for (const id of now.slice(2)) world.seeder(id);
   const request = { classCode: code, known: index(10), stamp: index(12) };

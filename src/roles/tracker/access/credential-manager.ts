@@ -157,7 +157,7 @@ export class CredentialManager {
   }
 
   #lacksSecret({ node }: TrackerIdentity): boolean {
-    return node.certified !== node.list.trust.authority.number;
+    return node.issuerSecretNumber !== node.list.trust.authority.number;
   }
 
   #isFatal(code: string, { node }: TrackerIdentity): boolean {

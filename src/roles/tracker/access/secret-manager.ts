@@ -167,7 +167,7 @@ export class SecretManager implements Duty {
     return true;
   }
 
-  async #rotate(rotation: Rotation, signal: AbortSignal): Promise<ClusterSecret> {
+  async #rotate(rotation: SecretRotation, signal: AbortSignal): Promise<ClusterSecret> {
     const { raft, identity } = this.#deps;
     const old = this.mustSecret();
     const number = old.authority.number + 1;
@@ -202,7 +202,7 @@ export class SecretManager implements Duty {
   /** S3 keys survive the rotation only if the old secret endorses the new one. */
   async #commitRotation(
     next: ClusterSecret,
-    { fact, by, ...rest }: Rotation & { readonly endorsement?: string },
+    { fact, by, ...rest }: SecretRotation & { readonly endorsement?: string },
     signal: AbortSignal,
   ): Promise<void> {
     const { proposer, s3Secrets } = this.#deps;
@@ -257,7 +257,7 @@ export class SecretManager implements Duty {
   }
 }
 
-interface Rotation {
+interface SecretRotation {
   readonly fact: AccessFact;
   readonly why: 'planned' | 'stolen';
   readonly by?: Requester | undefined;

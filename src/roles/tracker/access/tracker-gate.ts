@@ -80,12 +80,12 @@ export class TrackerGate implements Gate {
 
   authenticate(credentials: Credentials): RouteCaller | Promise<RouteCaller> {
     return credentials.connection.protocol === 'tls'
-      ? (this.#callerOf(credentials) ?? this.#identifyAfterBarrier(credentials))
+      ? (this.#callerOf(credentials) ?? this.#authenticateAfterBarrier(credentials))
       : unauthenticatedCaller;
   }
 
   /** A key or node may be so new that this tracker has not applied its entry yet. */
-  async #identifyAfterBarrier(credentials: Credentials): Promise<RouteCaller> {
+  async #authenticateAfterBarrier(credentials: Credentials): Promise<RouteCaller> {
     await this.#deps.raft.readBarrier(new AbortController().signal);
     if (this.fact() === undefined && this.isClosed()) throw new OffshoreError('starting');
     const caller = this.#callerOf(credentials);

@@ -37,8 +37,9 @@ export function openTrackerIdentity(
   if (node === undefined) return undefined;
   const isInitialTracker = secret !== undefined && isEmpty && start === 'found' && !hasInvitation;
   if (isInitialTracker) writeClosedMarker(data);
-  if (secret !== undefined && node.certified < secret.authority.number) issueTrackerCertificate(node, secret, []);
-  if (node.certified === secret?.authority.number && node.hasLegacyCertificate)
+  if (secret !== undefined && node.issuerSecretNumber < secret.authority.number)
+    issueTrackerCertificate(node, secret, []);
+  if (node.issuerSecretNumber === secret?.authority.number && node.hasLegacyCertificate)
     issueTrackerCertificate(node, secret, node.endorsements);
   const isMarkedClosed = isClosed || isInitialTracker;
   return { node, secrets, isJoining: () => !isMarkedClosed && node.isClosed && node.list.trust.changed === 0 };

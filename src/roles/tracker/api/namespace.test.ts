@@ -1,13 +1,13 @@
 // A client that reads a tree that another client has leased must see the holder's changes.
 
 import { test } from 'uvu';
-import { mustWait } from '../../../../test/support/leased-routes.ts';
+import { assertRecalls } from '../../../../test/support/leased-routes.ts';
 import { mountNamespaceApi } from './namespace.ts';
 
 const bundled = { read: () => Promise.reject(new Error('no file is read')) };
 
 test('reads that can reach a leased tree wait, including searches by content id, but listing its parent does not', () =>
-  mustWait((app, world) => mountNamespaceApi(app, { ...world, bundled }), {
+  assertRecalls((app, world) => mountNamespaceApi(app, { ...world, bundled }), {
     '/v1/node?path=/t': true,
     '/v1/node?path=/u': false,
     '/v1/list?path=/t': true,

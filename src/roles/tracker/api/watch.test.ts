@@ -9,7 +9,7 @@ import { limits } from '../../../base/limits.ts';
 import { decodeUtf8 } from '../../../base/utf8.ts';
 import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
-import { LeaseHolder, mkdir, told } from '../../../../test/meta/lease-holder.ts';
+import { LeaseHolder, mkdir, flushOf } from '../../../../test/meta/lease-holder.ts';
 import { clusterId } from '../../../../test/meta/state-world.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
@@ -97,8 +97,8 @@ test('the holder of a lease is spared its own changes when it asks for that, and
     assert.is(index, world.state.index);
     return changes.flatMap(({ paths }) => paths);
   };
-  await ann.must(told(world.state, [[mkdir('/own/1'), ino]]));
-  await ann.must(told(world.state, [[mkdir('/own/2'), ino + 1]]));
+  await ann.must(flushOf(world.state, [[mkdir('/own/1'), ino]]));
+  await ann.must(flushOf(world.state, [[mkdir('/own/2'), ino + 1]]));
   assert.equal(await heard('whose=others', ann), []);
   // The trackers did this one, so the mount's memory does not have it.
   await ann.must(mkdir('/asked'));

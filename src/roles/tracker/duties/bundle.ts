@@ -71,11 +71,7 @@ export class Bundler implements Duty {
     const { raft, clock, log } = this.#deps;
     for (let iteration = 0; iteration < limits.collectTurnsMax; iteration += 1) {
       const startMs = clock.monotonicMs();
-      const {
-        level,
-        candidates,
-        restFactor,
-      } = await readLocal(raft, async (queries) => {
+      const { level, candidates, restFactor } = await readLocal(raft, async (queries) => {
         const facts = await queries.facts();
         const level = facts?.level ?? 1;
         return {

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { StateWorld } from '../../../../test/meta/state-world.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
-import { type PeerProgram, peersOf } from '../../../../test/support/tracker-peers.ts';
+import { type PeerKind, fakePeers } from '../../../../test/support/tracker-peers.ts';
 import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { limits } from '../../../base/limits.ts';
 import { firstLevel, supportedLevel } from '../../../storage/meta/core/levels.ts';
@@ -10,19 +10,19 @@ import { Founder } from './found.ts';
 
 interface Fixture {
   readonly world: TrackerWorld;
-  readonly programs: { t2: PeerProgram; t3: PeerProgram };
+  readonly programs: { t2: PeerKind; t3: PeerKind };
   /** Runs one round and returns the format level, or undefined if the cluster has not been created. */
   round(): Promise<number | undefined>;
 }
 
-async function setUp(t2: PeerProgram, t3: PeerProgram): Promise<Fixture> {
+async function setUp(t2: PeerKind, t3: PeerKind): Promise<Fixture> {
   const world = new TrackerWorld(await StateWorld.bare());
   const programs = { t2, t3 };
   const founder = new Founder({
     raft: world.raft,
     proposer: world.proposer,
     clock: world.clock,
-    send: peersOf(world, programs),
+    send: fakePeers(world, programs),
   });
   return {
     world,

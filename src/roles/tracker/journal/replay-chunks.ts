@@ -27,7 +27,7 @@ export interface ReplayChunksDeps extends SeederRequestDeps {
   readonly sha256: Sha256;
 }
 
-interface Target {
+interface ReplayTarget {
   readonly storageClass: string;
   readonly code: ClassCode;
   readonly stamp: LogIndex;
@@ -35,7 +35,7 @@ interface Target {
 }
 
 export class ReplayChunks {
-  readonly target: Target;
+  readonly target: ReplayTarget;
   readonly #deps: ReplayChunksDeps;
 
   static async open(storageClass: string, deps: ReplayChunksDeps, signal: AbortSignal): Promise<ReplayChunks> {
@@ -48,7 +48,7 @@ export class ReplayChunks {
     });
   }
 
-  private constructor(target: Target, deps: ReplayChunksDeps) {
+  private constructor(target: ReplayTarget, deps: ReplayChunksDeps) {
     this.target = target;
     this.#deps = deps;
   }

@@ -13,7 +13,7 @@ import {
 import { rootIno } from '../../../storage/meta/core/namespace/resolve.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 
-interface Entry {
+interface PathComponent {
   readonly parent: Ino;
   readonly dirent: Dirent;
 }
@@ -46,8 +46,8 @@ export function arrivalMs(rows: Rows, bucket: string, names: readonly string[]):
   return Math.max(inode?.ctimeMs ?? 0, ...moves);
 }
 
-function entriesOnPath(rows: Rows, bucket: string, names: readonly string[]): readonly Entry[] {
-  const entries: Entry[] = [];
+function entriesOnPath(rows: Rows, bucket: string, names: readonly string[]): readonly PathComponent[] {
+  const entries: PathComponent[] = [];
   for (const name of [bucketsName, bucket, ...names]) {
     const parent = entries.at(-1)?.dirent.ino ?? rootIno;
     const dirent = rows.get(direntTable, { parent, name });

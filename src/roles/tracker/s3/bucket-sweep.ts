@@ -12,7 +12,7 @@ import { reserved } from '../../../model/s3.ts';
 import { expectUnchanged } from '../../../s3/core/changes.ts';
 import { pathIn } from '../../../s3/core/keys.ts';
 import { describe } from '../../../storage/meta/core/namespace/describe.ts';
-import { narrowed, directoryPairs } from '../../../storage/meta/core/s3/version-directories.ts';
+import { restrictedPermissions, directoryPairs } from '../../../storage/meta/core/s3/version-directories.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { list } from '../../../storage/meta/query-names.ts';
 import { expiredKeys, expiredUploads, isAbandoned, type Removals, type SweepContext } from './expiration.ts';
@@ -81,7 +81,9 @@ async function* sweepDirectories(sweep: BucketSweep, ports: SweepPorts): SweepIt
       return (
         listing && {
           ...listing,
-          restrictions: isVersionTree ? listing.entries.flatMap((each) => restrictionsFor(view, sweep, names, each)) : [],
+          restrictions: isVersionTree
+            ? listing.entries.flatMap((each) => restrictionsFor(view, sweep, names, each))
+            : [],
         }
       );
     });
@@ -116,7 +118,7 @@ function restrictionsFor(
 ): Removals {
   const names = [...parentNames.slice(1), name];
   const pair = directoryPairs(view, sweep.node.ino, names)[names.length - 1];
-  const change = pair && narrowed(sweep.node, node, describe(view, pair.live));
+  const change = pair && restrictedPermissions(sweep.node, node, describe(view, pair.live));
   const path = pathIn(sweep.bucket, [...parentNames, name]);
   return change === undefined
     ? []

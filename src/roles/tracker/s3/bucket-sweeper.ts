@@ -25,7 +25,7 @@ import type { Removals } from './expiration.ts';
 import type { S3ApiDeps } from './s3-api.ts';
 import { SweepScheduler } from './sweep-scheduler.ts';
 
-interface Round {
+interface SweepRound {
   readonly scheduler: SweepScheduler;
   /** Buckets that are being swept, or whose sweep failed. */
   readonly started: Set<Ino>;
@@ -53,7 +53,7 @@ export class BucketSweeper implements Duty {
     const { raft, clock } = this.#deps;
     const { rows } = metaMachine(raft);
     if (rows.get(s3KeyFact, 'only') === undefined || bucketsIno(rows) === undefined) return undefined;
-    const round: Round = { scheduler: new SweepScheduler(), started: new Set(), failures: [], signal };
+    const round: SweepRound = { scheduler: new SweepScheduler(), started: new Set(), failures: [], signal };
     do {
       // Buckets that become due during a long sweep are added too.
       await this.#addDue(round);
@@ -64,7 +64,7 @@ export class BucketSweeper implements Duty {
     return undefined;
   }
 
-  async #addDue(round: Round): Promise<void> {
+  async #addDue(round: SweepRound): Promise<void> {
     const nowMs = this.#deps.clock.monotonicMs();
     for (const [ino, { atMs }] of this.#swept) if (nowMs - atMs >= limits.s3SweepMs) this.#swept.delete(ino);
     let scoped: ReadonlySet<Ino> | undefined;
@@ -85,7 +85,7 @@ export class BucketSweeper implements Duty {
   async *#sweep(
     { name, node }: DirectoryEntry,
     scoped: ReadonlySet<Ino>,
-    { started, failures, signal }: Round,
+    { started, failures, signal }: SweepRound,
   ): SweepIterator {
     const { raft, clock, drawSecret } = this.#deps;
     const atMs = clock.monotonicMs();

@@ -9,7 +9,7 @@ import { readXml } from '../../../s3/read-xml.ts';
 import { expiredKeys, expiredUploads } from './expiration.ts';
 
 async function withRule(rule: string, versions?: 'versioned'): Promise<BucketWorld> {
-  const world = await BucketWorld.make();
+  const world = await BucketWorld.create();
   const lifecycle = readXml(Buffer.from(`<L><Rule><Status>Enabled</Status>${rule}</Rule></L>`), 'L');
   await world.set({ lifecycle, versioning: versions && { status: 'Enabled', since: 0 } });
   return world;

@@ -43,7 +43,7 @@ test('paginated listings match a sorted model, and omit directories whose keys w
   });
   await fc.assert(
     fc.asyncProperty(steps, fc.array(query, { minLength: 12, maxLength: 12 }), async (all, queries) => {
-      const world = await BucketWorld.make();
+      const world = await BucketWorld.create();
       const keys = new Set<string>();
       for (const step of all) await world.put(step.key, step.text).then(() => keys.add(step.key));
       for (const step of all.filter(({ isGone }) => isGone))
@@ -75,7 +75,7 @@ test('the versions of each key form a stack under any sequence of writes, delete
       fc.array(step, { maxLength: 30, size: 'max' }),
       fc.integer({ min: 1, max: 4 }),
       async (steps, limit) => {
-        const world = await BucketWorld.make();
+        const world = await BucketWorld.create();
         const stacks = new Map<string, readonly ModelVersion[]>();
         let since: number | undefined;
         for (const [at, { key: name, what, pick }] of steps.entries()) {
@@ -125,7 +125,7 @@ test('the versions of each key form a stack under any sequence of writes, delete
 });
 
 test('an empty directory is listed as a key, a symbolic link is not, and S3 never moves a file that it did not write', async () => {
-  const world = await BucketWorld.make();
+  const world = await BucketWorld.create();
   await world.world.mkdir(`/s3/${bucket}/empty`);
   await world.world.put(`/s3/${bucket}/file`, 'text');
   await world.world.must({ kind: 'symlink', path: `/s3/${bucket}/link`, target: '/' });
@@ -138,13 +138,13 @@ test('an empty directory is listed as a key, a symbolic link is not, and S3 neve
 });
 
 test('a key can be 500 directories deep', async () => {
-  const world = await BucketWorld.make();
+  const world = await BucketWorld.create();
   await world.put(`${'a/'.repeat(500)}z`);
   assert.is((await world.list())[0]?.key.length, 1001);
 });
 
 test('a repeated listing reflects the changes made in between', async () => {
-  const world = await BucketWorld.make();
+  const world = await BucketWorld.create();
   const keys = async () => (await world.list({ prefix: '', delimiter: '', limit: 5 })).map((row) => row.key);
   await world.put('a', 'x');
   assert.equal([await keys(), await keys()], [['a'], ['a']]);
@@ -154,7 +154,7 @@ test('a repeated listing reflects the changes made in between', async () => {
 });
 
 test('a version listing whose scans fail causes no unhandled rejection', async () => {
-  const world = await BucketWorld.make();
+  const world = await BucketWorld.create();
   const failure = new Error('cannot read');
   const unhandled: unknown[] = [];
   const note = (error: unknown) => unhandled.push(error);

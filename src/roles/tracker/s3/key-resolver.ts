@@ -43,7 +43,7 @@ export async function resolveKey(view: PinnedView, query: S3PlaceQuery, actor: A
   return { ...common, ...resolved, ...(isOpen && user && { user }) };
 }
 
-interface Bucket {
+interface CachedBucket {
   readonly node: NodeInfo;
   readonly storageClass: string;
   readonly isOpen: boolean;
@@ -53,7 +53,7 @@ interface Bucket {
 export class KeyResolver {
   readonly #view: PinnedView;
   readonly #permissions: PermissionChecker | undefined;
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #buckets = new Map<string, CachedBucket>();
   readonly #nodes = new Map<Ino, NodeInfo>();
 
   constructor(view: PinnedView, actor: Actor | undefined) {
@@ -121,7 +121,7 @@ export class KeyResolver {
     return manifest(this.#view, { kind: 'ino', ino }, { fromPage: 0, pages: 1 });
   }
 
-  async #loadBucket(name: string): Promise<Bucket> {
+  async #loadBucket(name: string): Promise<CachedBucket> {
     const node = mustBucket(this.#view, name);
     const isOpen = this.#permissions?.canReach(node.ino) === true && this.#permissions.has(node, 'x');
     const bucket = { node, storageClass: await policy(this.#view, pathIn(name)), isOpen };

@@ -48,8 +48,8 @@ export async function consoleUrl(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const gateway = (await files.settings.list(signal)).find(({ name }) => name === 'gateway');
-  const invited = invitationString.parse(invitation ?? '');
+  const parsed = invitationString.parse(invitation ?? '');
   return gateway === undefined || gateway.value === gateway.usual
     ? undefined
-    : `${gateway.value}/${invited === undefined ? '' : `#${toLoginCode(invited)}`}`;
+    : `${gateway.value}/${parsed === undefined ? '' : `#${toLoginCode(parsed)}`}`;
 }

@@ -83,12 +83,14 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
     const { id, secret, hash } = await this.session.deps.logins.generateKey();
     const owner = this.#user === undefined ? {} : { user: this.#user };
     const scopes = paths.map((path) => ({ path, rights: granted ?? rights }));
-    const { user, authority, trackers, endsMs } = await (await this.access()).addKey(
-      { key: { id, hash }, ...owner, name, use, scopes, ...lifetime, ...(this.s3 ? { s3Secret: secret } : {}) },
-      this.signal,
-    ).catch((error: unknown) => {
-      throw withScopePath(error, paths);
-    });
+    const { user, authority, trackers, endsMs } = await (await this.access())
+      .addKey(
+        { key: { id, hash }, ...owner, name, use, scopes, ...lifetime, ...(this.s3 ? { s3Secret: secret } : {}) },
+        this.signal,
+      )
+      .catch((error: unknown) => {
+        throw withScopePath(error, paths);
+      });
     const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
     if (this.json)
       return this.jsonLine({ type: 'key', id, user, name, key, ...(this.s3 || this.webdav ? { secret } : {}), endsMs });

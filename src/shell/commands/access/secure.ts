@@ -29,26 +29,26 @@ Every node must have a key before the cluster can be closed. No downtime is requ
   }
 
   async #status(): Promise<void> {
-    const survey = await (await this.access()).survey(this.signal);
-    if (this.json) return this.jsonLine({ type: 'access', ...survey });
-    for (const line of nextSteps(survey)) await this.line(this.safe(line));
+    const accessState = await (await this.access()).survey(this.signal);
+    if (this.json) return this.jsonLine({ type: 'access', ...accessState });
+    for (const line of nextSteps(accessState)) await this.line(this.safe(line));
   }
 
   async #close(): Promise<number> {
     const remote = await this.remote();
-    const survey = await remote.access.survey(this.signal);
-    const isReady = survey.access === 'open' && survey.nodes.every(({ identity }) => identity === 'listed');
+    const accessState = await remote.access.survey(this.signal);
+    const isReady = accessState.access === 'open' && accessState.nodes.every(({ identity }) => identity === 'listed');
     if (isReady) {
       // Any machine could add nodes and rules while the cluster was open, so show them for review.
       const { users } = await remote.access.users(this.signal);
       const { usual: defaultRetention, rules } = await remote.retentions(undefined, this.signal);
-      await this.note(`Nodes: ${survey.nodes.map(({ role, name }) => `${role} ${name}`).join(', ')}`);
+      await this.note(`Nodes: ${accessState.nodes.map(({ role, name }) => `${role} ${name}`).join(', ')}`);
       await this.note(`Users: ${users.map(({ name }) => name).join(', ')}`);
       await this.note(
         `History retention: ${[retentionText(defaultRetention), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`,
       );
       await this.note(
-        `Machines that changed files without a key in the last hour: ${survey.keylessClients}. These machines, and gateways without a key, will lose access.`,
+        `Machines that changed files without a key in the last hour: ${accessState.keylessClients}. These machines, and gateways without a key, will lose access.`,
       );
       await this.note(
         'Most files belong to root with mode 644: all users can read them, but only root can write. To change the owner: chown -R USER PATH',

@@ -82,7 +82,7 @@ PATH can also be inside a removed directory.
       const parts = await removedPartsOf(node, remote.history, this.signal);
       await remote.history.runWhole([
         ...(parent === '/' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' } as const]),
-        ...parts.map((part): GroupedOperation => ({ kind: 'attach', ino: part.ino, path: `${path}${part.below}`, replace: 'never' })),
+        ...parts.map((part): GroupedOperation => ({ kind: 'attach', ino: part.ino, path: `${path}${part.relativePath}`, replace: 'never' })),
       ], options).catch(explain);
     }
     if (this.json) await this.jsonLine({ type: 'restore', dryRun: this.dryRun, path, ino: (inside?.info ?? node).ino, nodes });

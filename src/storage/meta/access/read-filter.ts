@@ -31,14 +31,14 @@ export class ReadFilter {
   }
 
   /** Whether the user may read the file, or list the directory, at this location. */
-  canRead(node: NodeInfo, place: TreeLocation): boolean {
-    return this.permissions.has(node, 'r') && this.permissions.grants(place, rightFor(node));
+  canRead(node: NodeInfo, location: TreeLocation): boolean {
+    return this.permissions.has(node, 'r') && this.permissions.grants(location, rightFor(node));
   }
 
   /** Returns the node, without the fields that reveal its content unless the user may read it or owns it. */
-  redact(node: NodeInfo, place: TreeLocation): NodeInfo {
-    return this.canRead(node, place) ||
-      (owns(this.permissions.actor, node) && this.permissions.grants(place, rightFor(node)))
+  redact(node: NodeInfo, location: TreeLocation): NodeInfo {
+    return this.canRead(node, location) ||
+      (owns(this.permissions.actor, node) && this.permissions.grants(location, rightFor(node)))
       ? node
       : withoutContents(node);
   }
@@ -192,6 +192,6 @@ function withoutContents(node: NodeInfo): NodeInfo {
     treeInodes: _inodes,
     ...rest
   } = node;
-  const kept = extended?.filter(({ name }) => name === 'offshore.posix') ?? [];
-  return kept.length === 0 ? rest : { ...rest, extended: kept };
+  const posixAttributes = extended?.filter(({ name }) => name === 'offshore.posix') ?? [];
+  return posixAttributes.length === 0 ? rest : { ...rest, extended: posixAttributes };
 }

@@ -91,10 +91,10 @@ export class UserQueries {
         return at === undefined ? names.list(view, path, page) : past.list(pastView(view, at), path, page);
       const { permissions } = filter;
       if (at === undefined) {
-        const place = treeLocationOf(permissions.resolve(path, follow));
+        const location = treeLocationOf(permissions.resolve(path, follow));
         const listing = await names.list(view, path, page);
         const parent = listing.directory.ino;
-        if (!permissions.has(listing.directory, 'rx') || !permissions.grants(place, 'list')) throw denied(path);
+        if (!permissions.has(listing.directory, 'rx') || !permissions.grants(location, 'list')) throw denied(path);
         return {
           ...listing,
           entries: listing.entries.map(({ name, node }) => ({
@@ -279,14 +279,14 @@ export class UserQueries {
   /** Without a named target, undoes the last operation of the same key. Only root may see other users' operations. */
   planUndo(target: UndoTarget): Promise<UndoPlan> {
     const by = this.#requester;
-    return this.#queries.pinned(async (view, rehearse) => {
+    return this.#queries.pinned(async (view, dryRun) => {
       const actor = this.#actorIn(view);
       const user = actor?.name ?? anyone;
       const identity = by === undefined ? { user } : { user, by };
       const plan = await planUndo(
         view,
         { target, user, ...(by === undefined ? {} : { key: requesterName(by) }) },
-        (operations) => rehearse({ ...identity, operations }, this.#wallMs),
+        (operations) => dryRun({ ...identity, operations }, this.#wallMs),
       );
       if (actor === undefined || isUnrestrictedRoot(actor)) return plan;
       const filter = new ReadFilter(view, actor);

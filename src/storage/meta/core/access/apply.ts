@@ -79,7 +79,7 @@ function perform(
       return;
     case 'reserve-ids':
       if (context.level < 5) throw refusal('version-unsupported', { level: context.level, needed: 5 });
-      context.draft.update(accountsFact, 'only', (people) => ({ ...people, freeFrom: change.freeFrom }));
+      context.draft.update(accountsFact, 'only', (accounts) => ({ ...accounts, freeFrom: change.freeFrom }));
       return;
     case 'change-user':
       changeUser(context, change);

@@ -45,7 +45,10 @@ export function authorizeAttributes(
 }
 
 /** Drops the changes that would expose the file, and with it its older versions, to other users. */
-export function narrowed({ uid: _uid, gid: _gid, mode, ...rest }: AttributeChange, file: Inode): AttributeChange {
+export function withoutExposure(
+  { uid: _uid, gid: _gid, mode, ...rest }: AttributeChange,
+  file: Inode,
+): AttributeChange {
   return mode === undefined ? rest : { ...rest, mode: withoutWidening(mode, file.mode) };
 }
 

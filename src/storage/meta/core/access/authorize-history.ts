@@ -133,22 +133,22 @@ function mayRestoreEntry(
   { parent, name }: DirentName,
   until: Since,
 ): boolean {
-  const place = { parent, name };
-  const stored = draft.get(historyTable, { of: { kind: 'dirent', ...place }, until });
+  const entry = { parent, name };
+  const stored = draft.get(historyTable, { of: { kind: 'dirent', ...entry }, until });
   const before = stored === undefined ? undefined : direntTable.decode(stored).ino;
-  const current = draft.get(direntTable, place)?.ino;
+  const current = draft.get(direntTable, entry)?.ino;
   if (before === current || draft.get(standingTable, parent) === undefined) return true;
   if (!permissions.canTraverse(parent)) return false;
   if (
     current !== undefined &&
     !(permissions.isOwn(current)
-      ? permissions.canUnlink(place, current, 'remove')
-      : permissions.canMoveAway(place, current))
+      ? permissions.canUnlink(entry, current, 'remove')
+      : permissions.canMoveAway(entry, current))
   )
     return false;
   return (
     before === undefined ||
     permissions.inode(before) === undefined ||
-    (permissions.canCreate(place) && mayMoveNode(permissions, before))
+    (permissions.canCreate(entry) && mayMoveNode(permissions, before))
   );
 }

@@ -18,7 +18,7 @@ import {
   isAclOrLock,
   isBucketSetting,
   maySetExtended,
-  narrowed,
+  withoutExposure,
   withPermittedAttributes,
 } from './authorize-attributes.ts';
 import { authorizeAttach, authorizeCopyNode, authorizeUndo } from './authorize-history.ts';
@@ -71,14 +71,14 @@ function isAllowed(
     }
     case 'set-extended':
       return checkNode(permissions, operation.path, operation.follow, (node, found) => {
-        const place = treeLocationOf(found);
+        const location = treeLocationOf(found);
         if (!maySetExtended(permissions, node, operation.name)) return false;
         // A policy that denies everything must not prevent the owner from changing it.
         if (isBucketSetting(node, operation.name))
-          return owns(actor, node) && rights.every((right) => permissions.scopesGrant(place, right));
+          return owns(actor, node) && rights.every((right) => permissions.scopesGrant(location, right));
         return (
-          permissions.grants(place, 'write') &&
-          (context.level < 5 || !isAclOrLock(operation) || permissions.canExpose(place, node))
+          permissions.grants(location, 'write') &&
+          (context.level < 5 || !isAclOrLock(operation) || permissions.canExpose(location, node))
         );
       });
     case 'set-policy':
@@ -229,8 +229,8 @@ function mayRename(
 }
 
 function mayCopy(permissions: PermissionChecker, { from, to, follow, replace }: OperationOf<'copy'>): boolean {
-  return checkNode(permissions, from, follow ?? 'never', (source, place) => {
-    if (!permissions.has(source, 'r') || !permissions.grants(treeLocationOf(place), 'read')) return false;
+  return checkNode(permissions, from, follow ?? 'never', (source, location) => {
+    if (!permissions.has(source, 'r') || !permissions.grants(treeLocationOf(location), 'read')) return false;
     if (source.kind === 'symlink')
       return mayCreateOrReplace(permissions, permissions.resolve(to, follow ?? 'never'), replace);
     const target = permissions.resolve(to, follow ?? 'final-symlink');
@@ -265,7 +265,7 @@ function authorizePublish(
   const isWriteOnly = !permissions.canExpose(treeLocationOf(found), { kind: 'file' });
   if (isWriteOnly && operation.extended?.some(isAclOrLock) === true) throw denied(path);
   if (existing?.kind !== 'file') return withPermittedAttributes(permissions, operation, existing);
-  const attributes = isWriteOnly ? narrowed(operation.attributes, existing) : operation.attributes;
+  const attributes = isWriteOnly ? withoutExposure(operation.attributes, existing) : operation.attributes;
   // A file that replaces another user's file must not be more accessible than the old one.
   const inherited =
     isTakenOver(permissions.actor, existing) && attributes.mode === undefined

@@ -88,6 +88,6 @@ function currentInvitations(context: Context): InvitationsFact {
 
 function save({ draft }: Context, { open, spent, makers = [] }: InvitationsFact): void {
   const hashes = new Set(open.map(({ hash }) => hash));
-  const kept = makers.filter(({ hash }) => hashes.has(hash));
-  draft.put(invitationsFact, 'only', kept.length === 0 ? { open, spent } : { open, spent, makers: kept });
+  const remaining = makers.filter(({ hash }) => hashes.has(hash));
+  draft.put(invitationsFact, 'only', remaining.length === 0 ? { open, spent } : { open, spent, makers: remaining });
 }

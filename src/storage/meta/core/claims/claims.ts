@@ -58,8 +58,8 @@ export function release({ draft, level }: Context, claimed: ClaimedResource): vo
   if (row === undefined) return;
   draft.remove(claimTable, claimed);
   for (const { name } of countersOf(claimed.resource, row)) {
-    const left = (draft.get(claimCountTable, name) ?? 0) - 1;
-    if (left > 0) draft.put(claimCountTable, name, left);
+    const remaining = (draft.get(claimCountTable, name) ?? 0) - 1;
+    if (remaining > 0) draft.put(claimCountTable, name, remaining);
     else draft.remove(claimCountTable, name);
   }
 }

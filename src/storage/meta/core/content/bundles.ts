@@ -35,7 +35,11 @@ export function leaveBundle({ draft, age, forGood }: Context, name: ClassPage, {
   const old = mustExist(draft.get(bundleTable, span), 'files of a bundle are counted');
   if (old.files === 1) draft.remove(bundleTable, span);
   else draft.put(bundleTable, span, { files: old.files - 1, bytes: old.bytes - bytes });
-  const { files = 0, gap, ...page } = mustExist(draft.get(pageCountTable, name), 'a referenced page has a reference count');
+  const {
+    files = 0,
+    gap,
+    ...page
+  } = mustExist(draft.get(pageCountTable, name), 'a referenced page has a reference count');
   if (files === 1) {
     setGap(draft, name, undefined);
     draft.put(pageCountTable, name, page);

@@ -42,9 +42,9 @@ export function editLock(
   user: string,
 ): Outcome {
   parsePath(path);
-  const held = context.draft.get(editLockTable, path) ?? [];
+  const holders = context.draft.get(editLockTable, path) ?? [];
   const others = (token: string): readonly EditLockHolder[] =>
-    held.filter((hold) => hold.token !== token || hold.user !== user);
+    holders.filter((hold) => hold.token !== token || hold.user !== user);
   if (step.kind === 'heed') checkLocks(context, path, step, user);
   else if (step.kind === 'break') saveHolders(context, path, []);
   else if (step.kind === 'drop') saveHolders(context, path, others(step.token));

@@ -31,7 +31,7 @@ import { isS3 } from './actor.ts';
 import { actsAsRoot } from './hidden-names.ts';
 import { withAttributes } from './system-attributes.ts';
 import { type IncomingNode, namesBelow } from './location.ts';
-import { hasLock, isLockedFile, objectLockError } from './object-lock.ts';
+import { hasLockAttribute, isLockedFile, objectLockError } from './object-lock.ts';
 
 export function lockIncomingNode(
   context: Context,
@@ -40,7 +40,7 @@ export function lockIncomingNode(
 ): void {
   const { draft, enteredMs } = context;
   const [bucket, inode] = [mustInode(context, location.bucket), mustInode(context, ino)];
-  if (!hasLock(bucket)) {
+  if (!hasLockAttribute(bucket)) {
     if (hasAttribute(inode, versionAttribute))
       putInode(context, ino, withAttributes(inode, [{ name: versionAttribute }]), 'shared');
     return;
@@ -88,7 +88,7 @@ export function afterLockAttribute(
   }
   if (inode.kind !== 'file' || isS3(context.actor)) return;
   const namesVersion = attribute === s3Attributes.object || attribute === versionAttribute;
-  if (namesVersion && !actsAsRoot(context) && hasLock(mustInode(context, location.bucket)))
+  if (namesVersion && !actsAsRoot(context) && hasLockAttribute(mustInode(context, location.bucket)))
     throw objectLockError(name.name, `In a bucket with object lock, ${attribute} can only be changed through S3.`);
   const isUnnamed = !hasAttribute(inode, versionAttribute) && recordedVersion(inode) === undefined;
   if (attribute === s3Attributes.lock && location.area === 'objects' && isUnnamed && isLockedFile(context, inode))
@@ -102,7 +102,7 @@ export function afterLockAttribute(
 export function checkNoncurrentVersion(context: Context, ino: Ino, name: DirentName, bucket: Ino): void {
   const { draft } = context;
   const inode = mustInode(context, ino);
-  if (!hasLock(mustInode(context, bucket))) return;
+  if (!hasLockAttribute(mustInode(context, bucket))) return;
   if (
     context.running?.operation.kind !== 'make-directory' &&
     context.running?.operation.kind !== 'publish' &&
@@ -130,7 +130,7 @@ export function checkNoncurrentVersion(context: Context, ino: Ino, name: DirentN
 export function checkStaysReadable(context: Context, ino: Ino, { name }: DirentName, bucket: Ino): void {
   const inode = mustInode(context, ino);
   const needed = isLockedFile(context, inode) ? 0o400 : hasEntries(context, ino, inode) ? 0o500 : 0;
-  if ((inode.mode & needed) !== needed && hasLock(mustInode(context, bucket)))
+  if ((inode.mode & needed) !== needed && hasLockAttribute(mustInode(context, bucket)))
     throw objectLockError(name, `${name} must remain readable by its owner, because its bucket has object lock.`);
 }
 

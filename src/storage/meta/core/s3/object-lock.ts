@@ -31,9 +31,9 @@ export function checkUnlink(context: Context, ino: Ino, from: DirentName, to?: D
       ? (draft.get(standingTable, ino)?.tally?.children ?? 0) > 0
       : isLockedFile(context, inode);
   if (!mayContainLocked) return;
-  if (ino === bucketsIno(draft) && hasLock(inode)) throw objectLockError(from.name);
+  if (ino === bucketsIno(draft) && hasLockAttribute(inode)) throw objectLockError(from.name);
   const bucket =
-    from.parent === bucketsIno(draft) && inode?.kind === 'directory' && hasLock(inode)
+    from.parent === bucketsIno(draft) && inode?.kind === 'directory' && hasLockAttribute(inode)
       ? ino
       : lockedBucketAt(draft, from);
   // S3 moves a version between its key and the older versions. Any other move would change the key.
@@ -57,10 +57,10 @@ export function checkAttributeChange(
   { before, after }: { readonly before: Inode; readonly after: WithAttributes },
 ): void {
   const { draft, actor, enteredMs, level } = context;
-  if (context.level < 4 || !hasLock(before)) return;
+  if (context.level < 4 || !hasLockAttribute(before)) return;
   const { parent, name = '' } = draft.get(standingTable, ino) ?? {};
   if (before.kind === 'directory') {
-    if (!hasLock(after) && [ino, parent].includes(bucketsIno(draft))) throw objectLockError(name);
+    if (!hasLockAttribute(after) && [ino, parent].includes(bucketsIno(draft))) throw objectLockError(name);
     if (level >= 5 && parent === bucketsIno(draft) && disablesVersioning(before, after))
       throw objectLockError(name, `The versioning of ${name} cannot be changed, because it has object lock.`);
     return;
@@ -91,7 +91,7 @@ function disablesVersioning(before: WithAttributes, after: WithAttributes): bool
 export function overlapsLockedBucket({ draft, level }: Context, directory: Ino): boolean {
   const bucketsRoot = level < 4 ? undefined : bucketsIno(draft);
   if (bucketsRoot === undefined) return false;
-  if (directory === rootIno || directory === bucketsRoot) return hasLock(draft.get(inodeTable, bucketsRoot));
+  if (directory === rootIno || directory === bucketsRoot) return hasLockAttribute(draft.get(inodeTable, bucketsRoot));
   return lockedBucketAt(draft, { parent: directory, name: '' }) !== undefined;
 }
 
@@ -99,7 +99,7 @@ export function isLockedFile({ enteredMs }: Context, inode: Inode | undefined): 
   return inode?.kind === 'file' && inode.extended !== undefined && isLocked(lockOf(inode), enteredMs);
 }
 
-export function hasLock(node: WithAttributes | undefined): boolean {
+export function hasLockAttribute(node: WithAttributes | undefined): boolean {
   return node !== undefined && hasAttribute(node, s3Attributes.lock);
 }
 
@@ -119,7 +119,7 @@ function lockedBucketAt(rows: Rows, entry: DirentName): Ino | undefined {
     const location = rows.get(standingTable, parent);
     if (location === undefined || location.parent === 0) return undefined;
     if (location.parent === bucketsRoot)
-      return name !== reserved.uploads && hasLock(rows.get(inodeTable, parent)) ? parent : undefined;
+      return name !== reserved.uploads && hasLockAttribute(rows.get(inodeTable, parent)) ? parent : undefined;
     [parent, name] = [location.parent as Ino, location.name];
   }
 }

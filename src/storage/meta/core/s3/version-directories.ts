@@ -17,7 +17,11 @@ type Permissions = Pick<OwnedNode, 'uid' | 'gid' | 'mode'>;
 export function mirrorKeyDirectories(context: Context, bucket: Ino, version: DirentName): void {
   const names = namesBelow(context.draft, bucket, version).slice(1, -2);
   for (const { live, older } of directoryPairs(context.draft, bucket, names))
-    update(context, older, narrowed(mustInode(context, bucket), mustInode(context, older), mustInode(context, live)));
+    update(
+      context,
+      older,
+      restrictedPermissions(mustInode(context, bucket), mustInode(context, older), mustInode(context, live)),
+    );
 }
 
 /**
@@ -31,14 +35,22 @@ export function mirrorPermissionChange(context: Context, bucket: Ino, name: Dire
   const [older, live, former] = [mustInode(context, pair.older), mustInode(context, pair.live), mirrored(before)];
   const wasMirrored =
     older.uid === former.uid && older.gid === former.gid && ((older.mode ^ former.mode) & 0o070) === 0;
-  update(context, pair.older, wasMirrored ? mirrored(live) : narrowed(mustInode(context, bucket), older, live));
+  update(
+    context,
+    pair.older,
+    wasMirrored ? mirrored(live) : restrictedPermissions(mustInode(context, bucket), older, live),
+  );
 }
 
 /**
  * The permissions that `older` needs in order to admit no more users than `live`. Undefined if it needs no change, or
  * was already closed to the bucket's group.
  */
-export function narrowed(bucket: Permissions, older: Permissions, live: Permissions): Permissions | undefined {
+export function restrictedPermissions(
+  bucket: Permissions,
+  older: Permissions,
+  live: Permissions,
+): Permissions | undefined {
   if (older.gid !== bucket.gid || (older.mode & 0o010) === 0) return undefined;
   const group = live.gid === older.gid ? live.mode & 0o070 : (live.mode & 0o007) << 3;
   if ((older.mode & 0o055 & ~(group | (live.mode & 0o007))) === 0) return undefined;
