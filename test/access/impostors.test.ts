@@ -17,7 +17,7 @@ import { certificateOf, forgeCertificate, sendRequest } from './raw-requests.ts'
 let cluster: LiveCluster;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ gateways: 1, capacity: '256M' });
+  cluster = await LiveCluster.up({ shell: 'in-process', gateways: 1, capacity: '256M' });
   await cluster.must(['config', 'set', 'chunks', 'tls']);
   await cluster.cluster('kill', 'tracker-3', 'seeder-1', 'seeder-2', 'seeder-3');
   // Without a restart, the seeders can take half a minute to receive the setting.

@@ -15,7 +15,7 @@ let bob: ShellUser;
 const large = randomBytes(100_000).toString('hex');
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 2, gateways: 1, capacity: '256M' });
+  cluster = await LiveCluster.up({ shell: 'in-process', trackers: 1, seeders: 2, gateways: 1, capacity: '256M' });
   root = rootOf(cluster);
   alice = await ShellUser.add(cluster, 'alice', '--group', 'staff');
   bob = await ShellUser.add(cluster, 'bob');

@@ -1,5 +1,5 @@
 // A whole cluster of real processes for tests: the built executable, real disks, real sockets. Each test has its own folder and ports.
-// Commands run as users run them: `offshore …` in a process of its own.
+// By default, commands run as users run them: `offshore …` in a process of its own.
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -12,6 +12,8 @@ import { makeTempFolder, removeTempFolder } from '../support/temp-folder.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 
 const executable = resolve('dist/offshore');
+/** These are not shell commands, or need their own process. */
+const processCommands = /^(?:cluster|join|service|health|version|mount|umount|-.*)$/;
 
 export interface Ran {
   readonly code: number;
@@ -64,6 +66,8 @@ export interface ClusterOptions extends Pick<RunOptions, 'program'> {
   readonly basePort?: number;
   /** Default: closed, as `cluster up` founds it. */
   readonly access?: 'open' | 'closed';
+  /** `in-process`: `run` and `must` use ../support/in-process-shell.ts where they can. `start` always starts a process. */
+  readonly shell?: 'in-process';
   /** Runs before the first start, with the folder of the disks. */
   readonly prepare?: (dir: string) => Promise<void>;
 }
@@ -78,11 +82,13 @@ export class LiveCluster {
   readonly #orders = new Set<Promise<Ran>>();
   #state: 'up' | 'going down' = 'up';
   #afterwards: 'remove' | 'keep';
+  #shell: ClusterOptions['shell'];
 
   /** Brings a cluster up in `dir`, or in a fresh temporary folder. */
   static async up(options: ClusterOptions = {}): Promise<LiveCluster> {
     const folder = options.folder ?? await makeTempFolder();
     const cluster = new LiveCluster(folder, options.basePort ?? basePortIn(folder) ?? await freeBasePort(), options.folder === undefined ? 'remove' : 'keep', options.program ?? executable);
+    cluster.#shell = options.shell;
     await options.prepare?.(cluster.dir);
     const up = await startOffshore([
       'cluster', 'up', '--detach', '--dir', cluster.dir, '--base-port', String(cluster.#basePort),
@@ -139,7 +145,7 @@ export class LiveCluster {
   }
 
   start(args: readonly string[], options: RunOptions = {}): ReturnType<typeof startOffshore> {
-    const command = startOffshore(args, { program: this.program, cwd: this.#folder, ...options, env: { OFFSHORE_TRACKER: this.trackerUrls.join(','), ...options.env } });
+    const command = startOffshore(args, this.#withDefaults(options));
     this.#commands.add(command.child);
     if (this.#state === 'going down') command.child.kill('SIGKILL');
     void command.done.then(() => this.#commands.delete(command.child));
@@ -147,8 +153,14 @@ export class LiveCluster {
   }
 
   /** One command of the shell, or any other word of the executable. */
-  run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
-    return this.start(args, options).done;
+  async run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
+    const needsProcess = (options.program ?? this.program) !== executable || processCommands.test(args[0] ?? '-');
+    if (this.#shell === undefined || needsProcess) return this.start(args, options).done;
+    return (await import('../support/in-process-shell.ts')).runInProcess(args, this.#withDefaults(options));
+  }
+
+  #withDefaults(options: RunOptions): RunOptions {
+    return { program: this.program, cwd: this.#folder, ...options, env: { OFFSHORE_TRACKER: this.trackerUrls.join(','), ...options.env } };
   }
 
   /** Like `run`, and throws when the exit code is not 0. */

@@ -35,7 +35,7 @@ function suiteIn(suiteDir: string): Suite {
 
 async function main([first = '--help', ...others]: readonly string[]): Promise<number> {
   const hasDirectory = !first.startsWith('-');
-  const suite = hasDirectory ? suiteIn(resolve(first)) : { directory: '', areas: [] };
+  const suite = hasDirectory ? suiteIn(resolve(first)) : { suiteDir: '', areas: [] };
   const args = toldOptions(
     {
       name,
