@@ -103,7 +103,7 @@ async function listAsBob(): Promise<Record<string, number>> {
 }
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, s3: 1, capacity: '1G' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, s3: 1, capacity: '1G', shell: 'in-process' });
   [gateway, s3] = [cluster.url('gateway-1'), cluster.url('s3-1')];
   [anna, bob] = await Promise.all([addUser('anna'), addUser('bob')]);
   await writeFile(cluster.path('film'), film);

@@ -115,7 +115,7 @@ function putWithExpectContinue(
 }
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 3, gateways: 1, s3: 1, capacity: '128M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 3, gateways: 1, s3: 1, capacity: '96M', shell: 'in-process' });
   [anna, bob] = await Promise.all([ShellUser.add(cluster, 'anna'), ShellUser.add(cluster, 'bob')]);
   root = clientOf(undefined);
   s3 = new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', 'anna'));

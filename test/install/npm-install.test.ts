@@ -27,6 +27,7 @@ class User implements AsyncDisposable {
       npm_config_prefix: join(home, 'prefix'),
       npm_config_cache: join(home, 'cache'),
       npm_config_update_notifier: 'false',
+      npm_config_audit: 'false',
       // Since version 12, npm requires git URLs to be allowed explicitly.
       npm_config_allow_git: 'all',
       PATH: `${join(home, 'prefix/bin')}:${process.env['PATH']}`,

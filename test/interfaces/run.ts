@@ -42,7 +42,7 @@ const deniedStepProbability = 0.2;
 const { signal } = new AbortController();
 
 export function runModelTest(options: ModelTestOptions): Promise<RunSummary> {
-  const clusterOptions = { trackers: 1, seeders: 1, gateways: 1, s3: 1, capacity: '1G' } as const;
+  const clusterOptions = { trackers: 1, seeders: 1, gateways: 1, s3: 1, capacity: '1G', shell: 'in-process' } as const;
   return withCluster(clusterOptions, (cluster) =>
     withEnvironment(cluster, (environment) => runSeeds(environment, options)),
   );

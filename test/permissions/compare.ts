@@ -35,7 +35,7 @@ export function comparePermissions(options: {
   readonly steps: number;
   readonly seed: number;
 }): Promise<ComparisonResult> {
-  return withCluster({ trackers: 1, seeders: 1, capacity: '256M' }, async (cluster) => {
+  return withCluster({ trackers: 1, seeders: 1, capacity: '256M', shell: 'in-process' }, async (cluster) => {
     const actors = await createActors(cluster);
     const root = actors[0].client.files;
     const rng = seededRng(options.seed);
@@ -137,13 +137,14 @@ function localTree(root: string, relativePath = '/'): string[] {
     });
 }
 
-async function remoteTree(files: RemoteFiles, root: string, relativePath = '/'): Promise<string[]> {
+/** Returns the same lines as `localTree`. One search is much cheaper than a listing of each directory. */
+async function remoteTree(files: RemoteFiles, root: string): Promise<string[]> {
   const lines = [];
-  for await (const { name, node } of files.list((root + relativePath).slice(0, -1), signal)) {
+  for await (const { below, node } of files.find(root, { test: { kind: 'always' }, shownAs: root }, signal)) {
+    if (below === '') continue;
     const isDirectory = node.kind === 'directory';
-    const path = `${relativePath}${name}${isDirectory ? '/' : ''}`;
+    const path = `/${below}${isDirectory ? '/' : ''}`;
     lines.push(`${path} ${node.mode.toString(8)} ${node.uid}:${node.gid} ${isDirectory ? '' : node.bytes}`);
-    if (isDirectory) lines.push(...(await remoteTree(files, root, path)));
   }
   return lines;
 }
