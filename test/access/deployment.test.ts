@@ -21,7 +21,7 @@ import { ShellUser } from './shell-user.ts';
 let cluster: LiveCluster;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, capacity: '256M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, capacity: '256M', shell: 'in-process' });
 });
 
 test.after(() => cluster?.down());

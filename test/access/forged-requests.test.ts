@@ -31,7 +31,7 @@ let user: (node: string) => RawCredentials;
 let seeder: RawCredentials;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, capacity: '256M' });
+  cluster = await LiveCluster.up({ trackers: 1, capacity: '256M', shell: 'in-process' });
   tracker = cluster.url('tracker-1');
   await cluster.must(['config', 'set', 'chunks', 'tls']);
   await cluster.must(['put', '-', '/file'], { stdin: text });

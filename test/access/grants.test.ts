@@ -12,7 +12,7 @@ let root: ShellUser;
 let bob: ShellUser;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '256M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '256M', shell: 'in-process' });
   root = rootOf(cluster);
   bob = await ShellUser.add(cluster, 'bob', '--group', 'staff');
 });

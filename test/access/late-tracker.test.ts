@@ -7,7 +7,7 @@ import { withCluster } from '../cluster/live-cluster.ts';
 import { ShellUser } from './shell-user.ts';
 
 test('a key created before a rotation works with a tracker that joined after it', async () => {
-  await withCluster({ trackers: 1, seeders: 0 }, async (cluster) => {
+  await withCluster({ trackers: 1, seeders: 0, shell: 'in-process' }, async (cluster) => {
     const key = (await cluster.must(['key', 'add'])).stdout;
     await cluster.must(['mkdir', '/before']);
     await cluster.must(['secret', 'rotate']);

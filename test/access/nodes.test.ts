@@ -6,7 +6,8 @@ import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { pathTo } from '../../src/protocol/routes.ts';
-import { LiveCluster, type Ran, startOffshore } from '../cluster/live-cluster.ts';
+import { until } from '../cluster/cluster-status.ts';
+import { LiveCluster, type Ran, type RunOptions, startOffshore } from '../cluster/live-cluster.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { ShellUser, rootOf } from './shell-user.ts';
 import { sendRequest } from './raw-requests.ts';
@@ -17,7 +18,7 @@ const large = randomBytes(100_000).toString('hex');
 let writeCount = 0;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ gateways: 1, capacity: '256M' });
+  cluster = await LiveCluster.up({ gateways: 1, capacity: '256M', shell: 'in-process' });
   await cluster.must(['config', 'set', 'chunks', 'tls']);
   alice = await ShellUser.add(cluster, 'alice');
   await alice.must(['put', '-', '/home/alice/first'], { stdin: large });
@@ -25,7 +26,7 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-async function assertReadWrite(user = alice): Promise<void> {
+async function assertReadWrite(user: Pick<ShellUser, 'must'> = alice): Promise<void> {
   writeCount += 1;
   const path = `/home/alice/${writeCount}`;
   await user.must(['put', '-', path], { stdin: `${writeCount}${large}` });
@@ -37,7 +38,15 @@ async function controlNodes(verb: 'kill' | 'stop' | 'start', ...nodes: readonly 
   assert.is(code, 0, stderr);
 }
 
-const waitForRepair = () => cluster.must(['repair', '--wait', '--quiet', '--timeout', '100s']);
+/** `repair` exits with 5 if an election takes more than a few seconds, which happens on a busy machine. */
+async function waitForRepair(): Promise<void> {
+  await until('repair finishes', 180, async () => {
+    const { code, stdout, stderr } = await cluster.run(['repair', '--wait', '--timeout', '100s']);
+    if (code === 5) return stdout + stderr;
+    assert.is(code, 0, stdout + stderr);
+    return true;
+  });
+}
 
 test('`secure off` and `secure on` have taken effect on every seeder when they return', async () => {
   const request = { method: 'GET', path: pathTo('getChunk', { class: 'copies=3', chunk: '0'.repeat(64) }) };
@@ -142,11 +151,18 @@ test('a cluster starts after ten years offline', async () => {
   writeFileSync(clock, `const { now } = Date;\nDate.now = () => now() + ${10 * 365.25 * 86_400_000};\n`);
   const env = { NODE_OPTIONS: `--require=${clock}` };
   await cluster.must(['cluster', 'up', '--detach', '--dir', cluster.dir], { env });
-  const later = new ShellUser(cluster, 'alice', env);
+  // The client's clock must be shifted too, which requires a separate process.
+  const later = {
+    async must(args: readonly string[], options: RunOptions = {}) {
+      const result = await cluster.start(args, { ...options, env: { ...alice.env, ...env } }).done;
+      assert.is(result.code, 0, result.stderr);
+      return result;
+    },
+  };
   await assertReadWrite(later);
   const year = Number((await later.must(['stat', '-c', '%y', `/home/alice/${writeCount}`])).stdout.slice(0, 4));
   assert.ok(year >= new Date().getFullYear() + 9, String(year));
-  assert.is(await (await fetch((await later.script('share /home/alice/first')).trim())).text(), large);
+  assert.is(await (await fetch((await later.must(['share', '/home/alice/first'])).stdout.trim())).text(), large);
 });
 
 test('secret rotate --stolen revokes keys and links, and users log in again with new invitations', async () => {

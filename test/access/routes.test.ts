@@ -88,8 +88,8 @@ async function asClient(atTracker: () => RawCredentials): Promise<(role: Role) =
 
 test.before(async () => {
   [cluster, other] = await Promise.all([
-    LiveCluster.up({ trackers: 1, seeders: 2, gateways: 1, s3: 1, capacity: '256M' }),
-    LiveCluster.up({ trackers: 1, seeders: 1, capacity: '256M' }),
+    LiveCluster.up({ trackers: 1, seeders: 2, gateways: 1, s3: 1, capacity: '256M', shell: 'in-process' }),
+    LiveCluster.up({ trackers: 1, seeders: 1, capacity: '256M', shell: 'in-process' }),
   ]);
   const root = rootOf(cluster);
   await root.script('config set chunks tls\necho text > offshore:/file\nmkdir /folder\ns3 add bucket');

@@ -13,7 +13,7 @@ for (const version of readdirSync(fixturesFolder)) {
   const parts = partsOf(join(fixturesFolder, version));
 
   test(`disks of ${version}: everything reads as it did, and new files are taken`, async () => {
-    await withCluster({ ...shape, s3: existsSync(parts.s3) ? 1 : 0, prepare: (dir) => unpack(parts.disks, dir) }, async (cluster) => {
+    await withCluster({ ...shape, shell: 'in-process', s3: existsSync(parts.s3) ? 1 : 0, prepare: (dir) => unpack(parts.disks, dir) }, async (cluster) => {
       const { stdout } = await cluster.must(['shell', '--fail-fast', '-f', parts.commands]);
 
       assert.is(stdout, readFileSync(parts.printed, 'utf8'));

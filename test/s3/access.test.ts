@@ -14,7 +14,7 @@ let cluster: LiveCluster;
 let [ann, bob, anonymous] = [] as unknown as [S3User, S3User, S3User];
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M', shell: 'in-process' });
   [ann, bob] = [
     await S3User.add(cluster, 'ann', '--group', 'staff'),
     await S3User.add(cluster, 'bob', '--group', 'staff'),

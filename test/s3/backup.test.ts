@@ -17,7 +17,7 @@ const statement = { Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Res
 const policy = `${JSON.stringify({ Version: '2012-10-17', Statement: [statement] }, undefined, 2)}\n`;
 
 test.before(async () => {
-  const options = { trackers: 1, seeders: 1, s3: 1, capacity: '512M' } as const;
+  const options = { trackers: 1, seeders: 1, s3: 1, capacity: '512M', shell: 'in-process' } as const;
   first = await LiveCluster.up(options);
   second = await LiveCluster.up(options);
   [original, restored] = [await rootOf(first), await rootOf(second)];
@@ -27,6 +27,12 @@ test.before(async () => {
 test.after(async () => {
   await Promise.all([first?.down(), second?.down()]);
 });
+
+/** Runs a command in its own process, because only the executable can access local extended attributes. */
+async function mustSpawn(cluster: LiveCluster, args: readonly string[]): Promise<void> {
+  const { code, stdout, stderr } = await cluster.start(args).done;
+  assert.is(code, 0, stdout + stderr);
+}
 
 /** Collects the metadata, settings and version ids of both buckets through S3. */
 async function describe(user: S3User): Promise<unknown[]> {
@@ -66,10 +72,10 @@ test('a local backup preserves S3 metadata, versions and settings, and diff dete
   await first.must(['shell', '-e', '-c', 'touch /s3/site/plain; xattr set /s3/site/plain user.offshore.lock mine']);
   const usb = `local:${first.path('usb')}`;
 
-  await first.must(['sync', '--delete', '--force', 'offshore:/', usb]);
-  await first.must(['diff', 'offshore:/', usb]);
-  await second.must(['sync', `${usb}/s3`, '/s3']);
-  await second.must(['diff', `${usb}/s3`, '/s3']);
+  await mustSpawn(first, ['sync', '--delete', '--force', 'offshore:/', usb]);
+  await mustSpawn(first, ['diff', 'offshore:/', usb]);
+  await mustSpawn(second, ['sync', `${usb}/s3`, '/s3']);
+  await mustSpawn(second, ['diff', `${usb}/s3`, '/s3']);
 
   assert.is((await second.must(['xattr', 'get', '/s3/site/plain', 'user.offshore.lock'])).stdout.trim(), 'mine');
   // The version id of a file written by the shell comes from the log, so it differs between clusters.
@@ -78,14 +84,14 @@ test('a local backup preserves S3 metadata, versions and settings, and diff dete
   assert.is((await second.run(['rm', '/s3/vault/held'])).code, 6);
 
   await restored.must('DELETE', '/site/a/data?tagging');
-  const { code, stdout } = await second.run(['diff', '/s3/site', `${usb}/s3/site`]);
+  const { code, stdout } = await second.start(['diff', '/s3/site', `${usb}/s3/site`]).done;
   assert.is(code, 1);
   assert.match(stdout, 'S3 metadata of /s3/site/a/data and');
 });
 
 test('restoring into an existing bucket does not reinstate its deleted policy', async () => {
   await restored.must('DELETE', '/site?policy');
-  await second.must(['sync', `local:${first.path('usb')}/s3/site`, '/s3/site']);
+  await mustSpawn(second, ['sync', `local:${first.path('usb')}/s3/site`, '/s3/site']);
   assert.is((await restored.request('GET', '/site?policy')).status, 404);
 });
 

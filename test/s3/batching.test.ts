@@ -25,7 +25,7 @@ let ann: S3User;
 let bob: S3User;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, s3: 1, gateways: 1, capacity: '600M' });
+  cluster = await LiveCluster.up({ trackers: 1, s3: 1, gateways: 1, capacity: '600M', shell: 'in-process' });
   shell = await ShellUser.add(cluster, 'ann', '--group', 'staff');
   ann = new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', 'ann'));
   bob = await S3User.add(cluster, 'bob', '--group', 'staff');

@@ -10,7 +10,7 @@ let cluster: LiveCluster;
 let [ann, browser] = [] as unknown as [S3User, S3User];
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M', shell: 'in-process' });
   ann = await S3User.add(cluster, 'ann');
   browser = new S3User(ann.url);
   await ann.must('PUT', '/web');

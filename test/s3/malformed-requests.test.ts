@@ -15,7 +15,7 @@ let ann: S3User;
 let pid: number | undefined;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M', shell: 'in-process' });
   ann = await S3User.add(cluster, 'ann');
   await ann.must('PUT', '/bucket');
   pid = cluster.pid('s3-1');

@@ -13,7 +13,7 @@ let shell: ShellUser;
 let [ann, bob] = [] as unknown as [S3User, S3User];
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M', shell: 'in-process' });
   shell = await ShellUser.add(cluster, 'ann', '--group', 'staff');
   ann = new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', 'ann'));
   bob = await S3User.add(cluster, 'bob', '--group', 'staff');

@@ -15,7 +15,7 @@ let cluster: LiveCluster;
 let ann: S3User;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M', shell: 'in-process' });
   ann = await S3User.add(cluster, 'ann');
   await ann.must('PUT', '/data');
   await ann.must('PUT', '/data/source', { body: 'text' });

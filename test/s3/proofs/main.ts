@@ -47,7 +47,7 @@ const proofs = {
 
 for (const name of options.names) {
   // A single tracker creates a million files three times as fast, and does not affect the speed of listing.
-  const clusterOptions = name === 'locks' ? {} : { trackers: 1, seeders: 1 };
+  const clusterOptions = { trackers: name === 'locks' ? 3 : 1, seeders: 1, shell: 'in-process' } as const;
   print(
     `${name}: ${await withCluster({ ...clusterOptions, s3: 1, gateways: name === 'tree' ? 1 : 0 }, async (cluster) => proofs[name](cluster, new S3User(cluster.url('s3-1'), await addS3Key(cluster))))}`,
   );
