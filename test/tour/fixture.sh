@@ -1,7 +1,11 @@
 # The cluster, files and users that the manual's examples mention. It is sourced before every command, on a disposable
 # machine (test/three-pcs/home-network.ts). Never source it elsewhere: it writes to /etc and empties ~/tour.
 
-export OFFSHORE_DISKS=~/disks NO_COLOR=1 TERM=xterm SHELL=/bin/bash
+export OFFSHORE_DISKS=~/disks NO_COLOR=1 TERM=xterm SHELL=/bin/bash AWS_EC2_METADATA_DISABLED=true
+
+# The commands run as root, so sudo need not be installed.
+sudo() { "$@"; }
+export -f sudo
 
 # Runs each argument as a line of the OFFSHORE shell.
 remote() { printf '%s\n' "$@" | offshore shell -e; }
@@ -11,7 +15,7 @@ field() { grep -oP "\"$1\":\"?\K[^\",}]+" | sed -n 1p; }
 
 prepare_machine() {
   ln -sf "$REPOSITORY/dist/offshore" /usr/local/bin/offshore
-  mkdir -p /mnt/cluster /media/stick /backups ~/tour
+  mkdir -p /mnt/cluster /media/stick /backups /run/systemd/system ~/tour
   groupadd -f staff
   id ann || useradd ann
   new_cluster
@@ -42,6 +46,19 @@ new_cluster() {
     sha256sum a > SHA256SUMS
   )
   remote 'put -r tree/. /' 'snapshot create fixture'
+}
+
+# Creates the cluster and its files at the time $1, and restarts it in the present with all of its history.
+new_cluster_at() {
+  local shift_seconds=$(($(date -d "$1" +%s) - $(date +%s)))
+  echo "const { now } = Date; Date.now = () => now() + $shift_seconds * 1000;" > ~/clock.cjs
+  (
+    export NODE_OPTIONS=--require=$HOME/clock.cjs
+    new_cluster
+    offshore config set history-age $((7 - shift_seconds / 86400))d
+    cluster down
+  )
+  cluster up --detach --timeout 5m
 }
 
 local_files() {

@@ -11,7 +11,7 @@ export interface PageCommand {
 }
 
 /** The last two pages change the cluster: one opens it, and the other replaces it with its own. */
-const pages = ['commands', 'shell', 'history', 'mount', 'http-api', 'HACKING'];
+const pages = ['commands', 'shell', 'history', 'mount', 'console', 's3', 'webdav', 'http-api', 'HACKING'];
 
 /** Returns the commands of each block that has any. */
 export function readCommandBlocks(): PageCommand[][] {
@@ -34,7 +34,7 @@ export function readCommandBlocks(): PageCommand[][] {
 }
 
 function commandPattern(page: string, textBefore: string, body: string): RegExp {
-  if (page === 'http-api') return /^curl .*/gm;
+  if (page === 'http-api') return /^(curl|\(umask) .*/gm;
   if (page !== 'commands') return body.startsWith('$ ') ? /(?<=^\$ ).*/gm : /^.+/gm;
   return /### (scripts|sides)\s*$/.test(textBefore) ? /(?<=^ {2})\S.*/gm : /(?<=^Examples:[\s\S]*^ {2})\S.*/gm;
 }

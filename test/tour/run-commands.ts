@@ -19,14 +19,7 @@ export async function runCommands(
   await machine.must(withFixture('prepare_machine'));
   const counts = { passed: 0, failed: 0, skipped: 0 };
   for (const block of blocks) {
-    let results = await runBlock(machine, block, { verbose });
-    if (results.includes('failed')) {
-      // An overloaded machine causes elections, which some commands rightly report. A wrong example fails again.
-      process.stdout.write('Repeating this block on a new cluster\n');
-      await machine.must(withFixture('new_cluster'));
-      results = await runBlock(machine, block, { verbose });
-    }
-    for (const result of results) counts[result] += 1;
+    for (const result of await runBlock(machine, block, { verbose })) counts[result] += 1;
   }
   return counts;
 }
@@ -54,7 +47,7 @@ async function runBlock(
 
 function toScript(text: string, { before = '', after = '', exit = 0, ...scenario }: Scenario): string {
   const line = scenario.placeholder === undefined ? text : text.replace(scenario.placeholder, '$VALUE');
-  const isForSystemShell = /^curl |\boffshore /.test(line);
+  const isForSystemShell = /^(aws|curl) |\boffshore /.test(line);
   const shell = scenario.shell ?? (isForSystemShell ? 'bash -o pipefail' : 'offshore --allow-local-shell shell');
   let command = `${shell} -c ${quote(line)}`;
   if (scenario.typed !== undefined) command = `script -qec ${quote(command)} /dev/null <<< "${scenario.typed}"`;

@@ -8,7 +8,7 @@ export interface Scenario {
   readonly program?: string;
   readonly shell?: string;
   readonly before?: string;
-  /** An ID that differs in every cluster. It is replaced with `$VALUE`, which `before` sets. */
+  /** A value that differs in every cluster. It is replaced with `$VALUE`, which `before` sets. */
   readonly placeholder?: string;
   /** The command runs on a terminal, and this line is typed. */
   readonly typed?: string;
@@ -25,7 +25,7 @@ const following = { until: 'test -s ~/output' };
 const watching = { until: 'offshore touch /projects/new; grep -q /projects/new ~/output' };
 const mounted = 'cmp -s a /mnt/cluster/a';
 const unmounted = 'test ! -e /mnt/cluster/a';
-const oldHistory = { skip: 'needs history from before the cluster was created' };
+const aws = { program: 'aws', before: 'set -a; source s3-key; set +a' };
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
   // Files
@@ -63,8 +63,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     after: 'offshore test -f /logs/2025/december.log',
   },
   'undo 4711 --yes': { ...index, after: 'offshore test ! -e /new' },
-  'restore /a --at 2026-01-31T08:00': oldHistory,
-  "restore /a /a.old --at '1 day ago'": oldHistory,
+  'restore /a --at 2026-01-31T08:00': {
+    before: 'new_cluster_at 2026-01-30; offshore put photo.jpg /a',
+    after: 'offshore cmp local:a /a',
+  },
+  "restore /a /a.old --at '1 day ago'": {
+    before: 'offshore put photo.jpg /a',
+    after: 'offshore cmp local:a /a.old; offshore cmp local:photo.jpg /a; new_cluster',
+  },
   'restore /d --at 4711 --dry-run': index,
   'trash restore /a': { before: 'offshore rm /a', after: 'offshore cmp local:a /a' },
   'ls --at before-cleanup /d': { after: 'offshore snapshot rm before-cleanup' },
@@ -82,7 +88,15 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'tracker remove tracker-4 --dry-run': {
     before: 'cluster start tracker-4 --join; offshore tracker add tracker-4 http://127.0.0.1:7004 --yes',
   },
-  'tracker add tracker-4 http://10.0.0.4:7000': { skip: 'names another host' },
+  'tracker add tracker-4 http://10.0.0.4:7000': {
+    // A local cluster refuses nodes with other addresses until it encrypts chunks.
+    before: `new_cluster; offshore config set chunks tls; ip address add 10.0.0.4/32 dev lo
+      offshore invite tracker tracker-4 | offshore service add --listen 10.0.0.4:7000
+      until offshore node ls | grep tracker-4; do sleep 1; done`,
+    typed: 'y',
+    after: `offshore tracker transfer tracker-4 --yes; test "$(offshore status --json | field leader)" = tracker-4
+      systemctl stop offshore-tracker-4; new_cluster`,
+  },
   'seeder maintenance seeder-2 on': { after: 'offshore seeder maintenance seeder-2 off' },
   'seeder replace seeder-2': { before: 'cluster kill seeder-2; cluster start seeder-2 --join', typed: 'y' },
   'jobs wait 3': { placeholder: '3', before: 'offshore scrub start -d; VALUE=$(offshore jobs --json | field id)' },
@@ -122,12 +136,38 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'offshore completion fish | source': { program: 'fish', shell: 'fish' },
 
+  // The console, S3 and WebDAV
+  'offshore console': { after: 'grep -q ^http://127.0.0.1:7200/ ~/output' },
+  'offshore user add anna': { after: 'offshore test -d /home/anna' },
+  'offshore key add backups --s3': { after: 'cp ~/output s3-key; cp -r photos ~/Pictures' },
+  'aws --endpoint-url http://127.0.0.1:7100 s3 mb s3://photos': aws,
+  'aws --endpoint-url http://127.0.0.1:7100 s3 sync ~/Pictures s3://photos': aws,
+  'offshore ls /s3/photos': { program: 'aws', after: 'offshore cmp local:photo.jpg /s3/photos/dog.jpg' },
+  'offshore invite s3 s3-2': { after: 'cp ~/output invitation' },
+  'sudo offshore service add --certificate /etc/offshore/cert.pem --certificate-key /etc/offshore/key.pem': {
+    program: 'openssl',
+    before: `openssl req -x509 -newkey ed25519 -nodes -subj /CN=s3-2 -addext subjectAltName=IP:127.0.0.1 \
+        -out cert.pem -keyout key.pem
+      install -D -m 644 -t /etc/offshore cert.pem key.pem`,
+    typed: '$(< invitation)',
+    after: `until address=$(offshore node ls | grep -oP 's3-2.*//\\K\\S+'); do sleep 1; done
+      curl -sS --retry 8 --retry-connrefused --cacert cert.pem "https://$address" | grep '<?xml'
+      systemctl stop offshore-s3-2`,
+  },
+  'offshore key add finder --webdav --path /home/anna': { before: 'offshore mkdir -p /home/anna' },
+  'curl -u NAME:PASSWORD -T notes.txt http://127.0.0.1:7200/dav/home/anna/': {
+    program: 'curl',
+    placeholder: 'NAME:PASSWORD',
+    before: "VALUE=$(awk '/^(user|password)/ { print $NF }' ~/output | paste -sd :)",
+    after: 'offshore cmp local:notes.txt /home/anna/notes.txt',
+  },
+
+  // The HTTP API and development
   'curl -s http://127.0.0.1:7001/v1/authority | jq -r .certificate > offshore-ca.pem': { program: 'jq' },
   'curl -fsS --cacert offshore-ca.pem --resolve offshore:7001:127.0.0.1 -H @offshore.header https://offshore:7001/metrics':
     {
       program: 'jq',
-      before: 'echo "authorization: Bearer $(offshore key add curl --rights metrics)" > offshore.header',
-      after: 'grep -q offshore_ready ~/output',
+      after: 'grep -q offshore_ready ~/output; test "$(stat -c %a offshore.header)" = 600',
     },
   // The page gives this request for an open cluster. A closed one must refuse it.
   "curl -s 'http://127.0.0.1:7001/v1/list?path=/&limit=10'": {
