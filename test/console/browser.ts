@@ -17,7 +17,11 @@ export const lanHost = 'nas.test';
 
 export function launch(): Promise<Browser> {
   const args = [
+    // Without these four, Chromium emulates a GPU in another process, and draws every step of a scroll.
     '--disable-gpu',
+    '--disable-software-rasterizer',
+    '--in-process-gpu',
+    '--disable-smooth-scrolling',
     '--disable-quic',
     '--no-proxy-server',
     `--host-resolver-rules=MAP ${lanHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
@@ -64,6 +68,24 @@ export class BrowserTab {
     return this;
   }
 
+  /** Closes any dialog, and opens `path` through the console's router, without a page load. */
+  async navigate(path: string): Promise<void> {
+    if ((await this.page.locator('dialog').count()) > 0) {
+      await this.pressKeys('Escape');
+      await this.page.locator('dialog').waitFor({ state: 'detached' });
+    }
+    // The root route is empty, so passing through it discards the state and the text of the previous view.
+    await this.page.evaluate(`(async () => {
+      for (const url of ['/', ${JSON.stringify(path)}]) {
+        history.pushState(null, '', url);
+        dispatchEvent(new PopStateEvent('popstate'));
+        await Promise.resolve();
+        if (url === '/' && document.querySelector('main > *')) throw new Error('the previous view is still shown');
+      }
+      scrollTo(0, 0);
+    })()`);
+  }
+
   button(name: string | RegExp, within: Locator | Page = this.page): Locator {
     return within.getByRole('button', { name, exact: true });
   }
@@ -79,7 +101,8 @@ export class BrowserTab {
   /** Presses Tab until `target` is focused. */
   async tabTo(target: Locator): Promise<void> {
     await target.waitFor();
-    for (let presses = 0; !(await target.evaluate((element) => element.matches(':focus'))); presses += 1) {
+    const focused = target.and(this.page.locator(':focus'));
+    for (let presses = 0; (await focused.count()) === 0; presses += 1) {
       assert.ok(presses < 80, `Tab does not reach ${target}`);
       await this.page.keyboard.press('Tab');
     }

@@ -39,7 +39,7 @@ const logIn = async (code: string): Promise<string> =>
   String((await gateway.request('POST', '/api/login', { origin: gateway.url }, code)).headers['set-cookie']);
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M', shell: 'in-process' });
   gateway = new DavUser(cluster.url('gateway-1'));
   [anna, bob] = await Promise.all([
     ShellUser.add(cluster, 'anna'),

@@ -9,7 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import { ShellUser } from '../access/shell-user.ts';
-import { LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
+import { LiveCluster, pause, writeRandomFile } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { launch, BrowserTab, missingBrowser } from './browser.ts';
@@ -57,14 +57,14 @@ async function openLoginLink(link: string): Promise<void> {
 }
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M', shell: 'in-process' });
   proxy = await startProxy(cluster.url('gateway-1'));
   origin = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   await cluster.must(['config', 'set', 'gateway', origin + base]);
   anna = await ShellUser.add(cluster, 'anna');
   // The gateway reloads its settings only every few seconds.
   while (!(await new DavUser(origin).request('GET', `${base}/`)).text.includes(`${base}/assets/`))
-    await anna.run(['ls']);
+    await pause(250);
 });
 
 test.after(async () => {

@@ -20,7 +20,7 @@ const open = (): Promise<BrowserTab> => BrowserTab.open(browser, cluster.url('ga
 
 function declareBrowserTests(): void {
   test.before(async () => {
-    [cluster, browser] = await Promise.all([LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M' }), launch()]);
+    [cluster, browser] = await Promise.all([LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M', shell: 'in-process' }), launch()]);
     ({ anna, links } = await createSampleData(cluster, browser));
   });
 
@@ -36,7 +36,8 @@ function declareBrowserTests(): void {
         await tab.logIn(rootOf(cluster));
         continue;
       }
-      await openView(tab, view);
+      // Each page load compiles axe-core again. The missing file needs one, because it covers a failed prefetch.
+      await openView(tab, view, views.includes(view) && view.name !== 'missing' ? 'router' : 'page load');
       for (const variant of ['dark', 'light', 'narrow'] as const) {
         await (variant === 'narrow'
           ? page.setViewportSize(phone.viewport)

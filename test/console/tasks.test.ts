@@ -50,26 +50,29 @@ async function interruptUpload(
 
 function declareBrowserTests(): void {
   test.before(async () => {
-    [cluster, browser] = await Promise.all([LiveCluster.up({ gateways: 1, capacity: '8G' }), launch()]);
+    // Two trackers are the fewest that can lose their quorum while one of them still responds.
+    const options = { trackers: 2, gateways: 1, capacity: '8G', shell: 'in-process' } as const;
+    [cluster, browser] = await Promise.all([LiveCluster.up(options), launch()]);
     anna = await ShellUser.add(cluster, 'anna');
     tab = await (await BrowserTab.open(browser, cluster.url('gateway-1'))).logIn(anna);
   });
 
   test.after(async () => void (await Promise.all([browser?.close(), cluster?.down()])));
 
-  test('the upload of a dropped folder of 300 photos resumes after a gateway crash and a page reload', async () => {
-    await paintPhotos(browser, cluster.path('Trips'), 300, 400);
+  test('the upload of a dropped folder of 210 photos resumes after a gateway crash and a page reload', async () => {
+    // The page sends at most 200 files per request.
+    await paintPhotos(browser, cluster.path('Trips'), 210, 160);
     mkdirSync(cluster.path('Trips/empty'));
     await tab.page.goto(home);
-    await interruptUpload('**/api/files*', 1, () => tab.drop(cluster.path('Trips')), /(?:100|200) of 300 files/);
+    await interruptUpload('**/api/files*', 1, () => tab.drop(cluster.path('Trips')), /(?<!\d)(?:10|200) of 210 files/);
     await tab.drop(cluster.path('Trips'));
-    await tab.waitForText(/Uploaded (?:100|200) files to “anna”\. Skipped (?:100|200) existing files\./);
+    await tab.waitForText(/Uploaded (?:10|200) files to “anna”\. Skipped (?:10|200) existing files\./);
     await anna.must(['get', '-r', '/home/anna/Trips', 'back']);
     execFileSync('diff', ['-r', cluster.path('Trips'), cluster.path('back')]);
   });
 
   test('after a reload, only the missing pieces of a large file are uploaded', async () => {
-    const bytes = scaledBytes(36);
+    const bytes = scaledBytes(25);
     const checksum = await writeRandomFile(cluster.path('film.bin'), bytes);
     await interruptUpload('**/api/piece?*', 2, () => tab.drop(cluster.path('film.bin')), /17 MB of/);
     assert.is((await anna.run(['ls', '/home/anna/film.bin'])).stdout, '');
@@ -94,7 +97,7 @@ function declareBrowserTests(): void {
     await tab.page.getByRole('link', { name: 'Trash' }).click();
     await tab.button('Restore', tab.row('Trips')).click();
     await tab.waitForText('Restored “Trips” to “anna”.');
-    assert.is(await countPhotos(), '300\n');
+    assert.is(await countPhotos(), '210\n');
   });
 
   test('a folder that another client creates appears without a reload, and a file can be dragged into it', async () => {
@@ -136,7 +139,7 @@ function declareBrowserTests(): void {
     await download.saveAs(cluster.path('all.zip'));
     await guest.close();
     const zip = readFileSync(cluster.path('all.zip'));
-    for (const name of ['IMG_2041.jpg', 'IMG_2340.jpg'])
+    for (const name of ['IMG_2041.jpg', 'IMG_2250.jpg'])
       assert.ok(zip.includes(readFileSync(cluster.path(`Trips/${name}`))), name);
   });
 
@@ -193,7 +196,7 @@ function declareBrowserTests(): void {
     const killedMs = performance.now();
     await tab.waitForText('seeder-2 is not responding. Start it.');
     process.stdout.write(`the banner changed after ${((performance.now() - killedMs) / 1000).toFixed(1)} s\n`);
-    await cluster.cluster('kill', 'tracker-1', 'tracker-2');
+    await cluster.cluster('kill', 'tracker-1');
     await tab.waitForText(/Files are unavailable.*No data has been lost/);
     await tab.row('Trips').waitFor();
     await tab.close();

@@ -107,8 +107,12 @@ export function publicViews([photos = '', inbox = '']: readonly string[]): reado
   ];
 }
 
-export async function openView(tab: BrowserTab, { path, text, steps }: ConsoleView): Promise<void> {
-  await tab.page.goto(path);
+export async function openView(
+  tab: BrowserTab,
+  { path, text, steps }: ConsoleView,
+  via: 'page load' | 'router' = 'page load',
+): Promise<void> {
+  await (via === 'router' ? tab.navigate(path) : tab.page.goto(path));
   await steps?.(tab);
   await tab.page.locator('main, dialog, footer').getByText(text).filter({ visible: true }).first().waitFor();
   await tab.page

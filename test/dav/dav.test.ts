@@ -19,7 +19,7 @@ let [ann, bob] = [] as unknown as [DavUser, DavUser];
 const home = '/dav/home/anna';
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 2, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 2, capacity: '512M', shell: 'in-process' });
   [anna] = await Promise.all([
     ShellUser.add(cluster, 'anna'),
     cluster.must(['user', 'add', 'bob']),

@@ -31,7 +31,7 @@ const setAttributes = (path: string, change: AttributeChange): Promise<unknown> 
 const modeOf = async (path: string): Promise<string> => (await root.stat(path, 'never', signal)).mode.toString(8);
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M', shell: 'in-process' });
   await cluster.must(['shell', '--fail-fast'], {
     stdin:
       'user add anna --group staff; user add ben --group staff; user add guest; mkdir /team; chgrp staff /team; chmod 2775 /team; mkdir -m 777 /open',
