@@ -13,7 +13,7 @@ function up(cluster: LiveCluster, ...words: readonly string[]): Promise<Ran> {
 }
 
 test('files are readable after all trackers lost their disks and began with a backup, seeders unchanged', async () => {
-  await withCluster({}, async (cluster) => {
+  await withCluster({ shell: 'in-process' }, async (cluster) => {
     const file = cluster.path('state.backup');
     const hash = await writeRandomFile(cluster.path('big'), 9 * 1024 * 1024);
     await cluster.must(['put', cluster.path('big'), '/big']);

@@ -15,7 +15,7 @@ const seed = Number(process.env['OFFSHORE_TEST_SEED'] ?? 20_261_123);
 let cluster: LiveCluster;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ gateways: 1, access: 'open' });
+  cluster = await LiveCluster.up({ gateways: 1, access: 'open', shell: 'in-process' });
   await cluster.must(['put', '-', '/canary'], { stdin: 'still here' });
 });
 

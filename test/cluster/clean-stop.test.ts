@@ -32,7 +32,7 @@ async function takeOver(cluster: LiveCluster, names: readonly string[], argument
 }
 
 test('a leader that gets SIGTERM hands its lead over at once, loses nothing it acknowledged, and exits 0', async () => {
-  await withCluster({}, async (cluster) => {
+  await withCluster({ seeders: 0, shell: 'in-process' }, async (cluster) => {
     const trackers = await takeOver(cluster, ['tracker-1', 'tracker-2', 'tracker-3'], trackerArguments);
     try {
       for (const each of trackers) await each.until('role.ready');
@@ -62,7 +62,7 @@ test('a leader that gets SIGTERM hands its lead over at once, loses nothing it a
 });
 
 test('a seeder that gets SIGTERM announces maintenance, keeps its places meanwhile, exits 0, and is up again when it is back', async () => {
-  await withCluster({ trackers: 1 }, async (cluster) => {
+  await withCluster({ trackers: 1, shell: 'in-process' }, async (cluster) => {
     const [seeder] = await takeOver(cluster, ['seeder-2'], seederArguments);
     assert.ok(seeder !== undefined);
     let again: HandStarted | undefined;

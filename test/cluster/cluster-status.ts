@@ -23,7 +23,8 @@ export async function until(what: string, secondsMax: number, check: () => Promi
   while (passedMs() < secondsMax * 1000) {
     last = await check();
     if (last === true) return void process.stderr.write(`${((Date.now() - startMs) / 1000).toFixed(1)} s: ${what}\n`);
-    await pause(300);
+    // Polling costs the nodes CPU time, so long waits back off.
+    await pause(Math.min(1000, 300 + (Date.now() - startMs) / 10));
   }
   throw new Error(`not within ${secondsMax} s: ${what} (${last})`);
 }

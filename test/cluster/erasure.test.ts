@@ -39,7 +39,7 @@ async function isWholeWithout(cluster: LiveCluster, lost: string): Promise<true 
 }
 
 test('ec=2+1 on four seeders: two are lost, one after the other, and no file is', async () => {
-  await withCluster({ trackers: 1, seeders: 4, capacity: '1G' }, async (cluster) => {
+  await withCluster({ trackers: 1, seeders: 4, capacity: '1G', shell: 'in-process' }, async (cluster) => {
     await mkdir(cluster.path('back'));
     const files = new Files(cluster);
     await cluster.must(['config', 'set', 'down', '10s']);

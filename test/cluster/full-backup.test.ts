@@ -33,7 +33,7 @@ function createTree(root: string): void {
 }
 
 test('diff verifies a backup by content, and detects a corrupted byte although size and mtime are unchanged', async () => {
-  await withCluster({ trackers: 1, seeders: 2 }, async (cluster) => {
+  await withCluster({ trackers: 1, seeders: 1, shell: 'in-process' }, async (cluster) => {
     createTree(cluster.path('tree'));
     await cluster.must(['sync', `local:${cluster.path('tree')}`, 'offshore:/']);
     const usb = cluster.path('usb');

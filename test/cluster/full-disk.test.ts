@@ -1,5 +1,7 @@
 // Full disks of seeders: uploads are refused with the code for it, nothing that was acknowledged suffers, and removing gives the space back (S8).
 
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -15,7 +17,7 @@ async function mustReadBack(cluster: LiveCluster, hashes: ReadonlyMap<string, st
 }
 
 test('a full disk refuses uploads with exit 8, keeps what it acknowledged, and takes as much again once that was removed', async () => {
-  await withSmallDisks({ mebibytes: 160 }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 104, shell: 'in-process' }, async (cluster) => {
     const kept = new Map<string, string>();
     let refused: { readonly code: number; readonly stderr: string } | undefined;
     for (let i = 0; i < 12 && refused === undefined; i += 1) {
@@ -44,7 +46,7 @@ test('a full disk refuses uploads with exit 8, keeps what it acknowledged, and t
 });
 
 test('one full disk among healthy ones stops nobody: files get their copies elsewhere, and it catches up once there is space', async () => {
-  await withSmallDisks({ mebibytes: 96, seeders: ['seeder-1'] }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 96, only: ['seeder-1'], shell: 'in-process' }, async (cluster) => {
     const kept = new Map<string, string>();
     for (let i = 0; i < 8; i += 1) kept.set(`/file-${i}`, await writeRandomFile(cluster.path(`file-${i}`), 10 * MiB));
     await cluster.must(['put', ...[...kept.keys()].map((path) => cluster.path(path)), '/']);
@@ -61,11 +63,11 @@ test('one full disk among healthy ones stops nobody: files get their copies else
 });
 
 test('a cluster full of small files takes new ones again when some here and there are removed', async () => {
-  await withSmallDisks({ mebibytes: 96 }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 96, seeders: 2, shell: 'in-process' }, async (cluster) => {
     await mkdir(cluster.path('tree'));
     const names = Array.from({ length: 200 }, (_, i) => `f${String(i).padStart(3, '0')}`);
     const put = async (to: string): Promise<number> => {
-      for (const name of names) await writeRandomFile(cluster.path(`tree/${name}`), 48 * 1024);
+      for (const name of names) writeFileSync(cluster.path(`tree/${name}`), randomBytes(48 * 1024));
       return (await cluster.run(['put', '-r', cluster.path('tree'), to])).code;
     };
     let kept = 0;
@@ -76,7 +78,7 @@ test('a cluster full of small files takes new ones again when some here and ther
     const isRemoved = (i: number): boolean => i % 3 === 0;
     for (let tree = 0; tree < kept; tree += 1) await cluster.must(['rm', ...names.filter((_, i) => isRemoved(i)).map((name) => `/tree-${tree}/${name}`)]);
     await mkdir(cluster.path('new'));
-    for (const name of names.slice(0, 50)) await writeRandomFile(cluster.path(`new/${name}`), 48 * 1024);
+    for (const name of names.slice(0, 50)) writeFileSync(cluster.path(`new/${name}`), randomBytes(48 * 1024));
     await cluster.comesToSay(['put', '-r', cluster.path('new'), '/new'], 0, /^/);
     for (let tree = 0; tree < kept; tree += 1) await cluster.must(['get', '-r', `/tree-${tree}`, cluster.path('back')]);
     const left = names.filter((_, i) => !isRemoved(i));

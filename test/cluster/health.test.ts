@@ -30,7 +30,7 @@ async function rot(cluster: LiveCluster, seeder: string): Promise<void> {
 }
 
 test('a dead seeder, rotten copies and lost trackers are told as they are', async () => {
-  await withCluster({}, async (cluster) => {
+  await withCluster({ shell: 'in-process' }, async (cluster) => {
     await writeFile(cluster.path('file'), mark.repeat(200));
     await cluster.must(['put', '--durability', '3', cluster.path('file'), '/file']);
     await cluster.comesToSay(['status'], 0, /^OK: /);

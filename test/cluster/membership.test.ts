@@ -11,6 +11,7 @@ interface Work {
   readonly acknowledged: Set<string>;
   readonly failures: string[];
   slowestMs: number;
+  pauseMs: number;
   /** Ends when its writes under way have ended. */
   stop(): Promise<void>;
 }
@@ -18,7 +19,7 @@ interface Work {
 /** Every writer waits for its answer before it goes on, and repeats nothing: what the client library retries is its own affair. */
 function writeAllTheTime(clients: readonly RemoteFiles[]): Work {
   const stopping = new AbortController();
-  const work = { acknowledged: new Set<string>(), failures: [] as string[], slowestMs: 0 };
+  const work = { acknowledged: new Set<string>(), failures: [] as string[], slowestMs: 0, pauseMs: 25 };
   const writers = clients.map(async (client, writer) => {
     for (let at = 0; !stopping.signal.aborted; at += 1) {
       const path = `/w${writer}-${at}`;
@@ -28,7 +29,7 @@ function writeAllTheTime(clients: readonly RemoteFiles[]): Work {
       work.slowestMs = Math.max(work.slowestMs, performance.now() - startMs);
       if (outcome?.ok === true) work.acknowledged.add(path);
       else work.failures.push(`${path}: ${outcome?.code}`);
-      await pause(25);
+      await pause(work.pauseMs);
     }
   });
   return Object.assign(work, { stop: async () => {
@@ -43,23 +44,30 @@ async function admin(cluster: LiveCluster, ...words: readonly string[]): Promise
   process.stderr.write(`${(performance.now() - startMs).toFixed(0)} ms: ${stderr.trimEnd().split('\n').at(-1)}\n`);
 }
 
-async function join(cluster: LiveCluster, name: string): Promise<void> {
+/** The membership does not change while a process starts, so the writers slow down meanwhile. */
+async function join(cluster: LiveCluster, name: string, work: Work): Promise<void> {
+  const { pauseMs } = work;
+  const slowPauseMs = 200;
+  work.pauseMs = slowPauseMs;
   const started = await cluster.cluster('start', name, '--join');
   assert.is(started.code, 0, started.stderr);
+  work.pauseMs = pauseMs;
+  // Every writer must be back at full speed before the change begins.
+  await pause(slowPauseMs);
 }
 
 test('a tracker is replaced, and three become five and three again, under clients that write', async () => {
-  await withCluster({ seeders: 1 }, async (cluster) => {
+  await withCluster({ seeders: 1, shell: 'in-process' }, async (cluster) => {
     const clients = Array.from({ length: 4 }, () => processClient(cluster.trackerUrls));
     const work = writeAllTheTime(clients.map((client) => client.files));
 
     try {
       await cluster.cluster('kill', 'tracker-2');
-      await join(cluster, 'tracker-2');
+      await join(cluster, 'tracker-2', work);
       await admin(cluster, 'replace', 'tracker-2', '--yes');
 
       for (const name of ['tracker-4', 'tracker-5']) {
-        await join(cluster, name);
+        await join(cluster, name, work);
         await admin(cluster, 'add', name, cluster.url(name));
       }
       // The leader is among those that go, whoever it is by then.

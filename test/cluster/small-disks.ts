@@ -5,19 +5,20 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { skip } from '../support/skip.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
-import { LiveCluster } from './live-cluster.ts';
+import { LiveCluster, type ClusterOptions } from './live-cluster.ts';
 
-export interface SmallDisks {
+export interface SmallDisks extends Pick<ClusterOptions, 'seeders' | 'shell'> {
   readonly mebibytes: number;
-  /** Default: all three. */
-  readonly seeders?: readonly string[];
+  /** The seeders that get a small disk. Default: all. */
+  readonly only?: readonly string[];
 }
 
 /** Skips the test if a tmpfs cannot be mounted. */
 export async function withSmallDisks(disks: SmallDisks, use: (cluster: LiveCluster) => Promise<void>): Promise<void> {
-  const { mebibytes, seeders = ['seeder-1', 'seeder-2', 'seeder-3'] } = disks;
+  const { mebibytes, only, ...options } = disks;
+  const seeders = only ?? Array.from({ length: options.seeders ?? 3 }, (_, i) => `seeder-${i + 1}`);
   const mounted: string[] = [];
-  const cluster = await LiveCluster.up({ trackers: 1, prepare: async (dir) => void mounted.push(...mount(dir, { mebibytes, seeders })) });
+  const cluster = await LiveCluster.up({ ...options, trackers: 1, prepare: async (dir) => void mounted.push(...mount(dir, seeders, mebibytes)) });
   await unlessTold(async () => {
     if (mounted.length === seeders.length) await use(cluster);
     else skip('privilege', 'mounting a tmpfs is not permitted');
@@ -28,7 +29,7 @@ export async function withSmallDisks(disks: SmallDisks, use: (cluster: LiveClust
   });
 }
 
-function mount(dir: string, { mebibytes, seeders }: Required<SmallDisks>): readonly string[] {
+function mount(dir: string, seeders: readonly string[], mebibytes: number): readonly string[] {
   const mounted: string[] = [];
   try {
     for (const seeder of seeders) {
