@@ -3,10 +3,14 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { shellWord } from '../../src/base/shell-word.ts';
 import { text, toldOptions } from '../support/told-options.ts';
 import { masked as maskedExample } from '../tour/masks.ts';
 import { Machine } from './home-network.ts';
 import { inIsolatedNetwork } from './isolated-network.ts';
+import { checkKeylessRefused, revokeLaptopKey, revokeReplacedKey, savedKey } from './keys.ts';
 import { type PageBlock, readBlocks } from './page-blocks.ts';
 
 const page = 'docs/three-pcs.md';
@@ -19,7 +23,12 @@ const retryMsMax = 3 * 60_000;
 
 const { program } = toldOptions(
   { name: 'three-pcs', about: `Runs the commands of ${page} on simulated machines. Requires root.` },
-  { program: text('dist/offshore-linux-x64', 'the single executable; built if it is missing') },
+  {
+    program: text(
+      'dist/offshore-linux-x64',
+      'the single executable, which is built if it is missing, or dist/offshore',
+    ),
+  },
 );
 
 function log(line: string): void {
@@ -51,12 +60,28 @@ function matchesLine(pattern: string, output: string): boolean {
 class Home {
   readonly machines: Readonly<Record<Name, Machine>>;
   readonly #blocks: readonly PageBlock[];
+  /** The secret and the invitation on the USB stick, as a tar archive in base64. */
+  #stick = '';
 
   constructor(directory: string) {
     this.machines = Object.fromEntries(
       names.map((name) => [name, new Machine(name, addresses[name], directory)]),
     ) as Record<Name, Machine>;
     this.#blocks = readBlocks(readFileSync(page, 'utf8'), names);
+  }
+
+  /** Boots a machine with an empty disk, and provides the files that step 1 copies to the stick. */
+  async bootNew(machine: Machine): Promise<void> {
+    await machine.powerOn();
+    // dist/offshore needs the files beside it, so a wrapper stands in for the single executable.
+    const copyProgram =
+      basename(program) === 'offshore'
+        ? `cp -r ${shellWord(dirname(resolve(program)))} /opt/offshore
+printf '#!/bin/sh\\nexec /opt/offshore/offshore "$@"\\n' > offshore-linux-x64`
+        : `cp ${shellWord(resolve(program))} offshore-linux-x64`;
+    await machine.must(`set -e; mkdir -p /run/systemd/system /media/stick; cd /media/stick
+cp ${shellWord(resolve('packaging/systemd'))}/offshore-{tracker,mount}.service .
+${copyProgram}`);
   }
 
   /** Runs the blocks of the given steps, only on the machines in `on`. */
@@ -70,21 +95,32 @@ class Home {
     );
     if (blocks.length === 0) throw new Error(`${page} has no commands for step ${steps.join(', ')}`);
     for (const block of blocks)
-      for (const name of on) if (block.machines.includes(name)) await this.#runBlock(block, this.machines[name]);
+      for (const name of on) if (block.machines.includes(name)) await this.#runWithStick(block, this.machines[name]);
+  }
+
+  async #runWithStick(block: PageBlock, machine: Machine): Promise<void> {
+    if (this.#stick !== '') await machine.must(`base64 -d <<< ${this.#stick} | tar -xz -C /media/stick`);
+    await this.#runBlock(block, machine);
+    this.#stick = await machine.must("tar -cz -C /media/stick --exclude='offshore-*' . | base64 -w0");
   }
 
   async #runBlock({ line, commands, expected }: PageBlock, machine: Machine): Promise<void> {
-    let { code, text: output } = await machine.run(commands);
-    const last = commands.trimEnd().split('\n').at(-1) ?? '';
+    // Step 2 tells the reader to change this line.
+    const lines = commands.replace('OFFSHORE_ID=pc1', `OFFSHORE_ID=${machine.name}`).trimEnd().split('\n');
+    // Only the command whose output is shown may fail and be retried.
+    const last = expected === undefined ? 'true' : (lines.pop() ?? '');
+    await machine.must(['set -eo pipefail', ...lines].join('\n'));
+    let { code, text: output } = await machine.run(last);
     const startMs = performance.now();
     for (;;) {
       const missing = expected === undefined ? undefined : missingLine(expected.text, output);
-      if (missing === undefined && (code === 0 || expected !== undefined)) break;
+      if (missing === undefined) break;
       if (expected?.soon !== true || performance.now() - startMs > retryMsMax) {
-        const failure = missing === undefined ? `exits ${code}` : `does not print "${missing}"`;
+        const failure = `exits ${code} and does not print "${missing}"`;
         throw new Error(`${page}:${line}: ${machine.name} ${failure}:\n${commands}\n${output}\n${await this.logs()}`);
       }
-      await new Promise((resolve) => setTimeout(resolve, 1000));
+      if (code !== 0) log(`${machine.name}: line ${line} exits ${code}, retrying: ${output.trim().split('\n').at(-1)}`);
+      await sleep(1000);
       ({ code, text: output } = await machine.run(last));
     }
     log(`${machine.name}: line ${line}${expected === undefined ? '' : ' has the documented output'}`);
@@ -106,8 +142,9 @@ cd /tmp/tree/photos
 for folder in $(seq 30); do mkdir $folder; for file in $(seq 100); do echo "$folder $file" > $folder/$file.txt; done; done
 cd "/tmp/tree/ odd names"
 for name in 'with "quotes"' "it's" '-n' 'a\\b' $'tab\\there' $'line\\nbreak' 'ä ö 漢字 🎄' '*' 'trailing ' 'colon: star? <pipe|'; do echo "$name" > "./$name"; done
-offshore sync local:/tmp/tree /family
-cd /cluster/family
+offshore sync local:/tmp/tree /home/family
+chown 1000:1000 /cluster/home/family
+cd /cluster/home/family
 head -c 20000000 /dev/urandom > film.mp4
 ln -s film.mp4 link
 ln film.mp4 same-film.mp4
@@ -115,17 +152,30 @@ rm -r /tmp/tree`;
 
 /** Covers only part of the tree: reading 3,000 small files on a mount takes minutes on a busy machine. */
 const checksumScript =
-  "cd /cluster/family && find . -type f -not -path './photos/[123]?/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum";
+  "cd /cluster/home/family && find . -type f -not -path './photos/[123]?/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum";
+
+const asFirstUser = 'setpriv --reuid=1000 --regid=1000 --clear-groups';
 
 async function prove(home: Home): Promise<void> {
   const { pc1, pc2, pc3, laptop } = home.machines;
-  for (const name of names) await home.machines[name].powerOn([program]);
-  await home.runSteps([1, 2]);
-  log(
-    `systemd-analyze verify: ${(await pc1.must('systemd-analyze verify /etc/systemd/system/offshore.service 2>&1')).trim() || 'no warnings'}`,
+  for (const name of names) await home.bootNew(home.machines[name]);
+  await home.runSteps([1, 2, 3, 4]);
+  const warnings = await pc1.must('systemd-analyze verify /etc/systemd/system/offshore-*.service');
+  log(`systemd-analyze verify: ${warnings.trim() || 'no warnings'}`);
+  await checkKeylessRefused(
+    laptop,
+    pcs.map((name) => addresses[name]),
   );
-  await home.runSteps([3, 4, 5]);
-  await pc1.must('systemd-analyze verify /etc/systemd/system/offshore-mount.service 2>&1');
+  log('a machine without a key is refused');
+  await home.runSteps([5]);
+  for (const machine of [laptop, pc3, laptop])
+    await machine.must(`${asFirstUser} sh -c 'echo ${machine.name} >> /cluster/home/family/shared.txt'`);
+  mustEqual(
+    await pc1.must(`${asFirstUser} cat /cluster/home/family/shared.txt`),
+    'laptop\npc3\nlaptop\n',
+    'shared file',
+  );
+  log('the first users of the laptop and the PCs share a file');
   await pc1.must(createTreeScript);
   const checksum = await pc1.must(checksumScript);
   log('a tree of 3,000 files is written');
@@ -133,23 +183,28 @@ async function prove(home: Home): Promise<void> {
   await pc2.powerOff();
   await home.runSteps([6], { when: 'off' });
   mustEqual(await pc3.must(checksumScript), checksum, 'checksum on PC 3 while PC 2 is off');
-  await laptop.must('echo written without PC 2 > /cluster/family/meanwhile.txt');
+  await laptop.must('echo written without PC 2 > /cluster/home/family/meanwhile.txt');
   await pc2.powerOn();
   await untilOk(pc1);
   mustEqual(
-    await retryUntilSuccess(pc2, 'cat /cluster/family/meanwhile.txt'),
+    await retryUntilSuccess(pc2, 'cat /cluster/home/family/meanwhile.txt'),
     'written without PC 2\n',
     'file content on PC 2 after its restart',
   );
-  await laptop.must('rm /cluster/family/meanwhile.txt');
+  await laptop.must('rm /cluster/home/family/meanwhile.txt');
   log('PC 2 was off and is back');
 
+  const oldKey = await savedKey(pc2);
   await pc2.powerOff();
   pc2.wipeDisk();
-  await pc2.powerOn([program]);
+  await home.bootNew(pc2);
   await home.runSteps([1, 2], { on: ['pc2'] });
   await home.runSteps([7], { when: 'new' });
-  await home.runSteps([4], { on: ['pc2'] });
+  await retryUntilSuccess(pc2, 'findmnt /cluster');
+  await pc2.must("offshore secret status | grep 'number 2: saved'");
+  await revokeReplacedKey([pc2, pc1, pc3], oldKey);
+  await laptop.must(`${asFirstUser} dd if=/dev/urandom of=/cluster/home/family/later bs=1M count=1 conv=fsync`);
+  await pc2.must('rm /cluster/home/family/later');
   // Power off another machine, so that the cluster depends on the new one.
   await pc3.powerOff();
   mustEqual(await pc2.must(checksumScript), checksum, 'checksum on the new PC 2');
@@ -159,9 +214,9 @@ async function prove(home: Home): Promise<void> {
 
   await pc1.must('mkdir -p /media/usb');
   await home.runSteps([8], { when: 'usb' });
-  const damaged = '/media/usb/cluster/family/film.mp4';
+  const damaged = '/media/usb/cluster/home/family/film.mp4';
   await pc1.must(
-    `touch -r ${damaged} /tmp/time; printf X | dd of=${damaged} bs=1 seek=12345678 conv=notrunc status=none; touch -r /tmp/time ${damaged}; rm '/media/usb/cluster/family/photos/7/77.txt'`,
+    `touch -r ${damaged} /tmp/time; printf X | dd of=${damaged} bs=1 seek=12345678 conv=notrunc status=none; touch -r /tmp/time ${damaged}; rm '/media/usb/cluster/home/family/photos/7/77.txt'`,
   );
   const found = await pc1.run('offshore diff offshore:/ local:/media/usb/cluster');
   if (found.code !== 1 || !found.text.includes('film.mp4 differ') || !found.text.includes('77.txt'))
@@ -170,9 +225,15 @@ async function prove(home: Home): Promise<void> {
 
   // A mount that is stopped without a cluster waits half a minute for it.
   for (const name of names) await home.machines[name].must('systemctl stop offshore-mount');
-  for (const name of pcs) await home.machines[name].must('systemctl stop offshore');
-  const codes = await Promise.all(pcs.map((name) => home.machines[name].must('cat /run/units/offshore.code')));
-  mustEqual(codes.join(''), '0\n0\n0\n', 'exit codes of the services');
+  await revokeLaptopKey({ pc: pc1, laptop });
+  log("the laptop's key was revoked");
+  for (const name of pcs) await home.machines[name].must(`systemctl stop offshore-seeder-${name}`);
+  for (const name of pcs) {
+    const codes = await home.machines[name].must(
+      'systemctl stop offshore-tracker; cat /run/units/offshore-{seeder-*,tracker}.code',
+    );
+    mustEqual(codes, '0\n0\n', `exit codes of the services of ${name}`);
+  }
 }
 
 async function untilOk(machine: Machine): Promise<void> {
@@ -190,7 +251,7 @@ async function retryUntilSuccess(machine: Machine, command: string): Promise<str
     const { code, text: output } = await machine.run(command);
     if (code === 0) return output;
     if (performance.now() > endMs) throw new Error(`${machine.name}: ${command}: ${output}`);
-    await new Promise((resolve) => setTimeout(resolve, 1000));
+    await sleep(1000);
   }
 }
 
