@@ -19,7 +19,7 @@ find team | sort | xargs stat -c '%n %a %u:%g'; rm -r team`;
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 1, shell: 'in-process' });
   });
   test.after(() => mounted.down());
 

@@ -14,7 +14,7 @@ let mounted: MountedCluster;
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 1, shell: 'in-process' });
   });
   test.after(() => mounted.down());
 

@@ -16,7 +16,7 @@ const listMetadata = "find . -mindepth 1 -printf '%p %i %s %m %U:%G %T@ %C@ %n\\
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 2, shell: 'in-process' });
   });
   test.after(() => mounted.down());
 
@@ -127,9 +127,10 @@ skipGroupIf(missingForMount(), () => {
     const { mnt, cluster } = mounted;
     await mkdir(`${mnt}/log`);
     let synced = -1;
-    const endMs = Date.now() + 4000;
+    // More files follow the last fsync than fit into one transaction.
+    const fileCount = 600 + limits.togetherOperationsMax;
     let created = 0;
-    for (; Date.now() < endMs; created += 1) {
+    for (; created < fileCount; created += 1) {
       const file = await open(`${mnt}/log/${String(created).padStart(6, '0')}`, 'wx');
       await file.write(`${created}\n`);
       if (created % 400 === 100) {
@@ -198,7 +199,8 @@ skipGroupIf(missingForMount(), () => {
         'mkdir polled; cd polled; for n in $(seq 50); do [ -e f$n ] || : > f$n; [ -e d$n ] || mkdir d$n; done';
       assert.is((await bash(`${createScript}; ls | wc -l`, mnt)).stdout, '100\n');
       const polling = bash('until [ -e polled/other ]; do :; done; echo found', mnt);
-      await mounted.cluster.must(['mkdir', '/polled/other']);
+      // The polling begins while this process starts.
+      assert.is((await mounted.cluster.start(['mkdir', '/polled/other']).done).code, 0);
       assert.is((await polling).stdout, 'found\n');
     });
   });

@@ -59,7 +59,7 @@ skipGroupIf(missingForMount(), () => {
   let killedMs = 0;
 
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 1, shell: 'in-process' });
     [other, mountProcesses] = [mounted.cluster.path('other'), []];
     const third = mounted.cluster.path('third');
     await mkdir(other);

@@ -76,7 +76,7 @@ rm -r d f`;
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 1, shell: 'in-process' });
     // Other users must be able to traverse these directories.
     await bash('chmod 755 . ..', mounted.mnt);
   });
@@ -160,7 +160,7 @@ skipGroupIf(missingForMount(), () => {
     const printed = await mounted.whileMounted(['--timeout=5s', '-o', 'sync'], async (mnt) => {
       const { cluster } = mounted;
       await writeFile(`${mnt}/old`, 'old\n');
-      await cluster.cluster('kill', 'seeder-1', 'seeder-2');
+      await cluster.cluster('kill', 'seeder-1');
       const failing = `head -c 100000 /dev/urandom > ${mounted.local}/many; cp ${mounted.local}/many new; echo $?`;
       assert.match((await bash(failing, mnt)).stdout, /^1$/m);
       while ((await bash('ls', mnt)).stdout.includes('new')) await pause(200);
@@ -168,7 +168,7 @@ skipGroupIf(missingForMount(), () => {
       // Data that could not be stored stays visible on this mount until the writer's last descriptor is closed.
       while ((await bash('cat empty old', mnt)).stdout !== 'old\n') await pause(200);
       assert.is((await bash('ls', mnt)).stdout, 'empty\nold\n');
-      await cluster.cluster('start', 'seeder-1', 'seeder-2');
+      await cluster.cluster('start', 'seeder-1');
     });
     assert.match(printed, /returned an I\/O error to a program \(flush, \/new\): \S/);
   });
@@ -176,12 +176,12 @@ skipGroupIf(missingForMount(), () => {
   test('a write blocks while too few seeders are up, until they restart', async () => {
     await mounted.whileMounted(['-o', 'sync'], async (mnt) => {
       const { cluster } = mounted;
-      const killed = await cluster.cluster('kill', 'seeder-1', 'seeder-2');
+      const killed = await cluster.cluster('kill', 'seeder-1');
       assert.is(killed.code, 0, killed.stderr);
       const writing = writeFile(`${mnt}/patient`, Buffer.alloc(5000, 1)).then(() => 'written', String);
       // A shell command would have failed within this time.
       const early = await Promise.race([writing, pause(7000).then(() => 'waits')]);
-      await cluster.cluster('start', 'seeder-1', 'seeder-2');
+      await cluster.cluster('start', 'seeder-1');
       await writing;
       assert.is(early, 'waits');
     });

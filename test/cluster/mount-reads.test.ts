@@ -1,17 +1,17 @@
 // How much data a mount fetches when programs read a large file, and what its disk cache retains. The tests are skipped
 // without root and /dev/fuse.
 
+import { randomBytes } from 'node:crypto';
 import { open, readdir, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits, MiB } from '../../src/base/limits.ts';
 import { seededRng } from '../../src/base/rng.ts';
-import { patternBytes } from '../support/fake-client.ts';
 import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { pause } from './live-cluster.ts';
 
-const bytes = patternBytes(32 * MiB + 1000);
+const bytes = randomBytes(32 * MiB + 1000);
 let mounted: MountedCluster;
 
 /** Returns the total number of body bytes that the seeders have sent. */
@@ -43,7 +43,7 @@ async function readAtRandomOffsets(path: string, reads: number): Promise<void> {
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 2, shell: 'in-process' });
     await writeFile(mounted.cluster.path('image'), bytes);
     await mounted.cluster.must(['put', '-q', mounted.cluster.path('image'), '/image']);
   });

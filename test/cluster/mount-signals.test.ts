@@ -41,7 +41,7 @@ stat -c %s m; head -c 7 m; echo x >> m; stat -c %s m; rm m`;
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 1, shell: 'in-process' });
   });
   test.after(() => mounted.down());
 

@@ -31,7 +31,7 @@ let cluster: LiveCluster;
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up();
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 1, shell: 'in-process' });
     ({ cluster } = mounted);
   });
   test.after(() => mounted.down());
@@ -47,7 +47,8 @@ skipGroupIf(missingForMount(), () => {
   test('others see a file when it is closed or synced, whole; and what they write is there at the next open', async () => {
     await mounted.whileMounted([], async (mnt) => {
       const path = `${mnt}/f`;
-      const others = async (): Promise<string> => (await cluster.must(['cat', '/f'])).stdout;
+      // A child process closes its copy of the writer's descriptor, which must not publish the file.
+      const others = async (): Promise<string> => (await cluster.start(['cat', '/f']).done).stdout;
       await writeFile(path, 'old\n');
       const writing = await open(path, 'w');
       await writing.write('new\n');

@@ -81,7 +81,7 @@ test("a tracker's disk error stops the whole process, even though its seeder is 
 });
 
 test('separate trackers and seeders can be merged into shared processes, and keep their data, names and addresses', async () => {
-  await withCluster({}, async (cluster) => {
+  await withCluster({ shell: 'in-process' }, async (cluster) => {
     await cluster.must(['put', '-', '/old'], { stdin: 'o'.repeat(300_000) });
     await untilWhole(cluster);
     const peers = [1, 2, 3].map((n) => `tracker-${n}=${cluster.url(`tracker-${n}`)}`).join(',');

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { withCluster } from './live-cluster.ts';
 
 test('commands report the cause when there is no seeder or no majority of trackers', async () => {
-  await withCluster({ seeders: 0 }, async (cluster) => {
+  await withCluster({ seeders: 0, shell: 'in-process' }, async (cluster) => {
     const stored = await cluster.run(['put', '-', '/file'], { stdin: 'x'.repeat(5000) });
     assert.is(stored.code, 5);
     assert.match(

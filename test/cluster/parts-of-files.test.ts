@@ -6,14 +6,15 @@ import * as assert from 'uvu/assert';
 import { hashFile, withCluster, writeRandomFile } from './live-cluster.ts';
 
 test('appends of several processes all arrive, a cut file is the beginning of the old one, and who watches or is bounded hears of it', async () => {
-  await withCluster({ trackers: 1 }, async (cluster) => {
+  await withCluster({ trackers: 1, shell: 'in-process' }, async (cluster) => {
     // More than one chunk, and an end within the second: the appended bytes share it with old ones.
     const head = await writeRandomFile(cluster.path('head'), 6 * 1024 * 1024 + 5);
     await cluster.must(['put', cluster.path('head'), '/log']);
     const lines = Array.from({ length: 4 }, (_, i) => `line ${i} ${'x'.repeat(2000)}\n`);
     await Promise.all(lines.map(async (line, i) => {
       await writeFile(cluster.path(`line-${i}`), line);
-      await cluster.must(['append', cluster.path(`line-${i}`), '/log']);
+      const { code, stderr } = await cluster.start(['append', cluster.path(`line-${i}`), '/log']).done;
+      assert.is(code, 0, stderr);
     }));
     const { stdout: end } = await cluster.must(['tail', '-n', '4', '/log']);
     assert.equal(end.split('\n').slice(1, 4).map((line) => line.slice(0, 6)).filter((line) => !lines.some((each) => each.startsWith(line))), []);

@@ -16,7 +16,7 @@ test('permanently deleting a small file erases it from every segment, and leaves
     const bodies = Array.from({ length: files }, () => randomBytes(3000));
     await mkdir(join(directory, 'tree'));
     for (const [i, body] of bodies.entries()) await writeFile(join(directory, 'tree', String(i)), body);
-    await withCluster({ capacity: '500M' }, async (cluster) => {
+    await withCluster({ trackers: 1, capacity: '500M', shell: 'in-process' }, async (cluster) => {
       await cluster.must(['put', '-r', join(directory, 'tree'), '/tree']);
       const deleted = bodies[7] ?? Buffer.alloc(0);
       const kept = bodies[8] ?? Buffer.alloc(0);

@@ -8,14 +8,16 @@ import * as assert from 'uvu/assert';
 import { nodeNames, pause, withCluster, type LiveCluster } from './live-cluster.ts';
 
 test('after SIGKILL of all six nodes every acknowledged file is there and equal, and none is half there', async () => {
-  await withCluster({}, async (cluster) => {
+  await withCluster({ shell: 'in-process' }, async (cluster) => {
     const acknowledged = new Map<string, string>();
     const stop = { now: false };
     const writers = [0, 1, 2].map((writer) => uploadStream(cluster, writer, acknowledged, stop));
 
     for (let waited = 0; acknowledged.size < 12 && waited < 60_000; waited += 100) await pause(100);
-    await cluster.cluster('kill', ...nodeNames);
+    for (const pid of cluster.pids.values()) process.kill(pid, 'SIGKILL');
     stop.now = true;
+    // Waits until the nodes have exited.
+    await cluster.cluster('kill', ...nodeNames);
     await Promise.all(writers);
     assert.ok(acknowledged.size > 5, `only ${acknowledged.size} files were acknowledged before the kill`);
     const started = await cluster.cluster('start', ...nodeNames);
@@ -41,7 +43,7 @@ async function uploadStream(cluster: LiveCluster, writer: number, acknowledged: 
     const body = Buffer.alloc([100, 3_000, 90_000, 700_000][i % 4] ?? 1, `${name} `);
     const hash = createHash('sha256').update(body).digest();
     await writeFile(cluster.path(name), Buffer.concat([body, hash]));
-    const ran = await cluster.run(['put', cluster.path(name), `/${name}`, '--timeout', '5s'], { timeoutMs: 20_000 });
+    const ran = await cluster.run(['put', cluster.path(name), `/${name}`, '--timeout', '5s']);
     if (ran.code === 0) acknowledged.set(name, hash.toString('hex'));
   }
 }

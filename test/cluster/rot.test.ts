@@ -62,7 +62,7 @@ async function mustReadBack(cluster: LiveCluster, hashes: ReadonlyMap<string, st
 }
 
 test(`${flips} flipped bits of one seeder: none is served, all are found and mended`, async () => {
-  await withCluster({ trackers: 1 }, async (cluster) => {
+  await withCluster({ trackers: 1, shell: 'in-process' }, async (cluster) => {
     const names = [...Array.from({ length: 90 }, (_, i) => [`small-${i}`, (20 + i) * KiB] as const), ...Array.from({ length: 4 }, (_, i) => [`large-${i}`, 5000 * KiB] as const)];
     const hashes = new Map<string, string>();
     for (const [name, bytes] of names) hashes.set(name, await writeRandomFile(cluster.path(name), bytes));

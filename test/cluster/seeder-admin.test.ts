@@ -17,7 +17,7 @@ async function mustRefuse(cluster: LiveCluster, node: string, reason: RegExp): P
 }
 
 test('a seeder leaves, another loses its disk, and neither old disk brings anything back', async () => {
-  await withCluster({ trackers: 1, seeders: 4, capacity: '300M' }, async (cluster) => {
+  await withCluster({ trackers: 1, seeders: 4, capacity: '300M', shell: 'in-process' }, async (cluster) => {
     const hashes = new Map<string, string>();
     for (let i = 0; i < 40; i += 1) hashes.set(`f${i}`, await writeRandomFile(cluster.path(`f${i}`), (i + 2) * 4 * KiB));
     await cluster.must(['put', ...[...hashes.keys()].map((name) => cluster.path(name)), '/']);

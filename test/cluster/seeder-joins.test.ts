@@ -37,7 +37,7 @@ class Files {
 }
 
 test('a fourth seeder joins and takes its share; one stops for a while; one dies and catches up', async () => {
-  await withCluster({ trackers: 1 }, async (cluster) => {
+  await withCluster({ trackers: 1, shell: 'in-process' }, async (cluster) => {
     const files = new Files(cluster);
     await mkdir(cluster.path('back'));
     await files.put('first', [...Array.from({ length: 24 }, (_, i) => (i + 1) * 3 * KiB), 9_000 * KiB]);
@@ -79,9 +79,11 @@ async function joins(cluster: LiveCluster): Promise<void> {
 /** As an upgrade waits before it restarts the next seeder: `away` is stopped or killed already, and `back` brings it back. */
 async function repairWaits(cluster: LiveCluster, away: string, back: () => Promise<void>): Promise<void> {
   const waiting = cluster.start(['repair', '--wait'], { timeoutMs: 180_000 });
+  const reported = new Promise((resolve) => waiting.child.stderr?.once('data', resolve));
   let ended = false;
   void waiting.done.then(() => { ended = true; });
-  await back();
+  // The command must have seen that the seeder is away before the seeder restarts.
+  await Promise.all([back(), Promise.race([reported, waiting.done])]);
   const endedEarly = ended;
   assert.is((await cluster.cluster('start', away)).code, 0);
   const { code, stdout, stderr } = await waiting.done;

@@ -33,7 +33,7 @@ async function putTree(
 }
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, capacity: '128M' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, capacity: '128M', shell: 'in-process' });
 });
 
 test.after(() => cluster?.down());

@@ -1,4 +1,4 @@
-// On real trackers and seeders: a removed tree and an overwritten file come back to the last byte, and the past can be read meanwhile.
+// On a real cluster: a removed tree and an overwritten file come back to the last byte, and the past can be read meanwhile.
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { patternBytes } from '../support/fake-client.ts';
 import { withCluster } from './live-cluster.ts';
 
 test('rm -r and an overwrite are taken back; --at and a snapshot show what was', async () => {
-  await withCluster({ capacity: '256M' }, async (cluster) => {
+  await withCluster({ trackers: 1, seeders: 1, capacity: '256M', shell: 'in-process' }, async (cluster) => {
     const local = cluster.path('tree');
     for (let i = 0; i < 60; i += 1) {
       await mkdir(join(local, `d${i % 4}`), { recursive: true });
