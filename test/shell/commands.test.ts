@@ -74,7 +74,7 @@ test('a wrong option gives 2 and names the help', () => world(async (options) =>
   assert.is(await about('ls', '--recursiv'), 'offshore: ls: unknown option \'--recursiv\' (did you mean --recursive?)');
   assert.is(await about('ls', '--at'), 'offshore: ls: option \'--at\' needs a value');
   assert.is(await about('mkdir'), 'offshore: mkdir: missing operand: PATH…');
-  assert.is(await about('pwd', 'a'), 'offshore: pwd: takes no argument');
+  assert.is(await about('pwd', 'a'), 'offshore: pwd: too many arguments: expected none');
 }));
 
 test('a usage error names its cause, whatever valid words come before it', () => world(async (options) => {
@@ -88,7 +88,7 @@ test('a usage error names its cause, whatever valid words come before it', () =>
     ['ls -la --no-json --color=never --nope', "unknown option '--nope'"],
     ['mkdir -pv', 'missing operand: PATH…'],
     ['mkdir --', 'missing operand: PATH…'],
-    ['pwd --color=never a', 'takes no argument'],
+    ['pwd --color=never a', 'too many arguments: expected none'],
   ] as const) {
     const words = line.split(' ');
     const { status, stderr } = await run(words, options);

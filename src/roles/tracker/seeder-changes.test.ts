@@ -107,7 +107,7 @@ test('a lost seeder is given up only when others have proved that they hold ever
   assert.is(await refused(lose), 'busy: s1 is running and has its data, so there is nothing to replace');
   await world.clock.advance(10_000);
   assert.is(await refused(lose), 'unsafe-change: No other seeder is known to have a complete copy of 4 partitions');
-  assert.match(hintOf(await ask(lose).catch((error: unknown) => error)) ?? '', 'only s1 had');
+  assert.match(hintOf(await ask(lose).catch((error: unknown) => error)) ?? '', 'data stored only on s1');
   await beat(3);
   const plan = await ask(lose, { mode: 'plan' });
   assert.equal([plan.moves, plan.bytes, plan.risk, plan.pillars], [4, 4000, [{ losses: 0, partitions: 4 }], ['s3']]);
