@@ -11,7 +11,7 @@ import { cutChunk, cutShard, joinShards } from './shards.ts';
 /** Looks random, costs nothing. */
 function noise(bytes: number, seed = 1): Uint8Array {
   let state = seed;
-  return Uint8Array.from({ length: bytes }, () => {
+  return new Uint8Array(bytes).map(() => {
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
     return state >>> 16;
   });

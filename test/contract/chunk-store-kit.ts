@@ -51,7 +51,9 @@ export function makeChunk(seed: number, bytes = 1000, name: { readonly classCode
   const rng = seededRng(seed);
   const body = new Uint8Array(bytes);
   for (let i = 0; i < Math.min(bytes, 256); i += 1) body[i] = randomInt(rng, 0, 255);
-  for (let i = 256; i < bytes; i += 1) body[i] = (body[i - 256] ?? 0) + 1;
+  const period = 256 * 256;
+  for (let i = 256; i < Math.min(bytes, period); i += 1) body[i] = (body[i - 256] ?? 0) + 1;
+  for (let at = period; at < bytes; at += period) body.copyWithin(at, 0, period);
   const chunk = createHash('sha256').update(body).digest('hex') as ChunkId;
   return { body, key: { classCode: name.classCode ?? copies3, chunk, shard: name.shard ?? 0 } };
 }

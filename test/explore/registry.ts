@@ -51,7 +51,8 @@ export class Registry<T> {
       this.hashes = longer;
     }
     this.#renamings.forEach((names, i) => {
-      this.#hash(value, names);
+      // `number` has just hashed the value under the first renaming.
+      if (i > 0) this.#hash(value, names);
       this.hashes[width * number + 2 * i] = this.#words.low;
       this.hashes[width * number + 2 * i + 1] = this.#words.high;
     });

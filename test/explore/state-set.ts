@@ -31,7 +31,8 @@ export class StateSet {
   #find(low: number, high: number): number {
     const slots = this.#slots;
     // The low half is the smallest of several, so the high one spreads better.
-    let at = (high ^ (high >>> 15)) & this.#mask;
+    const mixed = Math.imul(high, 0x9e3779b1);
+    let at = (mixed ^ (mixed >>> 15)) & this.#mask;
     while ((slots[2 * at] !== low || slots[2 * at + 1] !== high) && (slots[2 * at] !== 0 || slots[2 * at + 1] !== 0)) at = (at + 1) & this.#mask;
     return 2 * at;
   }

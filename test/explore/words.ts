@@ -19,6 +19,7 @@ export class Words {
 
   start(names: Renaming): void {
     this.#length = 0;
+    if (names === this.#names) return;
     this.#names = names;
     this.#nodes = [];
     names.forEach((name, id) => {

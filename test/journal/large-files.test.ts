@@ -83,8 +83,7 @@ test('close fails if the chunks cannot be stored', async () => {
   const file = await play(() => mount.open('large'));
   blockRequests('/v1/chunks');
   const closing = codeOf(file.write(0, toBytes('lost')).then(file.close));
-  await script.pass(600_000);
-  assert.is.not(await closing, 'ok');
+  assert.is.not(await script.play(closing), 'ok');
 });
 
 test('fsync waits for a pending commit, and later journal records are replayed on top of that version', async () => {
@@ -107,8 +106,7 @@ test('reading an uncommitted version fails with chunk-unreachable if its seeders
   const reopened = await play(() => mount.open('large'));
   script.world.requests.holdBack((from, { path }) => from === 'mount' && path.startsWith('/v1/chunks'));
   const reading = codeOf(reopened.read(0, 10));
-  await script.pass(600_000);
-  assert.is(await reading, 'chunk-unreachable');
+  assert.is(await script.play(reading), 'chunk-unreachable');
 });
 
 test('close blocks when too many versions are uncommitted', async () => {

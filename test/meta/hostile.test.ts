@@ -16,6 +16,7 @@ import { Draft } from '../../src/storage/meta/core/draft.ts';
 import { standingTable } from '../../src/storage/meta/core/records/records-names.ts';
 import { rootIno } from '../../src/storage/meta/core/namespace/resolve.ts';
 import { MetaMachine } from '../../src/storage/meta/machine.ts';
+import { character } from '../support/arbitraries.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { runs, sequence } from '../support/properties.ts';
 import { audit } from './state-audit.ts';
@@ -115,7 +116,7 @@ function batchOf(operations: readonly Operation[], session?: SessionMark): Batch
 
 const nastyName = fc.oneof(
   fc.constantFrom('a', 'b', '.', '..', '', '\0', 'é'.repeat(128), '😀'.repeat(64), `x${'😀'.repeat(64)}`, '\ud83d', 'a\udc00', 'x'.repeat(256)),
-  fc.string({ unit: 'binary', maxLength: 300 }), fc.string({ unit: fc.integer({ min: 0, max: 0xffff }).map((code) => String.fromCharCode(code)), maxLength: 5 }),
+  fc.string({ unit: character, maxLength: 300 }), fc.string({ unit: fc.integer({ min: 0, max: 0xffff }).map((code) => String.fromCharCode(code)), maxLength: 5 }),
 );
 const plainPath = fc.array(fc.constantFrom('a', 'b'), { minLength: 1, maxLength: 3 }).map((names) => `/${names.join('/')}`);
 const path = fc.oneof({ weight: 2, arbitrary: plainPath }, { weight: 1, arbitrary: fc.array(nastyName, { maxLength: 30, size: 'max' }).map((names) => `/${names.join('/')}`) }, { weight: 1, arbitrary: nastyName });

@@ -118,8 +118,16 @@ export class Requests {
 
 async function serve(app: Hono, message: Message, shown: ReturnType<SimCredentials['presentedBy']> | undefined): Promise<Answer> {
   const headers = { ...message.headers, ...shown?.headers, ...(message.body.length === 0 ? {} : { 'content-length': String(totalBytes(message.body)) }) };
-  const body = message.body.length === 0 ? {} : { body: concatBytes(message.body) as Uint8Array<ArrayBuffer> };
-  const response = await app.fetch(new Request(message.to + message.path, { method: message.method, headers, ...body }), shown);
+  const body = new Uint8Array(concatBytes(message.body));
+  // The routes read only these members. A real Request, with its stream, costs more than most handlers.
+  const request = {
+    method: message.method,
+    url: new URL(message.to + message.path).href,
+    headers: new Headers(headers),
+    signal: new AbortController().signal,
+    arrayBuffer: async () => body.buffer,
+  };
+  const response = await app.fetch(request as unknown as Request, shown);
   const bytes = new Uint8Array(await response.arrayBuffer());
   return { status: response.status, headers: Object.fromEntries(response.headers), body: bytes.length === 0 ? [] : [bytes] };
 }

@@ -142,5 +142,5 @@ function valueOf(key: Uint8Array): Uint8Array {
 /** Does not compress: the table is as large as its rows. */
 function randomValue(n: number): Uint8Array {
   const rng = seededRng(n);
-  return Uint8Array.from({ length: valueBytes }, () => randomInt(rng, 0, 255));
+  return new Uint8Array(valueBytes).map(() => randomInt(rng, 0, 255));
 }

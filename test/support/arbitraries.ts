@@ -23,8 +23,23 @@ export const u32: fc.Arbitrary<number> = fc.integer({ min: 0, max: 0xffff_ffff }
 
 export const bytes: fc.Arbitrary<Uint8Array> = fc.uint8Array({ maxLength: 40 });
 
+const surrogates = { first: 0xd800, count: 0x800 };
+
+/**
+ * Any Unicode scalar value, like fast-check's unit `binary`, which takes over a second to build a table of all of them.
+ * The inverse mapping lets fast-check insert dangerous strings such as `__proto__`.
+ */
+export const character: fc.Arbitrary<string> = fc.nat(0x10ffff - surrogates.count).map(
+  (index) => String.fromCodePoint(index < surrogates.first ? index : index + surrogates.count),
+  (value) => {
+    if (typeof value !== 'string' || !/^\P{Surrogate}$/u.test(value)) throw new Error('not a single character');
+    const code = value.codePointAt(0) ?? 0;
+    return code < surrogates.first ? code : code - surrogates.count;
+  },
+);
+
 /** Well-formed, of one to four bytes a character. */
-export const text: fc.Arbitrary<string> = fc.oneof(fc.string({ maxLength: 12 }), fc.string({ unit: 'binary', maxLength: 8 }));
+export const text: fc.Arbitrary<string> = fc.oneof(fc.string({ maxLength: 12 }), fc.string({ unit: character, maxLength: 8 }));
 
 /** An identifier of so many bytes. */
 export function hex(length: number): fc.Arbitrary<string> {

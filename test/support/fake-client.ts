@@ -59,7 +59,9 @@ export async function drive<T>(promise: Promise<T>, clock: ManualClock): Promise
 /** Bytes that look random and are always the same for a seed. */
 export function patternBytes(length: number, seed = 1): Uint8Array {
   const rng = seededRng(seed);
-  return Uint8Array.from({ length }, () => 1 + Math.floor(rng() * 255));
+  const bytes = new Uint8Array(length);
+  for (let at = 0; at < length; at += 1) bytes[at] = 1 + Math.floor(rng() * 255);
+  return bytes;
 }
 
 export function fileOf(bytes: Uint8Array): FileSource {

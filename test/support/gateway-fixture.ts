@@ -19,7 +19,7 @@ import { MemoryRemoteFiles } from './memory-remote-files.ts';
 
 const { signal } = new AbortController();
 /** The content of every initial file. */
-export const bytes = Uint8Array.from({ length: 300 * KiB }, (_, i) => i * 7);
+export const bytes = new Uint8Array(300 * KiB).map((_, i) => i * 7);
 
 export interface GatewayFixture {
   readonly files: MemoryRemoteFiles;

@@ -1,6 +1,6 @@
 // The Send port without sockets: messages go straight to the Hono app registered under their base URL.
 
-import { totalBytes } from '../../src/base/bytes.ts';
+import { concatBytes, totalBytes } from '../../src/base/bytes.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { Answer, Message, Send } from '../../src/protocol/send.ts';
 
@@ -34,7 +34,7 @@ async function deliver(app: App, message: Message, signal: AbortSignal): Promise
     method: message.method,
     headers: { ...message.headers, ...(message.body.length === 0 ? {} : { 'content-length': String(totalBytes(message.body)) }) },
     signal,
-    ...(message.body.length === 0 ? {} : { body: new Blob(message.body as Uint8Array<ArrayBuffer>[]) }),
+    ...(message.body.length === 0 ? {} : { body: concatBytes(message.body) as Uint8Array<ArrayBuffer> }),
   }));
   const body = new Uint8Array(await response.arrayBuffer());
   return { status: response.status, headers: Object.fromEntries(response.headers), body: body.length === 0 ? [] : [body] };

@@ -177,7 +177,7 @@ export class MemoryFileIo implements FileIo {
       },
       preallocate: async (bytes) => {
         begin('preallocate');
-        if (bytes > file.size) this.#write(file, file.size, new Uint8Array(bytes - file.size));
+        if (bytes > file.size) this.#appendZeros(file, bytes - file.size);
         file.sync();
       },
       truncate: async (bytes) => {
@@ -189,6 +189,14 @@ export class MemoryFileIo implements FileIo {
         closed = true;
       },
     };
+  }
+
+  /** Counts as a write. If the zeros fit, the file only grows, which avoids copying a whole segment three times. */
+  #appendZeros(file: MemoryFile, length: number): void {
+    if (this.usedBytes + length > this.capacityBytes) return this.#write(file, file.size, new Uint8Array(length));
+    file.truncate(file.size + length);
+    this.counters.writes += 1;
+    this.counters.writtenBytes += length;
   }
 
   #write(file: MemoryFile, offset: number, bytes: Uint8Array): void {

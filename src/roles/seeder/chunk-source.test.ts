@@ -14,7 +14,7 @@ const large = noise(200_001);
 const small = noise(3000);
 
 function noise(length: number): Body {
-  return nameBytes(Uint8Array.from({ length }, (_, i) => (i * i) % 251));
+  return nameBytes(new Uint8Array(length).map((_, i) => (i * i) % 251));
 }
 
 interface Desk {

@@ -11,7 +11,7 @@ import { bodiesOf, bodyFor, mustBeBody } from './stored-body.ts';
 const code: ErasureCode = { kind: 'ec', data: 2, parity: 1 };
 
 function chunkOf(bytes: number): ReturnType<typeof nameBytes> {
-  return nameBytes(Uint8Array.from({ length: bytes }, (_, i) => (i * 31) % 253));
+  return nameBytes(new Uint8Array(bytes).map((_, i) => (i * 31) % 253));
 }
 
 function bodies(chunk: ReturnType<typeof nameBytes>): ReturnType<typeof bodiesOf> {

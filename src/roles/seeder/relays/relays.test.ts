@@ -185,7 +185,7 @@ async function withFixture(
 }
 
 function bodyOf(seed: number, bytes = 200_000): Body {
-  return nameBytes(Uint8Array.from({ length: bytes }, (_, i) => (i * seed + (i >> 8)) & 255));
+  return nameBytes(new Uint8Array(bytes).map((_, i) => (i * seed + (i >> 8)) & 255));
 }
 
 test('after the first relay over HTTP, chunks are sent in frames and stored intact', () =>
