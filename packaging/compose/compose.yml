@@ -3,7 +3,7 @@
 #   docker-compose run --rm shell               the prompt: login (paste the secret), then invite seeder seeder-MACHINE
 #   docker-compose --profile seeder up -d       on every machine, with its invitation in .env
 #   docker-compose --profile gateway up -d      on one machine or more, likewise: console, WebDAV and links
-# docs/operations.md, "Installing", has the steps.
+# docs/operations.md, "Containers", has the steps.
 # Written in the subset that docker-compose 1.29 and Compose v2 both accept.
 
 x-image: &image
@@ -21,7 +21,7 @@ x-node: &node
   restart: unless-stopped
   # A tracker hands its leadership over, a seeder signs out. Both end within 35 s.
   stop_grace_period: 40s
-  ulimits: { nofile: 65536 }
+  ulimits: { nofile: "${OPEN_FILES:-65536}" }
   logging: { driver: json-file, options: { max-size: 50m, max-file: "5" } }
 
 services:
