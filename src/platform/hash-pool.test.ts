@@ -85,4 +85,15 @@ test('closing fails what is under way and what comes later', async () => {
   for (const result of [...(await results), ...later]) assert.ok(result.status === 'rejected' && isOffshoreError(result.reason, 'aborted'));
 });
 
+test('closing a pool rejects a job whose result has not been delivered yet, and then resolves', async () => {
+  const pool = hashPool({ threads: 1 });
+  const bytes = new Uint8Array(200_000);
+  await pool.name(bytes);
+  await new Promise((resolve) => setTimeout(resolve, 10));
+  const job = pool.name(bytes).catch((error: unknown) => error);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+  await pool.close();
+  assert.ok(isOffshoreError(await job, 'aborted'));
+});
+
 test.run();

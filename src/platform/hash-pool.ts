@@ -210,6 +210,8 @@ class HashThread {
   }
 
   async stop(): Promise<void> {
+    // A late result would unreference the thread, and the process would exit before this resolves.
+    this.#worker.removeAllListeners('message');
     await this.#worker.terminate();
   }
 
