@@ -1,12 +1,12 @@
 // Checks that the pages and sections cited or linked by comments and documents exist. Citations look like this:
-// docs/ARCHITECTURE.md, "Placement"   src/storage/kv/DESIGN.md, L1   docs/decisions/0096   (S4)   (pitfall P8)
+// docs/ARCHITECTURE.md, "Placement"   src/storage/kv/DESIGN.md, L1   docs/decisions/0096   (G4)   (pitfall P8)
 
 import { dirname, join, normalize } from 'node:path';
 import { commentsOf, filesBelow, read } from './source-files.mjs';
 
 /** Safety rules and pitfalls are cited by label alone, and each kind is defined on one page. */
 const labelPages = [
-  { cited: /\((S\d)\b|\brule (S\d)\b/g, page: 'docs/ARCHITECTURE.md' },
+  { cited: /\((G\d+)\b|\brule (G\d+)\b/g, page: 'docs/ARCHITECTURE.md' },
   { cited: /\((P\d+)\b|\bpitfalls? (P\d+)\b/g, page: 'src/raft/DESIGN.md' },
 ];
 /** Pages of other projects: LevelDB's. */

@@ -6,7 +6,7 @@ import { layerOf } from './layers.mjs';
 import { codeOf, filesBelow, read } from './source-files.mjs';
 
 const fileLinesMax = 400;
-/** The bounds of the core are in one file, by the rule that keeps them (docs/ARCHITECTURE.md, S6). */
+/** The bounds of the core are in one file, by the rule that keeps them (docs/ARCHITECTURE.md, G6). */
 const longFiles = ['src/base/limits.ts'];
 
 /** Pattern over code without comments and strings, and where it applies. */

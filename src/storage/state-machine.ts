@@ -37,7 +37,7 @@ export interface StateMachine<Result> {
   clusterAge(): ClusterAge;
   /**
    * Applies a group in order; resolves when every reader sees its effects, and unless `write` is `later`, when they are durable. One result an entry, in order.
-   * A throw means the state is damaged or the disk failed: the process must end (S7).
+   * A throw means the state is damaged or the disk failed: the process must end (G7).
    */
   apply(group: readonly CommittedEntry[], write?: StateWrite): Promise<readonly Result[]>;
   /** A hint that these entries, which are not committed, will probably be applied next. It has no visible effect. */

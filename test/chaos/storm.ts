@@ -1,5 +1,5 @@
 // Plays the schedule of faults against a cluster, one after the other, and notes what each cost. After each one everything is put right
-// again, and the cluster must recover by itself in bounded time (rule S5).
+// again, and the cluster must recover by itself in bounded time (rule G5).
 
 import type { Acknowledgements } from './acknowledgements.ts';
 import type { ChaosCluster } from './cluster.ts';

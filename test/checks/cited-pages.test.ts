@@ -18,7 +18,7 @@ const { problemsOfSource, problemsOfPage } = (await import(resolve('scripts/cite
 
 const known: Known = {
   pages: new Map([
-    ['docs/ARCHITECTURE.md', '# Architecture\n\n| S4 | nothing is lost |\n\n## Placement\n'],
+    ['docs/ARCHITECTURE.md', '# Architecture\n\n| G4 | nothing is lost |\n\n## Placement\n'],
     ['docs/decisions/0007-sessions.md', '# Sessions\n'],
     ['src/raft/DESIGN.md', '# Raft\n\n| P8 | a write is tried again |\n'],
   ]),
@@ -30,7 +30,7 @@ const inPage = (text: string): string[] => problemsOfPage('docs/HACKING.md', tex
 
 test('a comment may cite pages, headings, rows, decisions and rules that exist', () => {
   assert.equal(
-    inSource('// See docs/ARCHITECTURE.md, "Placement", and src/raft/DESIGN.md, P8 (S4; docs/decisions/0007).'),
+    inSource('// See docs/ARCHITECTURE.md, "Placement", and src/raft/DESIGN.md, P8 (G4; docs/decisions/0007).'),
     [],
   );
   assert.equal(inSource("const file = 'notes.md'; // a name in a string cites nothing"), []);
@@ -43,7 +43,7 @@ test('a broken reference in a comment is reported with its line number', () => {
       'src/raft/node.ts:2: cites "Removal", which is not a heading in docs/ARCHITECTURE.md',
     '// docs/ARCHITECTURE.md 5': 'cites 5 of docs/ARCHITECTURE.md: write the heading',
     '// src/raft/DESIGN.md, P9': 'cites P9, which is not defined in src/raft/DESIGN.md',
-    '// That is fenced (S5).': 'cites S5, which is not defined in docs/ARCHITECTURE.md',
+    '// That is fenced (G5).': 'cites G5, which is not defined in docs/ARCHITECTURE.md',
     '// docs/decisions/0008': 'cites decision 0008, which does not exist',
   };
   for (const [comment, problem] of Object.entries(brokenReferences)) {

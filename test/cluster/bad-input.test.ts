@@ -1,4 +1,4 @@
-// No input, of a user or of a peer, crashes a node (S9): every route of every role gets garbage, and answers with a code of the table.
+// No input, of a user or of a peer, crashes a node (G9): every route of every role gets garbage, and answers with a code of the table.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { request } from 'node:http';

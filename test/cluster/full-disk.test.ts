@@ -1,4 +1,4 @@
-// Full disks of seeders: uploads are refused with the code for it, nothing that was acknowledged suffers, and removing gives the space back (S8).
+// Full disks of seeders: uploads are refused with the code for it, nothing that was acknowledged suffers, and removing gives the space back (G8).
 
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

@@ -53,7 +53,14 @@ async function withGatewayUrl(url: string, run: () => Promise<void>): Promise<vo
 }
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, s3: 1, capacity: '512M', shell: 'in-process' });
+  cluster = await LiveCluster.up({
+    trackers: 1,
+    seeders: 1,
+    gateways: 1,
+    s3: 1,
+    capacity: '512M',
+    shell: 'in-process',
+  });
   anna = await ShellUser.add(cluster, 'anna');
   const key = await addS3Key(cluster, '--user', 'anna');
   [dav, guest] = [new DavUser(cluster.url('gateway-1'), key), new DavUser(cluster.url('gateway-1'))];

@@ -5,9 +5,10 @@ import * as assert from 'uvu/assert';
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { HandStarted } from '../support/hand-started.ts';
+import { runInProcess } from '../support/in-process-shell.ts';
 import { makeTempFolder, removeTempFolder } from '../support/temp-folder.ts';
 import { until } from './cluster-status.ts';
-import { type Ran, type RunOptions, startOffshore } from './live-cluster.ts';
+import type { Ran, RunOptions } from './live-cluster.ts';
 
 export const names = ['pc1', 'pc2', 'pc3'] as const;
 type Name = (typeof names)[number];
@@ -62,12 +63,12 @@ export class Machines {
 
   run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
     const trackers = names.map((name) => `http://127.0.0.1:${this.portOf(name)}`).join(',');
-    return startOffshore(args, { cwd: this.#directory, ...options, env: { OFFSHORE_TRACKER: trackers } }).done;
+    return runInProcess(args, { cwd: this.#directory, ...options, env: { OFFSHORE_TRACKER: trackers } });
   }
 
   async status(): Promise<ClusterStatus> {
     const { stdout } = await this.run(['status', '--json']);
-    return JSON.parse(stdout.split('\n')[0] ?? '{}') as ClusterStatus;
+    return JSON.parse(stdout.split('\n')[0] || '{}') as ClusterStatus;
   }
 
   async untilSeeders(): Promise<void> {

@@ -63,8 +63,7 @@ test.before(async () => {
   await cluster.must(['config', 'set', 'gateway', origin + base]);
   anna = await ShellUser.add(cluster, 'anna');
   // The gateway reloads its settings only every few seconds.
-  while (!(await new DavUser(origin).request('GET', `${base}/`)).text.includes(`${base}/assets/`))
-    await pause(250);
+  while (!(await new DavUser(origin).request('GET', `${base}/`)).text.includes(`${base}/assets/`)) await pause(250);
 });
 
 test.after(async () => {

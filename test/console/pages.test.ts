@@ -20,7 +20,10 @@ const open = (): Promise<BrowserTab> => BrowserTab.open(browser, cluster.url('ga
 
 function declareBrowserTests(): void {
   test.before(async () => {
-    [cluster, browser] = await Promise.all([LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M', shell: 'in-process' }), launch()]);
+    [cluster, browser] = await Promise.all([
+      LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M', shell: 'in-process' }),
+      launch(),
+    ]);
     ({ anna, links } = await createSampleData(cluster, browser));
   });
 

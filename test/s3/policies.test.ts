@@ -16,7 +16,14 @@ let [ann, bob, anonymous] = [] as unknown as [S3User, S3User, S3User];
 let bobsShell: ShellUser;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, gateways: 1, capacity: '512M', shell: 'in-process' });
+  cluster = await LiveCluster.up({
+    trackers: 1,
+    seeders: 1,
+    s3: 1,
+    gateways: 1,
+    capacity: '512M',
+    shell: 'in-process',
+  });
   ann = await S3User.add(cluster, 'ann', '--group', 'staff');
   bobsShell = await ShellUser.add(cluster, 'bob', '--group', 'staff');
   bob = new S3User(ann.url, await addS3Key(cluster, '--user', 'bob'));

@@ -38,7 +38,7 @@ interface Seated<Result> {
 const defaultTiming: RaftTiming = { tickMs: limits.tickMs, heartbeatTicks: limits.heartbeatTicks, electionTicks: limits.electionTicks };
 
 export class RaftNode<Result> implements AsyncDisposable {
-  /** Resolves, never rejects, with the error after which the process must end (S7). */
+  /** Resolves, never rejects, with the error after which the process must end (G7). */
   readonly failed: Promise<unknown>;
   readonly #options: RaftOptions;
   readonly #deps: RaftDeps<Result>;

@@ -1,4 +1,4 @@
-// How many bytes of request bodies one server holds at once (S6): more is refused, so that many senders cannot exhaust memory.
+// How many bytes of request bodies one server holds at once (G6): more is refused, so that many senders cannot exhaust memory.
 // One user gets at most three quarters of these bytes, half while other users need some, and half of the server's connections.
 
 import type { Clock } from '../../base/clock.ts';

@@ -44,7 +44,7 @@ export interface StoreSpace {
 /** `abandoned`: condemned, and never part of a file, so it need not stay in quarantine. */
 export type DeletionReason = 'released' | 'condemned' | 'abandoned';
 
-/** `full`: below the floor, puts are refused with `disk-full`. `closed`: a write or fsync failed; reads go on where they can (S7). */
+/** `full`: below the floor, puts are refused with `disk-full`. `closed`: a write or fsync failed; reads go on where they can (G7). */
 export type StoreCondition = 'open' | 'full' | 'closed';
 
 /** Held chunks that no file needs as far as this seeder knows, and deleted ones that are still kept. */

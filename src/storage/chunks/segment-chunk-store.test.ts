@@ -153,7 +153,7 @@ test('no space while a segment is made is a condition, not a failure', async () 
 });
 
 for (const operation of ['write', 'sync'] as const) {
-  test(`a failed ${operation} closes the store for writes, and reads go on (S7)`, async () => {
+  test(`a failed ${operation} closes the store for writes, and reads go on (G7)`, async () => {
     const disk = new StoreDisk();
     const store = await disk.open();
     const [before, failing, later] = many(3) as [TestChunk, TestChunk, TestChunk];

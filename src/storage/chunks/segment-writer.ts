@@ -127,7 +127,7 @@ export class SegmentWriter {
     return new OffshoreError('store-closed', { folder: this.#options.folder }, cause === undefined ? {} : { cause });
   }
 
-  /** No write is begun after this (S7). The cause is told to everyone who waits. */
+  /** No write is begun after this (G7). The cause is told to everyone who waits. */
   async #fail(cause: unknown): Promise<void> {
     if (this.#state.kind === 'closed') return;
     this.#state = { kind: 'closed', cause };

@@ -1,6 +1,6 @@
 // Port: an ordered key-value store on one folder, with atomic batches and consistent views.
 // Implementations: kv-level (LevelDB), kv-memory (tests, simulator), kv-guarded (decorator: checksums and chained batches).
-// Any failed write poisons the store: it refuses everything afterwards (S7).
+// Any failed write poisons the store: it refuses everything afterwards (G7).
 
 export interface KvEntry {
   readonly key: Uint8Array;

@@ -1,5 +1,5 @@
 // The trackers' state machine: applies committed entries to a store of its own, in durable batches that hold effects, progress and state hash.
-// Owns the store. Decides nothing about commands: `core/apply.ts` does. Any throw of `apply` must end the process (S7).
+// Owns the store. Decides nothing about commands: `core/apply.ts` does. Any throw of `apply` must end the process (G7).
 
 import { Turns } from '../../async/turns.ts';
 import { mustExist } from '../../base/assert.ts';

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../../src/base/errors.ts';
 import { Script } from '../script.ts';
 
-test('on full seeders files can be removed, and then there is room again (S8)', async () => {
+test('on full seeders files can be removed, and then there is room again (G8)', async () => {
   const script = await Script.begin({ seeders: 2, settings: [{ name: 'history-age-ms', value: '0' }, { name: 'collect-grace-ms', value: '0' }] });
   for (const { disk } of script.world.seeders) disk.freeShare = 0.05;
   const paths: string[] = [];

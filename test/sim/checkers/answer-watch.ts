@@ -1,4 +1,4 @@
-// What clients are told about the namespace (S2): every answer says as of which index it is, and that must cover whatever anybody had
+// What clients are told about the namespace (G2): every answer says as of which index it is, and that must cover whatever anybody had
 // applied when the question left. It holds whatever the tracker did to answer, so it also sees a tracker that does not ask for a barrier.
 
 import { assert, mustExist } from '../../../src/base/assert.ts';

@@ -1,4 +1,4 @@
-// After faults stop the cluster becomes whole in bounded time (S5): lists are full and settled, each seeder in them holds every live chunk
+// After faults stop the cluster becomes whole in bounded time (G5): lists are full and settled, each seeder in them holds every live chunk
 // of its partitions and nobody else keeps copies. Judged by the disks; the trackers must then say the same.
 
 import { sleep } from '../../../src/async/sleep.ts';

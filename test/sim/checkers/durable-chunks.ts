@@ -1,4 +1,4 @@
-// Acknowledged chunks are where the answers said (S1): a copy counts when it is durable with its stamp, a write reaches `min` of them, and
+// Acknowledged chunks are where the answers said (G1): a copy counts when it is durable with its stamp, a write reaches `min` of them, and
 // whatever a file refers to is on the disk of somebody, as long as no more was lost than the copies allow.
 
 import { assert, mustExist } from '../../../src/base/assert.ts';

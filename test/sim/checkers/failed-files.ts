@@ -1,4 +1,4 @@
-// A process that could not sync a file does not write to it again (S7): what the kernel forgot would lie before what comes after it.
+// A process that could not sync a file does not write to it again (G7): what the kernel forgot would lie before what comes after it.
 
 import { assert } from '../../../src/base/assert.ts';
 

@@ -1,4 +1,4 @@
-// The tree that clients see is one (S2): names of a directory differ and are in order, every entry is what its path says, and counters of
+// The tree that clients see is one (G2): names of a directory differ and are in order, every entry is what its path says, and counters of
 // directories are the sums of what is below them. In the state of a tracker every count is that of the rows it is about.
 
 import { assert } from '../../../src/base/assert.ts';

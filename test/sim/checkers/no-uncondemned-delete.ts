@@ -1,5 +1,5 @@
 // A seeder gives a chunk up only when the log condemned it after the last stamp it has, or when it was in neither list of a settled
-// partition (S4). Damaged bytes may go; anything else that leaves a segment does so against the rule.
+// partition (G4). Damaged bytes may go; anything else that leaves a segment does so against the rule.
 
 import { assert } from '../../../src/base/assert.ts';
 import type { SeederId } from '../../../src/base/ids.ts';

@@ -1,4 +1,4 @@
-// A seeder hands out the bytes that it was given, or none (S3). Clients compare them again and go elsewhere, which would hide it here.
+// A seeder hands out the bytes that it was given, or none (G3). Clients compare them again and go elsewhere, which would hide it here.
 
 import { assert } from '../../../src/base/assert.ts';
 import { toHex } from '../../../src/base/bytes.ts';

@@ -1,4 +1,4 @@
-// What a client was told about the namespace as of an index is what everybody is told who asks for that index later (S2, and time travel with it): the
+// What a client was told about the namespace as of an index is what everybody is told who asks for that index later (G2, and time travel with it): the
 // history of the clients is judged, so what they read is right, and the past must say the same.
 
 import { assert, mustExist } from '../../../src/base/assert.ts';

@@ -63,7 +63,7 @@ test('a follower gathers entries for a while, and applies them at once when they
   assert.equal([groups, clock.pending], [[1, 3, 2], 0]);
 });
 
-test('the state is flushed soon after a group, and a flush that fails ends the process (S7)', async () => {
+test('the state is flushed soon after a group, and a flush that fails ends the process (G7)', async () => {
   const { applier, clock, machine, failures } = makeApplier();
   const error = new Error('the disk failed');
   machine.flush = () => Promise.reject(error);

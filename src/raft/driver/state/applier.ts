@@ -1,5 +1,5 @@
 // Feeds committed entries to the state machine: in order, in bounded groups, and has it flushed soon after. Between two groups
-// the state stands still: that is when it is pinned or replaced. Whatever goes wrong here ends the process (S7).
+// the state stands still: that is when it is pinned or replaced. Whatever goes wrong here ends the process (G7).
 
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import type { LogIndex, Term } from '../../../base/ids.ts';

@@ -1,4 +1,4 @@
-// The route by which a failed upload frees its chunks. It deletes nothing (S4): the seeder reports the caller's own
+// The route by which a failed upload frees its chunks. It deletes nothing (G4): the seeder reports the caller's own
 // unreferenced chunks to the leader, the log condemns them unless a file references them, and the collector deletes
 // them.
 

@@ -1,4 +1,4 @@
-// Routes of the chunk store: PUT, GET, HEAD, touch, pack. There is no route that deletes (S4).
+// Routes of the chunk store: PUT, GET, HEAD, touch, pack. There is no route that deletes (G4).
 // Every byte is hashed here before it is stored, whoever sends it: the chunk is compared with its name, a shard with its seal.
 
 import { chunkBuffers } from '../../../async/chunk-buffers.ts';
@@ -185,7 +185,7 @@ async function getChunk(c: Context, deps: ChunkApiDeps): Promise<Response> {
   return answer(c, { status: 206, headers: { ...headers, ...(crcs === undefined ? {} : { [headerNames.crcs]: formatCrcs(crcs) }), [headerNames.contentRange]: formatContentRange(range, info.bytes) }, body: [body] });
 }
 
-/** Of the blocks of a range; none where it cuts one. A reader takes them for what the chunk is (S3), so a copy that was never hashed here is hashed first. */
+/** Of the blocks of a range; none where it cuts one. A reader takes them for what the chunk is (G3), so a copy that was never hashed here is hashed first. */
 async function checksumsOf({ key, bytes, blockCrcs, verifiedMs }: ChunkInfo, { start, end }: ByteRange, store: Station['store']): Promise<Uint32Array | undefined> {
   if (start % limits.blockBytes !== 0 || (end % limits.blockBytes !== 0 && end !== bytes)) return undefined;
   if (verifiedMs === 0 && (await store.verify(key)) !== 'intact') throw new OffshoreError('chunk-missing', { chunk: key.chunk });

@@ -1,4 +1,4 @@
-// Duty: give up chunks of partitions that settled without this seeder, and shards of places that it has left (docs/ARCHITECTURE.md, "Placement"; S4). It acts only on a
+// Duty: give up chunks of partitions that settled without this seeder, and shards of places that it has left (docs/ARCHITECTURE.md, "Placement"; G4). It acts only on a
 // layout read from the trackers just now, and the store looks at each stamp again under the chunk's lock: a chunk that was put
 // or touched under a newer layout stays.
 

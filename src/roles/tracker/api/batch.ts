@@ -179,7 +179,7 @@ function mustDecode(base64: string, field: string): Uint8Array {
   return bytes;
 }
 
-/** Removing must work on a tracker that is short of space (S8). */
+/** Removing must work on a tracker that is short of space (G8). */
 function frees(command: BatchCommand): boolean {
   return singlesOf(command.operations).every((each) => ['remove', 'close-upload', 'drop-lease', 'journal'].includes(each.kind) && !isJournalRecord(each));
 }

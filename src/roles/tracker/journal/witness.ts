@@ -16,7 +16,7 @@ export interface WitnessDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'readBarrier' | 'status' | 'useMachine'>;
   readonly openKv: OpenKv;
   readonly files: Pick<FileIo, 'syncFolder'>;
-  /** A storage error must stop the process (S7). */
+  /** A storage error must stop the process (G7). */
   readonly fail: (error: unknown) => void;
 }
 
