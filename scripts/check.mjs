@@ -22,9 +22,9 @@ const installing = install ? installTestPrograms() : undefined;
 // It uses the core that the first steps leave idle.
 const simulating = simulate();
 const steps = [
-  { name: 'types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.json']) },
-  { name: 'pure types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.pure.json']) },
-  { name: 'types of the console', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.page.json']) },
+  { name: 'types', run: () => typeCheck('tsconfig.json') },
+  { name: 'pure types', run: () => typeCheck('tsconfig.pure.json') },
+  { name: 'types of the console', run: () => typeCheck('tsconfig.page.json') },
   { name: 'dependencies', run: async () => problems(await checkDeps()) },
   { name: 'tidiness', run: () => problems(checkTidy()) },
   { name: 'form of new files', run: () => problems(lint()) },
@@ -47,8 +47,9 @@ async function tests() {
   return result;
 }
 
-function command(argv) {
-  const { status, stdout, stderr } = spawnSync(join(root, argv[0]), argv.slice(1), { cwd: root, encoding: 'utf8' });
+/** Parallel checkers repeat each other's work, and the simulation needs the other cores. */
+function typeCheck(project) {
+  const { status, stdout, stderr } = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-p', project, '--checkers', '1'], { cwd: root, encoding: 'utf8' });
   return status === 0 ? problems([]) : problems(`${stdout}${stderr}`.trim().split('\n'));
 }
 

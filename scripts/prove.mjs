@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as esbuild from 'esbuild';
 import { build } from '../build.mjs';
-import { plainMembers } from './build/plain-members.mjs';
+import { plainMembersAndQuickSpreads } from './build/plain-members.mjs';
 import { compiledWat } from './compiled-wat.mjs';
 import { root } from './source-files.mjs';
 
@@ -84,7 +84,7 @@ async function startBundle() {
   if (proof.on === 'executable' && process.env['OFFSHORE_BUILT'] === undefined) await build();
   await esbuild.build({
     absWorkingDir: root, entryPoints: ['main', ...(proof.with ?? [])].map((program) => `test/${proof.folder}/${program}.ts`), outdir, outExtension: { '.js': '.mjs' },
-    bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'inline', logLevel: 'warning', plugins: [compiledWat, plainMembers],
+    bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'inline', logLevel: 'warning', plugins: [compiledWat, plainMembersAndQuickSpreads],
   });
   const argv = ['--enable-source-maps', join(outdir, 'main.mjs'), ...(proof.args ?? []), ...args];
   return spawn(process.execPath, argv, { stdio: 'inherit', env: { ...process.env, XDG_CONFIG_HOME: join(outdir, 'config') } });

@@ -21,12 +21,21 @@ export function withPlainMembers(source) {
   });
 }
 
-export const plainMembers = {
-  name: 'plain-members',
-  setup(build) {
-    build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-      if (!path.startsWith(join(root, 'src') + sep)) return undefined;
-      return { contents: withPlainMembers(await readFile(path, 'utf8')), loader: 'ts' };
-    });
-  },
-};
+export const plainMembers = sourcePlugin(withPlainMembers);
+
+/** For the bundles of tests, which are not minified: it also does what quick-spreads.mjs does to the program's bundle. */
+export const plainMembersAndQuickSpreads = sourcePlugin((source, path) =>
+  withPlainMembers(path.endsWith('.test.ts') ? source : source.replace(/\{(?=\s+\.\.\.)/g, '{ ...void 0,')),
+);
+
+function sourcePlugin(rewrite) {
+  return {
+    name: 'plain-members',
+    setup(build) {
+      build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+        if (!path.startsWith(join(root, 'src') + sep)) return undefined;
+        return { contents: rewrite(await readFile(path, 'utf8'), path), loader: 'ts' };
+      });
+    },
+  };
+}

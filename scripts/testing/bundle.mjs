@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import * as esbuild from 'esbuild';
-import { plainMembers } from '../build/plain-members.mjs';
+import { plainMembersAndQuickSpreads } from '../build/plain-members.mjs';
 import { compiledWat } from '../compiled-wat.mjs';
 import { root } from '../source-files.mjs';
 import { tellingTests } from '../telling-tests.mjs';
@@ -27,7 +27,7 @@ const options = {
   sourcemap: 'external',
   sourcesContent: false,
   logLevel: 'silent',
-  plugins: [tellingTests, compiledWat, plainMembers],
+  plugins: [tellingTests, compiledWat, plainMembersAndQuickSpreads],
 };
 
 export function bundleOf(path) {

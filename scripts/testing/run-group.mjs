@@ -97,7 +97,8 @@ function environmentOf(path, marker) {
     ...(path.startsWith('test/install/') ? {} : { NODE_EXTRA_CA_CERTS: undefined }),
     XDG_CONFIG_HOME: join(outDir, 'config', marker),
     [markerName]: marker,
-    NODE_DEBUG: 'offshore-buffers',
+    // Nodes do not live long enough to gain from early optimization. The executable's own tests keep the default.
+    NODE_DEBUG: path.startsWith('test/executable/') ? 'offshore-buffers' : 'offshore-buffers,offshore-late-jit',
     NO_COLOR: '1',
     FORCE_COLOR: '0',
     NODE_DISABLE_COLORS: '1',
