@@ -72,7 +72,7 @@ export interface TransferOptions {
 export interface ReadOptions extends TransferOptions {
   /**
    * `blocks`: of a chunk that is not wanted whole only the blocks of 64 KiB travel that the range touches. The checksums that their seeder recorded vouch for
-   * them, not the id of the chunk (docs/ARCHITECTURE.md, S3).
+   * them, not the id of the chunk (docs/ARCHITECTURE.md, G3).
    */
   readonly fetch?: 'chunks' | 'blocks';
   /** Where blocks are looked for first, and kept. */

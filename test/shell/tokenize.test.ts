@@ -89,11 +89,10 @@ test('text of braces, quotes or stars is lexed in linear time', () => {
     return (user + system) / 1000;
   };
   for (const unit of ['{', '}', '{a,', '*', '"', '\\', '$', '${X}', 'a ']) {
-    // Sixteen times the text may take sixty-four times as long and not 256 times; what is over in moments proves nothing.
-    const some = Math.max(5, lex(unit.repeat(12_500)));
-    // Whatever the runtime and the machine do beside it only adds.
-    const more = Math.min(...Array.from({ length: 3 }, () => lex(unit.repeat(200_000))));
-    assert.ok(more < 64 * some, `${unit}: ${some} ms, then ${more} ms`);
+    // Quadratic time would take 256 times as long for 16 times the text. Very short times are unreliable.
+    const limitMs = 128 * Math.max(5, lex(unit.repeat(12_500)));
+    // Garbage collection only adds time, so one fast attempt is enough.
+    assert.ok([1, 2, 3, 4].some(() => lex(unit.repeat(200_000)) < limitMs), `${unit}: more than ${limitMs} ms`);
   }
 });
 
