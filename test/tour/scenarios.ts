@@ -98,7 +98,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       systemctl stop offshore-tracker-4; new_cluster`,
   },
   'seeder maintenance seeder-2 on': { after: 'offshore seeder maintenance seeder-2 off' },
-  'seeder replace seeder-2': { before: 'cluster kill seeder-2; cluster start seeder-2 --join', typed: 'y' },
+  // The leader takes 5 s to notice that the old seeder has stopped.
+  'seeder replace seeder-2': { before: 'cluster kill seeder-2; sleep 6; cluster start seeder-2 --join', typed: 'y' },
   'jobs wait 3': { placeholder: '3', before: 'offshore scrub start -d; VALUE=$(offshore jobs --json | field id)' },
 
   // Access

@@ -87,7 +87,9 @@ await withFolderKeptOnFailure(async (folder) => {
         over.throwIfAborted();
         await must(program, ['cluster', 'stop', node, '--dir', dir]);
         await must(program, ['cluster', 'start', node, '--dir', dir]);
-        await must(newer, ['repair', '--wait', '--quiet', '--timeout', '180s']);
+        const repair = () => must(newer, ['repair', '--wait', '--quiet', '--timeout', '180s']);
+        // It exits with 5 if it meets an election, which a busy machine can cause at any time.
+        await repair().catch((error: unknown) => (String(error).includes('ended with 5') ? repair() : Promise.reject(error)));
         await writeAndRead(`${pass}-${node}-${to}`);
         await mustWorkWithoutLeases(library.files, trackers);
       }
