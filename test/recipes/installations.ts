@@ -118,7 +118,8 @@ export async function local(site: Site): Promise<void> {
   await storeSample(site);
   await site.shell('offshore cluster kill tracker-2');
   await site.inline('offshore cluster start tracker-2 --join');
-  await site.shell('offshore tracker replace tracker-2 --yes; offshore cluster kill seeder-2');
+  // The leader takes 5 s to notice that the old seeder has stopped.
+  await site.shell('offshore tracker replace tracker-2 --yes; offshore cluster kill seeder-2; sleep 6');
   await site.inline('offshore cluster start NAME --join', { fill: { NAME: 'seeder-2' } });
   await site.inline('seeder replace NAME', { fill: { NAME: 'seeder-2' }, input: 'y' });
   await site.block('backup');
