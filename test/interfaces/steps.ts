@@ -218,6 +218,8 @@ function copy({ scenario, actor, client, view }: StepContext): GeneratedStep {
     client.name !== 's3' ||
       (from !== to && [from, to].every((path) => path.startsWith('/s3/') && path.split('/').length > 3)),
   );
+  // Not modelled: the console's copy creates missing parents, as a restore does.
+  assume(client.name !== 'console' || entryAt(scenario.state, dirname(to)) !== undefined);
   const predict = (state: State): void => {
     if (client.name !== 's3') changes.copy(view(state), from, to, client.name === 'shell' ? 'inherit' : 'preserve');
     else
