@@ -23,8 +23,8 @@ export function loadBundledAddon(file: { readonly folder: string; readonly name:
   }
 }
 
-/** Names of the addon beside the bundle, by system. There is none for systems without glibc. */
-declare const OFFSHORE_FFI_ADDONS: Readonly<Record<string, string>>;
+/** Names of the addon beside the bundle, by system, as JSON. There is none for systems without glibc. */
+declare const OFFSHORE_FFI_ADDONS: string;
 
 type Foreign = (...values: readonly unknown[]) => unknown;
 
@@ -38,7 +38,7 @@ let ffi: Ffi | undefined;
 
 /** Undefined on a system that the program has no such addon for. */
 export function loadFfi(): Ffi | undefined {
-  const name = OFFSHORE_FFI_ADDONS[systemName()];
+  const name = (JSON.parse(OFFSHORE_FFI_ADDONS) as Readonly<Record<string, string>>)[systemName()];
   if (name !== undefined) ffi ??= loadBundledAddon({ folder: __dirname, name }) as Ffi;
   return ffi;
 }

@@ -39,12 +39,12 @@ export function lateMounts(options: { readonly onServe: () => void }): LocalMoun
   };
 }
 
-/** Names of addons beside the bundle, by system: the build has the one of its own, if there is any. */
-declare const OFFSHORE_ATTRIBUTES_ADDONS: Readonly<Record<string, string>>;
+/** Names of addons beside the bundle, by system, as JSON: the build has the one of its own, if there is any. */
+declare const OFFSHORE_ATTRIBUTES_ADDONS: string;
 
 export async function diskAttributes(): Promise<DiskAttributes | undefined> {
   const { loadBundledAddon, systemName } = await import('../../platform/bundled-file.ts');
-  const name = OFFSHORE_ATTRIBUTES_ADDONS[systemName()];
+  const name = (JSON.parse(OFFSHORE_ATTRIBUTES_ADDONS) as Readonly<Record<string, string>>)[systemName()];
   return name === undefined ? undefined : (loadBundledAddon({ folder: __dirname, name }) as DiskAttributes);
 }
 
