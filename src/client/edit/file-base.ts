@@ -35,11 +35,11 @@ interface BaseFacts {
   readonly knownMs?: number;
 }
 
-/** `cut-anew`: the same bytes as another base has, in chunks of another size, none of which is stored yet. */
+/** `rechunked`: the same bytes as another base has, in chunks of another size, none of which is stored yet. */
 type BaseBody =
   | { readonly kind: 'inline'; readonly bytes: Uint8Array }
   | { readonly kind: 'chunked'; readonly entries: readonly ManifestEntry[] }
-  | { readonly kind: 'cut-anew'; readonly from: RechunkSource };
+  | { readonly kind: 'rechunked'; readonly from: RechunkSource };
 
 /** Undefined when the file changed while its manifest was read. */
 export async function openBase(path: string, context: EditContext, signal: AbortSignal): Promise<FileBase | undefined> {
@@ -150,7 +150,7 @@ export class FileBase {
 
   /** The same in chunks of another size. */
   cutAnew(chunkBytes: number): FileBase {
-    const body = this.#body.kind === 'inline' ? this.#body : { kind: 'cut-anew', from: new RechunkSource(this) } as const;
+    const body = this.#body.kind === 'inline' ? this.#body : { kind: 'rechunked', from: new RechunkSource(this) } as const;
     return new FileBase({ ...this.#facts, chunkBytes, body }, this.#path, this.#context);
   }
 
@@ -191,7 +191,7 @@ export class FileBase {
   kept(number: number, length: number): ManifestEntry | undefined {
     const entry = this.#body.kind === 'chunked' ? this.#body.entries[number] : undefined;
     if (entry?.bytes === length && this.lengthOf(number) === length) return entry;
-    const isHole = this.#body.kind === 'cut-anew' ? this.#body.from.isHole(this.#spanOf(number)) : entry?.kind === 'hole';
+    const isHole = this.#body.kind === 'rechunked' ? this.#body.from.isHole(this.#spanOf(number)) : entry?.kind === 'hole';
     if (!isHole && this.lengthOf(number) > 0) return undefined;
     return length === this.chunkBytes ? this.#hole : { kind: 'hole', bytes: length };
   }
@@ -260,7 +260,7 @@ export class FileBase {
 
   async #old(number: number, signal: AbortSignal): Promise<Uint8Array> {
     if (this.#body.kind === 'inline') return this.#body.bytes.subarray(number * this.chunkBytes, (number + 1) * this.chunkBytes);
-    if (this.#body.kind === 'cut-anew') return this.#body.from.read(this.#spanOf(number), signal);
+    if (this.#body.kind === 'rechunked') return this.#body.from.read(this.#spanOf(number), signal);
     const entry = this.#body.entries[number];
     if (entry === undefined || entry.kind === 'hole') return emptyBytes;
     return this.#context.reader.read({ path: this.#path, storageClass: this.storageClass, chunk: entry.chunk, bytes: entry.bytes }, signal);

@@ -6,7 +6,7 @@ import { historyBytes } from '../../../client/admin/usable-space.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { wrapWords } from '../../../base/wrap-words.ts';
 import { fitTable } from '../../core/fit-table.ts';
-import { formatSize } from '../../core/format.ts';
+import { counted, formatSize } from '../../core/format.ts';
 import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
 import { classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
 import { byName, trackerRow } from '../../reports/tracker-rows.ts';
@@ -59,14 +59,14 @@ Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer 
     await this.line(`cluster ${status.cluster.slice(0, 12)}  leader ${status.leader ?? this.paint('none', 'red')}  index ${status.index}`);
     const trackers = [...status.trackers].sort(byName).map(trackerRow);
     const seeders = [...status.seeders].sort(byName).map((seeder) => [
-      String(seeder.name), seeder.wiped === true ? 'wiped' : seeder.state, seeder.condition ?? '-', `${seeder.chunks ?? '-'} chunks`,
+      String(seeder.name), seeder.wiped === true ? 'wiped' : seeder.state, seeder.condition ?? '-', seeder.chunks === undefined ? '- chunks' : counted(seeder.chunks, 'chunk', 'chunks'),
       seeder.freeBytes === undefined ? '' : `${formatSize(seeder.freeBytes, 'binary')} free`, `${seeder.url} zone ${seeder.zone}`,
     ]);
     // Without applied, term and commit; without chunks.
     const lines = [...fitTable(trackers, { width, optionalColumns: [4, 2, 3] }), ...fitTable(seeders, { width, optionalColumns: [3] })];
     for (const line of lines) await this.line(this.#tinted(line));
     for (const health of status.classes) for (const line of classLines(health)) await tell(line);
-    await this.line(`${size(status.bytes)} in ${status.inodes} files and directories`);
+    await this.line(`${size(status.bytes)} in ${counted(status.inodes, 'file or directory', 'files and directories')}`);
     const kept = historyBytes(status);
     if (isWorthReporting(kept)) await tell(historyNote(kept));
   }
