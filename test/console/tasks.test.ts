@@ -38,6 +38,8 @@ async function interruptUpload(
   await begin();
   await tab.waitForText(progress);
   await cluster.cluster('kill', 'gateway-1');
+  // The page may still be reading the files of its next request.
+  remaining = Number.POSITIVE_INFINITY;
   await Promise.all(delayedRequests.map((send) => send()));
   await tab.waitForText('waiting for the gateway');
   await tab.waitForText('The gateway is not responding');
