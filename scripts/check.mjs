@@ -8,6 +8,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { build } from '../build.mjs';
+import { newerThanBuild } from './build-inputs.mjs';
 import { checkDeps } from './check-deps.mjs';
 import { checkGeneratedPages } from './docs.mjs';
 import { lint } from './lint.mjs';
@@ -15,7 +16,11 @@ import { root } from './source-files.mjs';
 import { runTests } from './test.mjs';
 import { installHint, installTestPrograms } from './testing/programs.mjs';
 import { countsLine, failMissingPrograms, skipLines } from './testing/report.mjs';
+import { v8Flags } from './testing/v8-flags.mjs';
 import { checkTidy } from './tidy.mjs';
+
+// tsc and esbuild are written in Go. With its default they spend a fifth of their time collecting garbage.
+process.env.GOGC ??= '400';
 
 const { install } = parseArgs({ options: { install: { type: 'boolean', default: false } } }).values;
 const installing = install ? installTestPrograms() : undefined;
@@ -29,7 +34,7 @@ const steps = [
   { name: 'tidiness', run: () => problems(checkTidy()) },
   { name: 'form of new files', run: () => problems(lint()) },
   { name: 'generated pages', run: async () => problems(await checkGeneratedPages()) },
-  { name: 'build', run: () => build().then(() => problems([])) },
+  { name: 'build', run: buildIfStale },
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
   { name: 'recorded histories', run: () => judged({ proof: 'linearize', folder: '../shared/conformance/porcupine', variable: 'OFFSHORE_HISTORIES' }) },
   ...(install ? [{ name: 'programs for tests', run: async () => problems(await installing) }] : []),
@@ -38,6 +43,11 @@ const steps = [
 ];
 
 const longer = 'The long proofs are not part of this run; `npm run prove` lists them.';
+
+async function buildIfStale() {
+  if (newerThanBuild() !== undefined) await build();
+  return problems([]);
+}
 
 async function tests() {
   const ran = await runTests();
@@ -49,7 +59,7 @@ async function tests() {
 
 /** Parallel checkers repeat each other's work, and the simulation needs the other cores. */
 function typeCheck(project) {
-  const { status, stdout, stderr } = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-p', project, '--checkers', '1'], { cwd: root, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-p', project, '--singleThreaded'], { cwd: root, encoding: 'utf8' });
   return status === 0 ? problems([]) : problems(`${stdout}${stderr}`.trim().split('\n'));
 }
 
@@ -74,7 +84,7 @@ function judged({ proof, folder, variable }) {
 
 /** One of scripts/prove.mjs; each ends with the line `N passed, N failed`. */
 async function counted(proof, args) {
-  const { code = 0, stdout, stderr } = await promisify(execFile)(process.execPath, [join(root, 'scripts/prove.mjs'), proof, ...args], { cwd: root, encoding: 'utf8', maxBuffer: 1 << 28 }).catch((error) => error);
+  const { code = 0, stdout, stderr } = await promisify(execFile)(process.execPath, [...v8Flags, join(root, 'scripts/prove.mjs'), proof, ...args], { cwd: root, encoding: 'utf8', maxBuffer: 1 << 28 }).catch((error) => error);
   const [, passed = 0, failed = 0] = /(\d+) passed, (\d+) failed\s*$/.exec(stdout) ?? [];
   const isWell = code === 0 && Number(passed) > 0;
   if (!isWell) console.log(`${stdout}${stderr}`.trim());

@@ -84,8 +84,9 @@ async function startBundle() {
   if (proof.on === 'executable' && process.env['OFFSHORE_BUILT'] === undefined) await build();
   await esbuild.build({
     absWorkingDir: root, entryPoints: ['main', ...(proof.with ?? [])].map((program) => `test/${proof.folder}/${program}.ts`), outdir, outExtension: { '.js': '.mjs' },
-    bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'inline', logLevel: 'warning', plugins: [compiledWat, plainMembersAndQuickSpreads],
+    bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'linked', sourcesContent: false, logLevel: 'warning', plugins: [compiledWat, plainMembersAndQuickSpreads],
   });
-  const argv = ['--enable-source-maps', join(outdir, 'main.mjs'), ...(proof.args ?? []), ...args];
+  // The short runs of ./scripts/test pass V8 flags.
+  const argv = [...process.execArgv, '--enable-source-maps', join(outdir, 'main.mjs'), ...(proof.args ?? []), ...args];
   return spawn(process.execPath, argv, { stdio: 'inherit', env: { ...process.env, XDG_CONFIG_HOME: join(outdir, 'config') } });
 }

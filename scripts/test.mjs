@@ -24,17 +24,15 @@ export async function runTests(patterns = [], { repeat = 1 } = {}) {
   const { built, broken } = await bundleTests(files);
   for (const { path, error } of broken) console.log(`FAIL ${path}: does not build: ${error}`);
   const totals = { passed: 0, failed: broken.length, skips: [] };
-  await runScheduled(built, { repeat }, async ({ name, paths }) => {
-    const startMs = performance.now();
-    for (const { path, passed, failed, skips, problem, output } of await runGroup(paths, deadlineMsOf(name))) {
+  await runScheduled(built, { repeat }, async (paths) => {
+    for (const { path, passed, failed, skips, problem, output, ms } of await runGroup(paths, deadlineMsOf(paths[0]))) {
       if (failed > 0)
         console.log(`FAIL ${path}: ${problem}\n${withSourcePositions(output).trim().replace(/^/gm, '    ')}\n`);
       totals.passed += passed;
       totals.failed += failed;
       totals.skips.push(...skips.map((skip) => ({ ...skip, where: path })));
+      if (ms > slowMs) console.log(`slow ${path}: ${(ms / 1000).toFixed(1)} s`);
     }
-    const ms = performance.now() - startMs;
-    if (ms > slowMs) console.log(`slow ${name}: ${(ms / 1000).toFixed(1)} s`);
   });
   return totals;
 }

@@ -7,11 +7,14 @@ import { pathToFileURL } from 'node:url';
 Object.assign(globalThis, { UVU_DEFER: true, UVU_QUEUE: [] });
 const { exec } = await import('uvu');
 
-for (const bundle of process.argv.splice(2)) {
+const configHome = process.env.XDG_CONFIG_HOME;
+for (const [at, bundle] of process.argv.splice(2).entries()) {
   process.stdout.write('\nTEST FILE\n');
   globalThis.UVU_QUEUE[0] = [null];
   // Some tests start their own file again as a child process.
   process.argv[1] = bundle;
+  // No file may find the keys that an earlier one saved.
+  process.env.XDG_CONFIG_HOME = `${configHome}/${at}`;
   await import(pathToFileURL(bundle).href);
   await exec();
   // Failed tests are counted from the output. The exit status only reports a crash.

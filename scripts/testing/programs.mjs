@@ -17,16 +17,14 @@ const programs = {
   zsh: ['zsh'],
 };
 
-const alternatives = { 'chromium-headless-shell': 'chromium' };
+const alternatives = { 'chromium-headless-shell': ['chromium'] };
 
 /** An ordinary user's PATH lacks /sbin. */
 const isInstalled = (program) => spawnSync('sh', ['-c', `PATH="$PATH:/sbin"; command -v ${program}`]).status === 0;
 
 function missingPackages() {
   return Object.entries(programs)
-    .flatMap(([program, packages]) =>
-      isInstalled(program) || isInstalled(alternatives[program] ?? program) ? [] : packages,
-    )
+    .flatMap(([program, packages]) => ([program, ...(alternatives[program] ?? [])].some(isInstalled) ? [] : packages))
     .join(' ');
 }
 

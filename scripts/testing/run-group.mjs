@@ -11,14 +11,8 @@ import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 import { root } from '../source-files.mjs';
 import { bundleOf, outDir } from './bundle.mjs';
+import { v8Flags } from './v8-flags.mjs';
 
-/** A test runs much code a few times, so by default V8 spends more time optimizing it than that saves. */
-const v8Flags = [
-  '--min-semi-space-size=16',
-  '--single-threaded-gc',
-  '--max-inlined-bytecode-size-cumulative=150',
-  ...(process.versions.v8.startsWith('11.3.') ? ['--interrupt-budget=500000'] : []),
-];
 const linesKept = 2000;
 /** An environment variable that identifies every process a group has started, including daemons. */
 const markerName = 'TEST_FILE_RUN';
@@ -45,11 +39,12 @@ export async function runGroup(paths, deadlineMs) {
   });
   runningMarkers.add(marker);
   const outputs = paths.map(() => []);
-  let started = 0;
+  const startsMs = [];
   let leftMs = deadlineMs;
   const onLine = (line) => {
-    if (line === 'TEST FILE') [started, leftMs] = [started + 1, deadlineMs];
-    else keepLine(outputs[Math.max(0, started - 1)], line);
+    if (line !== 'TEST FILE') return keepLine(outputs[Math.max(0, startsMs.length - 1)], line);
+    startsMs.push(performance.now());
+    leftMs = deadlineMs;
   };
   for (const input of [child.stdout, child.stderr]) createInterface({ input }).on('line', onLine);
   const timer = setInterval(() => {
@@ -68,11 +63,12 @@ export async function runGroup(paths, deadlineMs) {
   const problem = [
     leftMs <= 0 && 'timed out',
     code !== 0 && `exited with ${signal ?? code}`,
-    leftovers > 0 && `left ${leftovers} processes running`,
+    leftovers > 0 && `${leftovers} processes are still running after ${paths.join(', ')}`,
   ].find(Boolean);
-  const last = Math.max(0, started - 1);
+  const last = Math.max(0, startsMs.length - 1);
   const results = paths.slice(0, last + 1).map((path, at) => ({
     path,
+    ms: (startsMs[at + 1] ?? performance.now()) - startsMs[at],
     ...resultOf(outputs[at].join('\n'), at === last ? problem : undefined),
   }));
   // A file that crashes or hangs must not hide the files after it.

@@ -5,8 +5,11 @@ import { availableParallelism } from 'node:os';
 
 const startsClusters =
   /^test\/(?:access|cluster|compat|console|dav|executable|fairness|install|interfaces|permissions|planted|s3)\//;
-/** These take minutes. They start first, so that the run does not end with one of them waiting alone. */
-const longest = /^test\/(?:cluster\/(?:full-disk|mount-leases|mount-names)|access\/nodes|fairness\/space)\.test/;
+/** These change their process, or measure its processor time. */
+const runsAlone = /^(?:src\/platform\/|test\/shell\/tokenize\.)/;
+/** These take less than a minute. They start last, so that the run does not end with one long group alone. */
+const shortest = /^test\/(?:compat|dav|executable|install|interfaces|permissions|planted)\//;
+const clusterFilesMax = 9;
 const clusterLanes = 3;
 const computeLanes = Math.min(3, Math.max(1, availableParallelism() - 1));
 
@@ -20,28 +23,31 @@ export function deadlineMsOf(path) {
 /** Repeated runs look for races, which appear when more processes compete for the cores. */
 export async function runScheduled(files, { repeat }, run) {
   const runs = Array(repeat).fill(groupsOf(files)).flat();
-  const computing = runs.filter(({ name }) => !startsClusters.test(name));
+  const computing = runs.filter(([path]) => !startsClusters.test(path));
   const clusters = runs
-    .filter(({ name }) => startsClusters.test(name))
-    .sort((left, right) => longest.test(right.name) - longest.test(left.name));
+    .filter(([path]) => startsClusters.test(path))
+    .sort(([left], [right]) => shortest.test(left) - shortest.test(right));
   const lane = async (...queues) => {
     for (const queue of queues) while (queue.length > 0) await run(queue.shift());
   };
   await Promise.all([
     ...Array.from({ length: clusterLanes }, () => lane(clusters, computing)),
-    ...Array.from({ length: computeLanes * (repeat > 1 ? 3 : 1) }, () => lane(computing)),
+    ...Array.from({ length: computeLanes * (repeat > 1 ? 3 : 1) }, () => lane(computing, clusters)),
   ]);
 }
 
 /**
- * The files below a directory such as src/raft share a process, because loading and compiling the program takes about as
- * long as their tests. Files that start clusters run alone, and so do those of src/platform, which change the process.
+ * Files share a process, because loading and compiling the program takes about as long as their tests: all files below
+ * a directory such as src/raft, or a few at a time if they start clusters.
  */
 function groupsOf(files) {
-  const nameOf = (path) =>
-    startsClusters.test(path) || path.startsWith('src/platform/') ? path : path.split('/', 2).join('/');
-  return [...new Set(files.map(nameOf))].map((name) => ({
-    name,
-    paths: files.filter((path) => nameOf(path) === name),
-  }));
+  const groups = new Map();
+  for (const path of files) {
+    const key = runsAlone.test(path) ? path : path.split('/', 2).join('/');
+    groups.set(key, [...(groups.get(key) ?? []), path]);
+  }
+  return [...groups.values()].flatMap((paths) => {
+    const count = startsClusters.test(paths[0]) ? Math.ceil(paths.length / clusterFilesMax) : 1;
+    return Array.from({ length: count }, (_, group) => paths.filter((_path, at) => at % count === group));
+  });
 }

@@ -8,7 +8,7 @@ const faults = ['kill-leader', 'lost-answers', 'isolate-leader', 'pause-leader-b
 
 function runChaos(...args: readonly string[]): Promise<{ readonly code: number | null; readonly output: string }> {
   // The tests were given a build of their own.
-  const child = spawn(process.execPath, ['scripts/prove.mjs', 'chaos', ...args], { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, OFFSHORE_BUILT: 'yes' } });
+  const child = spawn(process.execPath, [...process.execArgv, 'scripts/prove.mjs', 'chaos', ...args], { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, OFFSHORE_BUILT: 'yes' } });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (part: Buffer) => { output += part.toString(); });
   return new Promise((settle) => child.once('close', (code) => settle({ code, output })));

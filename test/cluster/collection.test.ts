@@ -14,7 +14,7 @@ const never = new AbortController().signal;
 setMaxListeners(0, never);
 
 test('removed files and unpublished uploads give their space back, and equal files that are uploaded meanwhile stay whole', async () => {
-  await withSmallDisks({ mebibytes: 160 }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 160, shell: 'in-process' }, async (cluster) => {
     const { files: remote, close } = processClient(cluster.trackerUrls, { timeoutMs: 60_000 });
     try {
       for (const [name, value] of [['history-age', '1s'], ['collect-grace', '2s'], ['quarantine', '0s']] as const) await remote.settings.change({ name, value, mode: 'run' }, never);

@@ -69,7 +69,7 @@ function indexOf(receipt: string): number {
 test('every acknowledgement of a put leaves after the sync that covers it', async () => {
   requireProgram('strace');
   // Between the trackers of a closed cluster the trace would show only TLS.
-  await withCluster({ access: 'open' }, async (cluster) => {
+  await withCluster({ access: 'open', shell: 'in-process' }, async (cluster) => {
     await writeFile(cluster.path('warm'), randomBytes(100_000));
     await cluster.must(['put', cluster.path('warm'), '/warm']);
     await untilWhole(cluster);

@@ -17,7 +17,7 @@ async function curl(...args: readonly string[]): Promise<string> {
 }
 
 test('somebody with curl and a link gets a file, in parts too, and sends one; nobody else does, and no log has the link', async () => {
-  await withCluster({ trackers: 1, seeders: 1, gateways: 1 }, async (cluster) => {
+  await withCluster({ trackers: 1, seeders: 1, gateways: 1, shell: 'in-process' }, async (cluster) => {
     // More than two chunks.
     const hash = await writeRandomFile(cluster.path('film'), 9 * 1024 * 1024 + 7);
     await cluster.must(['put', cluster.path('film'), '/film.mp4']);

@@ -21,7 +21,7 @@ async function trackers(cluster: LiveCluster): Promise<ReadonlyMap<string, Track
 test('a leader whose disk hangs is replaced within seconds, shows as hung, and comes back when the disk does', async () => {
   if (process.getuid?.() === 0) requireProgram('mkfs.ext4');
   const disks: FreezableDisk[] = [];
-  const cluster = await LiveCluster.up({ seeders: 0, prepare: async (dir) => {
+  const cluster = await LiveCluster.up({ seeders: 0, shell: 'in-process', prepare: async (dir) => {
     const disk = FreezableDisk.mount(`${dir}/tracker-1`);
     if (disk !== undefined) disks.push(disk);
   } });

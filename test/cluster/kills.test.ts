@@ -6,7 +6,7 @@ import { untilWhole } from './cluster-status.ts';
 import { hashFile, pause, scaledBytes, withCluster, writeRandomFile, type LiveCluster } from './live-cluster.ts';
 
 test('an upload goes on while the leader and then a seeder are killed, and both rejoin', async () => {
-  await withCluster({}, async (cluster) => {
+  await withCluster({ shell: 'in-process' }, async (cluster) => {
     for (let round = 1; round <= Number(process.env['OFFSHORE_TEST_ROUNDS'] ?? 1); round += 1) await killDuringUpload(cluster, round);
   });
 });

@@ -11,7 +11,7 @@ const inodes = 10_000;
 
 test('an empty tracker gets the state while clients write, and goes on where it was when it is killed in the middle', async () => {
   // A tracker without a state knows no key, so in a closed cluster it would not tell this test how far it is.
-  await withCluster({ seeders: 0, access: 'open' }, async (cluster) => {
+  await withCluster({ seeders: 0, access: 'open', shell: 'in-process' }, async (cluster) => {
     await fill(cluster.trackerUrls, inodes, () => undefined);
     const load = new Load(cluster.trackerUrls);
     const done = await replaceOne(cluster, inodes, () => undefined).finally(() => load.end());

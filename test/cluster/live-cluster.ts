@@ -11,9 +11,7 @@ import { textAt } from '../support/process-client.ts';
 import { makeTempFolder, removeTempFolder } from '../support/temp-folder.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 
-const executable = resolve('dist/offshore');
-/** These are not shell commands, or need their own process. */
-const processCommands = /^(?:cluster|join|service|health|version|mount|umount|-.*)$/;
+export const executable = resolve('dist/offshore');
 
 export interface Ran {
   readonly code: number;
@@ -66,7 +64,7 @@ export interface ClusterOptions extends Pick<RunOptions, 'program'> {
   readonly basePort?: number;
   /** Default: closed, as `cluster up` founds it. */
   readonly access?: 'open' | 'closed';
-  /** `in-process`: `run` and `must` use ../support/in-process-shell.ts where they can. `start` always starts a process. */
+  /** `in-process`: `up`, `cluster`, `run` and `must` use ../support/in-process-shell.ts where they can. `start` always starts a process. */
   readonly shell?: 'in-process';
   /** Runs before the first start, with the folder of the disks. */
   readonly prepare?: (dir: string) => Promise<void>;
@@ -90,13 +88,13 @@ export class LiveCluster {
     const cluster = new LiveCluster(folder, options.basePort ?? basePortIn(folder) ?? await freeBasePort(), options.folder === undefined ? 'remove' : 'keep', options.program ?? executable);
     cluster.#shell = options.shell;
     await options.prepare?.(cluster.dir);
-    const up = await startOffshore([
-      'cluster', 'up', '--detach', '--dir', cluster.dir, '--base-port', String(cluster.#basePort),
+    const up = await cluster.#manage([
+      'up', '--detach', '--base-port', String(cluster.#basePort),
       '--trackers', String(options.trackers ?? 3), '--seeders', String(options.seeders ?? 3), '--gateways', String(options.gateways ?? 0), '--s3', String(options.s3 ?? 0), ...(options.capacity === undefined ? [] : ['--capacity', options.capacity]),
       ...(options.access === 'open' ? ['--open'] : []),
       // What is there already may be large: every tracker checks all of it first.
       ...(options.folder === undefined ? [] : ['--timeout', '600s']),
-    ], { program: cluster.program, timeoutMs: options.folder === undefined ? 120_000 : 620_000 }).done;
+    ], options.folder === undefined ? {} : { timeoutMs: 620_000 });
     if (up.code !== 0) {
       await cluster.down();
       throw new Error(`cluster did not come up (${up.code}): ${up.stderr}`);
@@ -154,8 +152,7 @@ export class LiveCluster {
 
   /** One command of the shell, or any other word of the executable. */
   async run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
-    const needsProcess = (options.program ?? this.program) !== executable || processCommands.test(args[0] ?? '-');
-    if (this.#shell === undefined || needsProcess) return this.start(args, options).done;
+    if (this.#shell === undefined || (options.program ?? this.program) !== executable) return this.start(args, options).done;
     return (await import('../support/in-process-shell.ts')).runInProcess(args, this.#withDefaults(options));
   }
 
@@ -184,9 +181,15 @@ export class LiveCluster {
   async cluster(verb: 'kill' | 'stop' | 'start' | 'status', ...nodes: readonly string[]): Promise<Ran> {
     // A test that was given up may still want nodes back: nobody would end them.
     if (this.#state === 'going down') return { code: 1, stdout: '', stderr: 'the cluster is going down' };
-    const order = startOffshore(['cluster', verb, ...nodes, '--dir', this.dir], { program: this.program }).done;
+    const order = this.#manage([verb, ...nodes]);
     this.#orders.add(order);
     return order.finally(() => this.#orders.delete(order));
+  }
+
+  async #manage(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
+    const command = ['cluster', ...args, '--dir', this.dir];
+    if (this.#shell === undefined || this.program !== executable) return startOffshore(command, { ...options, program: this.program }).done;
+    return (await import('../support/in-process-shell.ts')).runInProcess(command, options);
   }
 
   async leader(): Promise<string> {
@@ -210,7 +213,8 @@ export class LiveCluster {
     for (const command of this.#commands) command.kill('SIGKILL');
     await Promise.all(this.#orders);
     const nodes = [...this.pids.keys()];
-    if (nodes.length > 0) await endNodes(this.dir, this.#afterwards === 'remove' ? ['kill', ...nodes] : ['down']);
+    const command = this.#afterwards === 'remove' ? ['kill', ...nodes] : ['down'];
+    if (nodes.length > 0) mustHaveEnded(this.dir, await this.#manage(command, { group: 'own' }));
     if (this.#afterwards === 'remove') await removeTempFolder(this.#folder);
     else process.stderr.write(`kept ${this.#folder}\n`);
   }
@@ -218,8 +222,11 @@ export class LiveCluster {
 
 /** Ctrl-C does not interrupt it. Throws when nodes may be left: the folder says which. */
 export async function endNodes(dir: string, command: readonly ['down'] | readonly ['kill', ...string[]]): Promise<void> {
-  const { code, stderr } = await startOffshore(['cluster', ...command, '--dir', dir], { group: 'own' }).done;
-  if (code !== 0) throw new Error(`offshore cluster ${command.join(' ')} exited ${code}, with disks in ${dir}: ${stderr}`);
+  mustHaveEnded(dir, await startOffshore(['cluster', ...command, '--dir', dir], { group: 'own' }).done);
+}
+
+function mustHaveEnded(dir: string, { code, stderr }: Ran): void {
+  if (code !== 0) throw new Error(`stopping the nodes in ${dir} exited ${code}: ${stderr}`);
 }
 
 /** Runs `use` on a fresh cluster and takes it down whatever happens, Ctrl-C included. */

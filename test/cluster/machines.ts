@@ -8,7 +8,7 @@ import { HandStarted } from '../support/hand-started.ts';
 import { runInProcess } from '../support/in-process-shell.ts';
 import { makeTempFolder, removeTempFolder } from '../support/temp-folder.ts';
 import { until } from './cluster-status.ts';
-import { type Ran, type RunOptions, startOffshore } from './live-cluster.ts';
+import type { Ran, RunOptions } from './live-cluster.ts';
 
 export const names = ['pc1', 'pc2', 'pc3'] as const;
 type Name = (typeof names)[number];
@@ -63,8 +63,7 @@ export class Machines {
 
   run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
     const trackers = names.map((name) => `http://127.0.0.1:${this.portOf(name)}`).join(',');
-    const all = { cwd: this.#directory, ...options, env: { OFFSHORE_TRACKER: trackers } };
-    return args[0] === 'health' ? startOffshore(args, all).done : runInProcess(args, all);
+    return runInProcess(args, { cwd: this.#directory, ...options, env: { OFFSHORE_TRACKER: trackers } });
   }
 
   async status(): Promise<ClusterStatus> {

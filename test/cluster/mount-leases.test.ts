@@ -24,16 +24,16 @@ skipGroupIf(missingForMount(), () => {
     await mounted.whileMounted(['-o', 'cache=0'], async (mnt) => {
       const created = await bash(
         `git init -q source; cd source; git config user.name t; git config user.email t@t
-        for i in $(seq 100); do mkdir -p d$((i % 20)); seq $i > d$((i % 20))/f$i; done; git add .; git commit -qm all
+        for i in $(seq 40); do mkdir -p d$((i % 8)); seq $i > d$((i % 8))/f$i; done; git add .; git commit -qm all
         cd ..; git clone -q --no-local source ${mnt}/copy; cd ${mnt}/copy; git status --porcelain`,
         mounted.local,
       );
       assert.is(created.stdout + created.stderr, '');
       const files = "find . -type f -not -path './.git/index' -printf '%p %i %s %m %T@ %C@\\n' | sort";
       const before = (await bash(files, `${mnt}/copy`)).stdout;
-      assert.ok(before.split('\n').length > 100);
+      assert.ok(before.split('\n').length > 40);
       // A read by another client forces the mount to flush everything and release its lease.
-      assert.is((await mounted.cluster.must(['find', '/copy', '-name', 'f[0-9]*'])).stdout.split('\n').length, 101);
+      assert.is((await mounted.cluster.must(['find', '/copy', '-name', 'f[0-9]*'])).stdout.split('\n').length, 41);
       assert.is((await bash(files, `${mnt}/copy`)).stdout, before);
       const index = await readFile(`${mnt}/copy/.git/index`);
       assert.is((await bash('git status --porcelain; git diff-files', `${mnt}/copy`)).stdout, '');

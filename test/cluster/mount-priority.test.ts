@@ -12,7 +12,7 @@ let mounted: MountedCluster;
 
 skipGroupIf(missingForMount() ?? missingForPriority(), () => {
   test.before(async () => {
-    mounted = await MountedCluster.up({ trackers: 1, seeders: 1 });
+    mounted = await MountedCluster.up({ trackers: 1, seeders: 1, shell: 'in-process' });
   });
   test.after(() => mounted.down());
 

@@ -12,7 +12,7 @@ const executable = resolve('dist/offshore');
 let cluster: LiveCluster;
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 2, capacity: '2G' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 2, capacity: '2G', shell: 'in-process' });
   await cluster.must(['shell', '-c', 'mkdir "/new stuff" /notes', '-c', 'touch /notes/alpha /notes/beta /notes/gamma']);
 });
 

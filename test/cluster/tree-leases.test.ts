@@ -49,7 +49,7 @@ function smallFiles(directory: string): readonly SmallFileToStore[] {
 }
 
 test("a lease holder's changes are applied exactly once and are visible to other clients, even if the leader is killed", async () => {
-  await withCluster({ seeders: 1 }, async (cluster) => {
+  await withCluster({ seeders: 1, shell: 'in-process' }, async (cluster) => {
     const [holder, other] = [processClient(cluster.trackerUrls), processClient(cluster.trackerUrls)];
     try {
       const { files } = holder;
@@ -80,7 +80,7 @@ test("a lease holder's changes are applied exactly once and are visible to other
 });
 
 test('a holder that is partitioned from the trackers pauses, and loses its lease only if another client accesses the tree', async () => {
-  await withCluster({ trackers: 1, seeders: 0 }, async (cluster) => {
+  await withCluster({ trackers: 1, seeders: 0, shell: 'in-process' }, async (cluster) => {
     const other = processClient(cluster.trackerUrls);
     const network = { isPartitioned: false };
     const partitioned = processClient(cluster.trackerUrls, {}, (send) => async (message, inner) => {

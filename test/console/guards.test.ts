@@ -252,11 +252,14 @@ test('malformed calls are rejected, and the gateway keeps running', async () => 
 });
 
 test('the gateway of an open cluster denies access to the console and WebDAV by default', async () => {
-  await withCluster({ trackers: 1, seeders: 0, gateways: 1, access: 'open' }, async (openCluster) => {
-    const client = new DavUser(openCluster.url('gateway-1'));
-    await client.expectStatus(403, 'POST', '/api/me', { origin: client.url }, '{}');
-    await client.expectStatus(403, 'PROPFIND', '/dav/', { depth: '0' });
-  });
+  await withCluster(
+    { trackers: 1, seeders: 0, gateways: 1, access: 'open', shell: 'in-process' },
+    async (openCluster) => {
+      const client = new DavUser(openCluster.url('gateway-1'));
+      await client.expectStatus(403, 'POST', '/api/me', { origin: client.url }, '{}');
+      await client.expectStatus(403, 'PROPFIND', '/dav/', { depth: '0' });
+    },
+  );
 });
 
 test.run();

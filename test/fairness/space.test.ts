@@ -1,7 +1,7 @@
 // Space accounting on small seeders. An ordinary user can store a large file through every interface, an upload that
 // cannot fit is rejected before it is sent, and unpublished chunks cannot fill the disks for other users.
 
-import { hash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -67,7 +67,7 @@ async function removeAll(...paths: readonly string[]): Promise<void> {
 async function assertStoresLargeFile(path: string, store: (bytes: Buffer) => Promise<unknown>): Promise<void> {
   const bytes = randomBytes(Math.ceil(0.7 * emptyFreeBytes));
   await store(bytes);
-  assert.is(hash('sha256', await readAll(root, path)), hash('sha256', bytes));
+  assert.ok(bytes.equals(await readAll(root, path)), `${path} differs`);
   await removeAll(path);
 }
 

@@ -17,7 +17,7 @@ const waitingFactor = 10;
 export function runProgram(path: string, args: readonly string[], { secondsMax, cwd }: { readonly secondsMax: number; readonly cwd?: string }): Promise<ProgramRun> {
   return new Promise((resolve, reject) => {
     const startedMs = performance.now();
-    const child = spawn(process.execPath, [path, ...args], { cwd, stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' } });
+    const child = spawn(process.execPath, [...process.execArgv, path, ...args], { cwd, stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' } });
     let output = '';
     let ended: ProgramRun['ended'] = 'itself';
     const keep = (part: Buffer): void => {

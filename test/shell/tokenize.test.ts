@@ -90,7 +90,7 @@ test('text of braces, quotes or stars is lexed in linear time', () => {
   };
   for (const unit of ['{', '}', '{a,', '*', '"', '\\', '$', '${X}', 'a ']) {
     // Quadratic time would take 256 times as long for 16 times the text. Very short times are unreliable.
-    const limitMs = 128 * Math.max(5, lex(unit.repeat(12_500)));
+    const limitMs = 64 * Math.max(5, lex(unit.repeat(12_500)));
     // Garbage collection only adds time, so one fast attempt is enough.
     assert.ok([1, 2, 3, 4].some(() => lex(unit.repeat(200_000)) < limitMs), `${unit}: more than ${limitMs} ms`);
   }

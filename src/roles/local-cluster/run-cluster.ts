@@ -25,25 +25,27 @@ type Values = ValuesOf<typeof clusterTable>;
 const exitUsage = 2;
 const exitInterrupted = 130;
 
-/** `argv` after `cluster`. */
-export async function runCluster(argv: readonly string[]): Promise<number> {
-  const read = readArguments(argv);
+type ClusterIo = Pick<NodeJS.Process, 'env'> & Readonly<Record<'stdout' | 'stderr', NodeJS.WritableStream>>;
+
+/** `argv` after `cluster`. `program` is the command that starts a node. */
+export async function runCluster(argv: readonly string[], io: ClusterIo = process, program = ownProgram()): Promise<number> {
+  const read = readArguments(argv, io);
   if (!read.ok) {
-    for (const { option, problem } of read.problems) process.stderr.write(`offshore: cluster: ${option} ${problem}\n`);
-    process.stderr.write("Try 'offshore cluster --help'.\n");
+    for (const { option, problem } of read.problems) io.stderr.write(`offshore: cluster: ${option} ${problem}\n`);
+    io.stderr.write("Try 'offshore cluster --help'.\n");
     return exitUsage;
   }
-  for (const warning of [...read.warnings, ...await variableWarnings(process.env, 'misspelt')]) process.stderr.write(`offshore: cluster: warning: ${warning}\n`);
+  for (const warning of [...read.warnings, ...await variableWarnings(io.env, 'misspelt')]) io.stderr.write(`offshore: cluster: warning: ${warning}\n`);
   const interrupt = new AbortController();
   const off = onStopSignals({ first: () => interrupt.abort(), again: () => process.exit(exitInterrupted) });
   const send = httpSend({}, { clock: nodeClock });
   const cluster = new LocalCluster(resolve(read.values.dir), {
-    clock: nodeClock, send, rng: nodeRng(), program: ownProgram(), keys: userKeyStore(process.env), say: (line) => process.stderr.write(`${line}\n`),
+    clock: nodeClock, send, rng: nodeRng(), program, keys: userKeyStore(io.env), say: (line) => io.stderr.write(`${line}\n`),
   });
   try {
     return await runVerb(read, cluster, interrupt.signal);
   } catch (error) {
-    process.stderr.write(`offshore: cluster ${read.verb}: ${messageOf(error)}\n`);
+    io.stderr.write(`offshore: cluster ${read.verb}: ${messageOf(error)}\n`);
     return interrupt.signal.aborted ? exitInterrupted : isOffshoreError(error) ? error.row.exit : 1;
   } finally {
     send.close();
@@ -55,20 +57,21 @@ interface Request {
   readonly verb: Verb;
   readonly nodes: readonly string[];
   readonly values: Values;
+  readonly io: ClusterIo;
 }
 
 type ReadArguments = ({ readonly ok: true; readonly warnings: readonly string[] } & Request) | { readonly ok: false; readonly problems: readonly OptionProblem[] };
 
-function readArguments(argv: readonly string[]): ReadArguments {
+function readArguments(argv: readonly string[], io: ClusterIo): ReadArguments {
   const given = splitArguments(argv, switchesOf([clusterTable]));
   const [word = '', ...nodes] = given.words;
   const verb = verbs.find((each) => each === word);
-  const { values, problems } = readTable(clusterTable, given, clusterEnv(), 'cluster-');
+  const { values, problems } = readTable(clusterTable, given, clusterEnv(io), 'cluster-');
   const all = [...problems, ...unknownFlags(given, new Set(Object.keys(clusterTable)))];
   if (verb === undefined) all.push({ option: `"${word}"`, problem: `is not a subcommand; use one of ${verbs.join(', ')}` });
   else if (takesNodes(verb) ? nodes.length === 0 : nodes.length > 0) all.push({ option: verb, problem: takesNodes(verb) ? 'needs the name of a node, such as tracker-1' : `does not accept node names: "${nodes.join(' ')}"` });
   if (all.length > 0 || verb === undefined) return { ok: false, problems: all };
-  return { ok: true, verb, nodes, values: values as Values, warnings: ignoredFlags(verb, [...given.flags.keys()]) };
+  return { ok: true, verb, nodes, values: values as Values, io, warnings: ignoredFlags(verb, [...given.flags.keys()]) };
 }
 
 /** Flags that change nothing for this verb. They are no error, since scripts pass one list to all verbs. */
@@ -81,27 +84,28 @@ function ignoredFlags(verb: Verb, flags: readonly string[]): readonly string[] {
 }
 
 /** OFFSHORE_TRACKERS means URLs to a role and would mean a number here: the cluster's variables are OFFSHORE_CLUSTER_… only. */
-function clusterEnv(): Readonly<Record<string, string | undefined>> {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => name.startsWith('OFFSHORE_CLUSTER_')));
+function clusterEnv(io: ClusterIo): Readonly<Record<string, string | undefined>> {
+  return Object.fromEntries(Object.entries(io.env).filter(([name]) => name.startsWith('OFFSHORE_CLUSTER_')));
 }
 
 function takesNodes(verb: Verb): boolean {
   return verb === 'kill' || verb === 'stop' || verb === 'start';
 }
 
-async function runVerb({ verb, nodes, values }: Request, cluster: LocalCluster, signal: AbortSignal): Promise<number> {
+async function runVerb(request: Request, cluster: LocalCluster, signal: AbortSignal): Promise<number> {
+  const { verb, nodes, values, io } = request;
   switch (verb) {
-    case 'up': return up(values, cluster, signal);
+    case 'up': return up(request, cluster, signal);
     case 'down': return ended(await cluster.end(cluster.names(), 'SIGTERM', signal));
     case 'stop': return ended(await cluster.end(nodes, 'SIGTERM', signal));
     case 'kill': await cluster.end(nodes, 'SIGKILL', signal); return 0;
-    case 'start': printStates(await cluster[values.join ? 'join' : 'start'](nodes, values.timeout, signal), values); return 0;
-    case 'status': return printStates(await cluster.status(signal), values);
+    case 'start': printStates(await cluster[values.join ? 'join' : 'start'](nodes, values.timeout, signal), values, io); return 0;
+    case 'status': return printStates(await cluster.status(signal), values, io);
     default: return unreachable(verb);
   }
 }
 
-async function up(values: Values, cluster: LocalCluster, signal: AbortSignal): Promise<number> {
+async function up({ values, io }: Request, cluster: LocalCluster, signal: AbortSignal): Promise<number> {
   const asked: Partial<ClusterShape> = {
     ...(values['base-port'] === undefined ? {} : { basePort: values['base-port'] }),
     ...(values.address === undefined ? {} : { address: values.address }),
@@ -113,17 +117,17 @@ async function up(values: Values, cluster: LocalCluster, signal: AbortSignal): P
   };
   const how = values.restore === undefined ? { kind: 'again' as const } : { kind: 'restore' as const, file: resolve(values.restore), keys: values.keys };
   const brought = await cluster.up(asked, values.timeout, signal, how, values.open ? 'open' : 'closed');
-  printUp(brought, values);
-  return values.detach ? 0 : stayUntilInterrupted(brought, cluster, signal);
+  printUp(brought, values, io);
+  return values.detach ? 0 : stayUntilInterrupted(brought, cluster, io, signal);
 }
 
 /** In the foreground: reports nodes that end, and stops what this command started when it is told to stop. */
-async function stayUntilInterrupted(brought: BroughtUp, cluster: LocalCluster, signal: AbortSignal): Promise<number> {
-  process.stderr.write('running; Ctrl-C stops the cluster\n');
+async function stayUntilInterrupted(brought: BroughtUp, cluster: LocalCluster, io: ClusterIo, signal: AbortSignal): Promise<number> {
+  io.stderr.write('running; Ctrl-C stops the cluster\n');
   const running = new Set<string>(brought.file.nodes.map((node) => node.name));
   while (!signal.aborted) {
     for (const { name, state, log } of await cluster.status(signal).catch(() => [])) {
-      if (state === 'stopped' && running.delete(name)) process.stderr.write(`${name} exited; see ${log}\n`);
+      if (state === 'stopped' && running.delete(name)) io.stderr.write(`${name} exited; see ${log}\n`);
       if (state !== 'stopped') running.add(name);
     }
     await sleep(limits.nodeWatchMs, nodeClock, signal).catch(() => {});
@@ -135,17 +139,17 @@ function ended({ killed }: { readonly killed: readonly string[] }): number {
   return killed.length === 0 ? 0 : 1;
 }
 
-function printUp({ file, started }: BroughtUp, values: Values): void {
+function printUp({ file, started }: BroughtUp, values: Values, io: ClusterIo): void {
   const trackers = file.trackerUrls.join(',');
   const gateways = file.nodes.filter(({ role }) => role === 'gateway').map(({ url }) => url);
-  if (started.some((name) => name.startsWith('gateway'))) process.stderr.write(`The console is at ${gateways[0]}. The command "console" prints a link that logs you in.\n`);
-  process.stdout.write(values.json ? `${JSON.stringify({ type: 'up', dir: file.dir, trackers: file.trackerUrls, gateways, s3: file.nodes.find(({ role }) => role === 's3')?.url, started })}\n` : `OFFSHORE_TRACKER=${trackers}\n`);
+  if (started.some((name) => name.startsWith('gateway'))) io.stderr.write(`The console is at ${gateways[0]}. The command "console" prints a link that logs you in.\n`);
+  io.stdout.write(values.json ? `${JSON.stringify({ type: 'up', dir: file.dir, trackers: file.trackerUrls, gateways, s3: file.nodes.find(({ role }) => role === 's3')?.url, started })}\n` : `OFFSHORE_TRACKER=${trackers}\n`);
 }
 
 /** 0 when all are ready, 1 otherwise. */
-function printStates(states: readonly NodeState[], values: Values): number {
-  if (values.json) for (const state of states) process.stdout.write(`${JSON.stringify({ type: 'node', ...state })}\n`);
-  else process.stdout.write(formatStates(states));
+function printStates(states: readonly NodeState[], values: Values, io: ClusterIo): number {
+  if (values.json) for (const state of states) io.stdout.write(`${JSON.stringify({ type: 'node', ...state })}\n`);
+  else io.stdout.write(formatStates(states));
   return states.every(({ state }) => state === 'ready') ? 0 : 1;
 }
 
