@@ -80,6 +80,13 @@ for (const [name, way] of [['to', { from: 'a', to: 'b' }], ['from', { from: 'b',
 
 test('a connection made during a cut works once it is healed, and one that was given up leaves no trace', async () => {
   await withGate(async ({ cut, port, echo }) => {
+    const connections = (): Promise<number> => new Promise((settle) => echo.getConnections((_, count) => settle(count)));
+    // The cut would hide the end of an earlier connection, such as the one that probed the gate.
+    const earlier = await open(port);
+    earlier.write('hello');
+    await hear(earlier, 5000);
+    earlier.destroy();
+    while (await connections() > 0) await new Promise((settle) => setTimeout(settle, 5));
     cut({ from: 'a', to: 'b' });
     const [kept, givenUp] = [await open(port), await open(port)];
     for (const socket of [kept, givenUp]) socket.write('hello');
@@ -88,7 +95,7 @@ test('a connection made during a cut works once it is healed, and one that was g
     for (let turn = 0; turn < 10; turn += 1) await new Promise((settle) => setTimeout(settle, 5));
     cut();
     assert.is(await hear(kept, 5000), 'hello');
-    assert.is(await new Promise((settle) => echo.getConnections((_, count) => settle(count))), 1);
+    assert.is(await connections(), 1);
     kept.destroy();
   });
 });

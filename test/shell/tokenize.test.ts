@@ -81,18 +81,20 @@ test('redirections belong to their command wherever they stand', () => {
 });
 
 test('text of braces, quotes or stars is lexed in linear time', () => {
-  const lex = (text: string): number => {
+  const lex = (text: string, times: number): number => {
     const before = process.cpuUsage();
-    const parsed = parse(text);
-    if (parsed.kind === 'ok') for (const word of parsed.steps[0]?.pipeline.commands[0]?.words.slice(0, 3) ?? []) expandWord(word, () => undefined);
+    // All results stay alive, so that the garbage collector has the same work for many short texts as for one long text.
+    for (const parsed of Array.from({ length: times }, () => parse(text))) {
+      if (parsed.kind === 'ok') for (const word of parsed.steps[0]?.pipeline.commands[0]?.words.slice(0, 3) ?? []) expandWord(word, () => undefined);
+    }
     const { user, system } = process.cpuUsage(before);
     return (user + system) / 1000;
   };
   for (const unit of ['{', '}', '{a,', '*', '"', '\\', '$', '${X}', 'a ']) {
-    // Quadratic time would take 256 times as long for 16 times the text. Very short times are unreliable.
-    const limitMs = 64 * Math.max(5, lex(unit.repeat(12_500)));
+    // In quadratic time the long text would take 32 times as long as its pieces. Very short times are unreliable.
+    const limitMs = 8 * Math.max(20, lex(unit.repeat(3125), 32));
     // Garbage collection only adds time, so one fast attempt is enough.
-    assert.ok([1, 2, 3, 4].some(() => lex(unit.repeat(200_000)) < limitMs), `${unit}: more than ${limitMs} ms`);
+    assert.ok([1, 2, 3, 4].some(() => lex(unit.repeat(100_000), 1) < limitMs), `${unit}: more than ${limitMs} ms`);
   }
 });
 
