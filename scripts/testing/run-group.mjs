@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 import { root } from '../source-files.mjs';
 import { bundleOf, outDir } from './bundle.mjs';
+import { runsAsShipped } from './schedule.mjs';
 import { v8Flags } from './v8-flags.mjs';
 
 const linesKept = 2000;
@@ -93,8 +94,8 @@ function environmentOf(path, marker) {
     ...(path.startsWith('test/install/') ? {} : { NODE_EXTRA_CA_CERTS: undefined }),
     XDG_CONFIG_HOME: join(outDir, 'config', marker),
     [markerName]: marker,
-    // Nodes do not live long enough to gain from early optimization. The executable's own tests keep the default.
-    NODE_DEBUG: path.startsWith('test/executable/') ? 'offshore-buffers' : 'offshore-buffers,offshore-late-jit',
+    // See src/platform/test-switches.ts.
+    NODE_DEBUG: runsAsShipped.test(path) ? 'offshore-buffers' : 'offshore-buffers,offshore-short-lived',
     NO_COLOR: '1',
     FORCE_COLOR: '0',
     NODE_DISABLE_COLORS: '1',

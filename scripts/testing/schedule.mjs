@@ -5,6 +5,8 @@ import { availableParallelism } from 'node:os';
 
 const startsClusters =
   /^test\/(?:access|cluster|compat|console|dav|executable|fairness|install|interfaces|permissions|planted|s3)\//;
+/** The nodes of these keep the default compiler tuning and number of partitions. */
+export const runsAsShipped = /^test\/(?:compat\/|executable\/|install\/|cluster\/(?:mount|round-trip|tour)\.test)/;
 /** These change their process, or measure its processor time. */
 const runsAlone = /^(?:src\/platform\/|test\/shell\/tokenize\.)/;
 /** These take less than a minute. They start last, so that the run does not end with one long group alone. */
@@ -43,7 +45,7 @@ export async function runScheduled(files, { repeat }, run) {
 function groupsOf(files) {
   const groups = new Map();
   for (const path of files) {
-    const key = runsAlone.test(path) ? path : path.split('/', 2).join('/');
+    const key = runsAlone.test(path) ? path : `${path.split('/', 2)} ${runsAsShipped.test(path)}`;
     groups.set(key, [...(groups.get(key) ?? []), path]);
   }
   return [...groups.values()].flatMap((paths) => {

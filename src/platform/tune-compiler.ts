@@ -1,8 +1,8 @@
 // Tunes V8's optimizing compiler for nodes and mounts (docs/decisions/0284). By default it waits for thousands of calls and then
 // inlines deeply, so a burst of requests runs in slow code while the compiler competes with it for the processor.
 
-import { debuglog } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
+import { testSwitches } from './test-switches.ts';
 
 const limitInlining = '--max-inlined-bytecode-size-cumulative=150';
 
@@ -40,9 +40,8 @@ export type Tuning = keyof typeof flags;
 
 let isEarly = false;
 
-/** `NODE_DEBUG=offshore-late-jit` forces `late`, for short-lived processes such as the nodes of tests. */
 export function tuneCompiler(requested: Tuning): void {
-  const tuning = debuglog('offshore-late-jit').enabled ? 'late' : requested;
+  const tuning = testSwitches.isShortLived ? 'late' : requested;
   // Later versions have a quick compiler between the two tiers, and lack some of these flags.
   if (isEarly || !process.versions.v8.startsWith('11.3.')) return;
   isEarly = tuning === 'early';

@@ -43,7 +43,7 @@ test('a seeder leaves, another loses its disk, and neither old disk brings anyth
     // It runs, and waits for the cure that it names.
     assert.match((await cluster.cluster('start', 'seeder-2')).stdout, /seeder replace seeder-2/);
     const replaced = await cluster.must(['seeder', 'replace', 'seeder-2', '--yes']);
-    assert.match(replaced.stderr, /seeder-2 is up and has all data for its 1024 partitions/);
+    assert.match(replaced.stderr, /seeder-2 is up and has all data for its 64 partitions/);
     await untilWhole(cluster);
 
     await cluster.cluster('kill', 'seeder-2');

@@ -2,7 +2,6 @@
 // The only place that decides the exit code of a daemon.
 
 import { hostname } from 'node:os';
-import { debuglog } from 'node:util';
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { within } from '../../async/deadline.ts';
 import { AssertionError, mustExist, unreachable } from '../../base/assert.ts';
@@ -24,6 +23,7 @@ import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { onStopSignals } from '../../platform/process-signals.ts';
 import { boundYoungGeneration } from '../../platform/memory/young-generation.ts';
+import { testSwitches } from '../../platform/test-switches.ts';
 import { tuneCompiler, type Tuning } from '../../platform/tune-compiler.ts';
 import { allowHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
@@ -64,7 +64,7 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
   } catch (error) {
     return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs });
   }
-  if (debuglog('offshore-buffers').enabled) chunkBuffers.onReturn = (bytes) => bytes.fill(0xdb);
+  if (testSwitches.poisonsBuffers) chunkBuffers.onReturn = (bytes) => bytes.fill(0xdb);
   allowHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
   const send = lifecycle.own('send', httpSend({}, { clock }), (each) => each.close());
   void releaseMemoryWhenIdle(clock, lifecycle.own('memory', new AbortController(), (each) => each.abort()).signal);

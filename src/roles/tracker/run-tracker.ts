@@ -8,6 +8,7 @@ import { nodeFileIo } from '../../platform/node-file-io.ts';
 import { drawIncarnation, drawSecret, sha256Of } from '../../platform/node-crypto.ts';
 import { nodeRaftDial, RaftStreamServer } from '../../platform/raft-stream.ts';
 import { streamTicker } from '../../platform/stream-ticker.ts';
+import { shortLivedPartitions, testSwitches } from '../../platform/test-switches.ts';
 import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
@@ -31,7 +32,8 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
   const dialer = identity && lifecycle.own('connections', new Dialer({ sender: 'tracker', trackers }, { list: identity.node.list, context: identity.node.context, passes: () => undefined, plain: deps.send, clock }), (each) => each.close());
 
   // 1. The seat: identity is drawn and durable before anybody can ask for it.
-  const tracker = await openTracker({ ...options, whenWiped: options.start === 'join' ? 'wait' : 'refuse' }, {
+  const layout = testSwitches.isShortLived ? { partitions: shortLivedPartitions } : {};
+  const tracker = await openTracker({ ...options, layout, whenWiped: options.start === 'join' ? 'wait' : 'refuse' }, {
     ...deps, files, openKv: checkedOpen(openLevelKv, files), drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock, secured: dialer?.stream }),
     onQuiet: (isQuiet) => (isQuiet ? streamTicker(clock).pause() : streamTicker(clock).resume()),
     identity, send: dialer?.send ?? deps.send,
