@@ -172,6 +172,10 @@ stops_cleanly() {
   return $bad
 }
 
+omits_gateway() {
+  compose up -d --scale gateway-1=0 && [ -z "$(container gateway-1)" ]
+}
+
 goes_down() {
   collect_logs
   compose down
