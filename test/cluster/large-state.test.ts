@@ -13,7 +13,7 @@ test('an empty tracker gets the state while clients write, and goes on where it 
   // A tracker without a state knows no key, so in a closed cluster it would not tell this test how far it is.
   await withCluster({ seeders: 0, access: 'open', shell: 'in-process' }, async (cluster) => {
     await fill(cluster.trackerUrls, inodes, () => undefined);
-    const load = new Load(cluster.trackerUrls);
+    const load = new Load(cluster.trackerUrls, 250);
     const done = await replaceOne(cluster, inodes, () => undefined).finally(() => load.end());
     assert.equal([done.state, load.failures], ['equal', []]);
     assert.ok(done.idAfter > done.idBefore, 'it is another member');

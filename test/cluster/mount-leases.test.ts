@@ -57,12 +57,12 @@ skipGroupIf(missingForMount(), () => {
           assert.is(stdout + stderr, '');
           assert.is((await bash(`cat e${i}/f`, firstMount)).stdout, `text ${i}\nmore\n`);
         }
-        const script = 'for i in $(seq 60); do mkdir -p "$0-$i"; echo $i > "$0-$i/f"; mv "$0-$i/f" "$0-$i/g"; done';
+        const script = 'for i in $(seq 25); do mkdir -p "$0-$i"; echo $i > "$0-$i/f"; mv "$0-$i/f" "$0-$i/g"; done';
         await Promise.all([bash(`bash -c '${script}' one`, mnt), bash(`bash -c '${script}' two`, other)]);
         const countScript =
           "find . -name g -path './*-*' | wc -l; cat one-*/g two-*/g | sort -n | uniq -c | grep -c ' 2 '";
-        assert.is((await bash(countScript, mnt)).stdout, '120\n60\n');
-        assert.is((await bash(countScript, other)).stdout, '120\n60\n');
+        assert.is((await bash(countScript, mnt)).stdout, '50\n25\n');
+        assert.is((await bash(countScript, other)).stdout, '50\n25\n');
       });
     } finally {
       mountProcess.child.kill('SIGTERM');

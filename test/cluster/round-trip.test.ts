@@ -8,7 +8,7 @@ import { ShellUser } from '../access/shell-user.ts';
 import { hashFile, LiveCluster, nodeNames, peakMemoryMiB, scaledBytes, writeRandomFile } from './live-cluster.ts';
 
 let cluster: LiveCluster;
-test.before(async () => { cluster = await LiveCluster.up(); });
+test.before(async () => { cluster = await LiveCluster.up({ shell: 'in-process' }); });
 test.after(() => cluster.down());
 
 test('a large file comes back equal, and no node needs more than 400 MB for it', async () => {

@@ -22,6 +22,8 @@ export function launch(): Promise<Browser> {
     '--disable-software-rasterizer',
     '--in-process-gpu',
     '--disable-smooth-scrolling',
+    // Pages live too briefly to gain from the optimizing compiler.
+    '--js-flags=--always-sparkplug --no-turbofan --min-semi-space-size=16 --single-threaded-gc',
     '--disable-quic',
     '--no-proxy-server',
     `--host-resolver-rules=MAP ${lanHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,

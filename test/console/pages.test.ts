@@ -24,7 +24,7 @@ function declareBrowserTests(): void {
       LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M', shell: 'in-process' }),
       launch(),
     ]);
-    ({ anna, links } = await createSampleData(cluster, browser));
+    ({ anna, links } = await createSampleData(cluster, browser, 400));
   });
 
   test.after(async () => void (await Promise.all([browser?.close(), cluster?.down()])));

@@ -68,9 +68,10 @@ For **two weeks** by the sea. <script>alert(1)</script>
 export async function createSampleData(
   cluster: LiveCluster,
   browser: Browser,
+  photoWidth = 1200,
 ): Promise<{ readonly anna: ShellUser; readonly links: readonly string[] }> {
   const anna = await ShellUser.add(cluster, 'anna', '--group', 'operators');
-  await paintPhotos(browser, cluster.path('sample/Photos'), 20, 1200);
+  await paintPhotos(browser, cluster.path('sample/Photos'), 20, photoWidth);
   writeDatedFile(cluster.path('sample/Documents/Letter.txt'), 'Dear neighbours,\n', 4);
   writeDatedFile(cluster.path('sample/Documents/Packing list.md'), notes, 1);
   writeDatedFile(cluster.path('sample/Documents/Budget 2026.ods'), Buffer.alloc(48_000, 1), 40);

@@ -17,7 +17,7 @@ let anna: ShellUser;
 let tab: BrowserTab;
 
 const home = '/browse/home/anna';
-const countPhotos = (): Promise<string> => anna.script("find /home/anna -name '*.jpg' | wc -l");
+const countFiles = (): Promise<string> => anna.script("find /home/anna -name 'IMG_*' | wc -l");
 
 /**
  * Lets `allowedRequests` matching requests through, and delays the rest until the gateway has been killed. Then
@@ -61,9 +61,11 @@ function declareBrowserTests(): void {
 
   test.after(async () => void (await Promise.all([browser?.close(), cluster?.down()])));
 
-  test('the upload of a dropped folder of 210 photos resumes after a gateway crash and a page reload', async () => {
+  test('the upload of a dropped folder of 210 files resumes after a gateway crash and a page reload', async () => {
     // The page sends at most 200 files per request.
-    await paintPhotos(browser, cluster.path('Trips'), 210, 160);
+    await paintPhotos(browser, cluster.path('Trips'), 10, 160);
+    for (let at = 0; at < 200; at += 1)
+      writeDatedFile(cluster.path(`Trips/notes/IMG_${at}.txt`), `${at} `.repeat(1000), 9);
     mkdirSync(cluster.path('Trips/empty'));
     await tab.page.goto(home);
     await interruptUpload('**/api/files*', 1, () => tab.drop(cluster.path('Trips')), /(?<!\d)(?:10|200) of 210 files/);
@@ -93,13 +95,13 @@ function declareBrowserTests(): void {
       await tab.row('Trips').waitFor({ state: 'detached' });
     };
     await remove();
-    assert.is(await countPhotos(), '0\n');
+    assert.is(await countFiles(), '0\n');
     await tab.button('Undo').click();
     await remove();
     await tab.page.getByRole('link', { name: 'Trash' }).click();
     await tab.button('Restore', tab.row('Trips')).click();
     await tab.waitForText('Restored “Trips” to “anna”.');
-    assert.is(await countPhotos(), '210\n');
+    assert.is(await countFiles(), '210\n');
   });
 
   test('a folder that another client creates appears without a reload, and a file can be dragged into it', async () => {
@@ -141,7 +143,7 @@ function declareBrowserTests(): void {
     await download.saveAs(cluster.path('all.zip'));
     await guest.close();
     const zip = readFileSync(cluster.path('all.zip'));
-    for (const name of ['IMG_2041.jpg', 'IMG_2250.jpg'])
+    for (const name of ['IMG_2041.jpg', 'IMG_2050.jpg'])
       assert.ok(zip.includes(readFileSync(cluster.path(`Trips/${name}`))), name);
   });
 

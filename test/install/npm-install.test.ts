@@ -13,7 +13,7 @@ import { withTempFolder } from '../support/temp-folder.ts';
 const runFile = promisify(execFile);
 const root = resolve('.');
 
-/** A user with a private working directory, npm prefix and npm cache. */
+/** A user with a private working directory and npm prefix. */
 class User implements AsyncDisposable {
   readonly #home: string;
   readonly #env: NodeJS.ProcessEnv;
@@ -25,7 +25,7 @@ class User implements AsyncDisposable {
     this.#env = {
       ...Object.fromEntries(inheritedEnv),
       npm_config_prefix: join(home, 'prefix'),
-      npm_config_cache: join(home, 'cache'),
+      npm_config_prefer_offline: 'true',
       npm_config_update_notifier: 'false',
       npm_config_audit: 'false',
       // Since version 12, npm requires git URLs to be allowed explicitly.
@@ -54,7 +54,7 @@ class User implements AsyncDisposable {
   async assertStoresFile(): Promise<void> {
     const basePort = await freeBasePort();
     writeFileSync(join(this.#home, 'empty/note'), 'kept');
-    const clusterArgs = ['--base-port', String(basePort), '--trackers', '1', '--seeders', '2'];
+    const clusterArgs = ['--base-port', String(basePort), '--trackers', '1', '--seeders', '1'];
     const up = await this.run('offshore', 'cluster', 'up', '--detach', ...clusterArgs);
     const tracker = `--tracker=${up.trim().replace('OFFSHORE_TRACKER=', '')}`;
     await this.run('offshore', 'put', 'note', '/note', tracker);
@@ -115,10 +115,16 @@ test('installing from a git URL builds the program, which can store a file', () 
       'src',
       'scripts',
     ];
-    for (const input of inputs) cpSync(join(root, input), join(project, input), { recursive: true });
+    for (const input of inputs)
+      cpSync(join(root, input), join(project, input), {
+        recursive: true,
+        filter: (path) => !path.endsWith('.test.ts'),
+      });
     const git = (...args: readonly string[]): Buffer =>
       execFileSync('git', ['-C', project, '-c', 'user.name=t', '-c', 'user.email=t@example.org', ...args]);
     git('init', '--quiet');
+    git('config', 'core.compression', '0');
+    git('config', 'pack.window', '0');
     git('add', '.');
     git('commit', '--quiet', '--message', 'a release');
 

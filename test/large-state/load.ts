@@ -11,7 +11,6 @@ export interface Latencies {
 }
 
 const writersCount = 4;
-const pauseMs = 20;
 
 export class Load {
   readonly failures: string[] = [];
@@ -20,9 +19,9 @@ export class Load {
   #state: 'running' | 'ending' = 'running';
   #tookMs: number[] = [];
 
-  constructor(trackers: readonly string[]) {
+  constructor(trackers: readonly string[], pauseMs = 20) {
     this.#clients = Array.from({ length: writersCount }, () => processClient(trackers));
-    this.#writers = Promise.all(this.#clients.map((client, writer) => this.#write(client, writer))).then(() => undefined);
+    this.#writers = Promise.all(this.#clients.map((client, writer) => this.#write(client, writer, pauseMs))).then(() => undefined);
   }
 
   /** Since the last call. */
@@ -39,7 +38,7 @@ export class Load {
     for (const client of this.#clients) await client.close();
   }
 
-  async #write(client: ReturnType<typeof processClient>, writer: number): Promise<void> {
+  async #write(client: ReturnType<typeof processClient>, writer: number, pauseMs: number): Promise<void> {
     for (let at = 0; this.#state === 'running'; at += 1) {
       const path = `/load/${writer}/${at}`;
       const startMs = performance.now();

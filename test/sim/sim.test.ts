@@ -5,20 +5,21 @@ import * as assert from 'uvu/assert';
 import { runClusterSeed } from './run-cluster-seed.ts';
 import { runSeed } from './run-seed.ts';
 
+const first = await runSeed(7);
+
 test('one seed gives one history, event by event', async () => {
-  const [first, again] = [await runSeed(7), await runSeed(7)];
-  assert.is(again.hash, first.hash);
+  assert.is((await runSeed(7)).hash, first.hash);
   assert.ok(first.events > 1000);
 });
 
 test('different seeds give different histories', async () => {
-  assert.is.not((await runSeed(8)).hash, (await runSeed(9)).hash);
+  assert.is.not((await runSeed(8)).hash, first.hash);
 });
 
 test('reading along changes nothing', async () => {
   const lines: string[] = [];
   const read = await runSeed(7, (line) => lines.push(line));
-  assert.is(read.hash, (await runSeed(7)).hash);
+  assert.is(read.hash, first.hash);
   assert.is(lines.length, read.events);
 });
 
