@@ -1,5 +1,5 @@
-// Decides when each test file runs, and for how long it may. Files that mostly wait run beside files that mostly
-// compute, which keeps the cores busy.
+// Decides when each test file runs, and for how long it may. Files that start clusters wait much of the time, for
+// timeouts and disks, so the files that only compute run beside them and keep the cores busy.
 
 import { availableParallelism } from 'node:os';
 
@@ -7,12 +7,12 @@ const startsClusters =
   /^test\/(?:access|cluster|compat|console|dav|executable|fairness|install|interfaces|permissions|planted|s3)\//;
 /** The nodes of these keep the default compiler tuning and number of partitions. */
 export const runsAsShipped = /^test\/(?:compat\/|executable\/|install\/|cluster\/(?:mount|round-trip|tour)\.test)/;
-/** These change their process, or start many programs, which is slower from a large process. */
-const runsAlone = /^(?:src\/platform\/|test\/shell\/coreutils\.)/;
-/** These spend most of their time waiting for timeouts, elections and heartbeats. */
-const waitsMuch = /^test\/(?:access|cluster)\//;
+/** These change their process, or measure its processor time. */
+const runsAlone = /^(?:src\/platform\/|test\/shell\/tokenize\.)/;
+/** These take less than a minute. They start last, so that the run does not end with one long group alone. */
+const shortest = /^test\/(?:compat|dav|executable|install|interfaces|permissions|planted)\//;
 const clusterFilesMax = 9;
-const waitingLanes = 3;
+const clusterLanes = 3;
 const computeLanes = Math.min(3, Math.max(1, availableParallelism() - 1));
 
 export function deadlineMsOf(path) {
@@ -26,17 +26,15 @@ export function deadlineMsOf(path) {
 export async function runScheduled(files, { repeat }, run) {
   const runs = Array(repeat).fill(groupsOf(files)).flat();
   const computing = runs.filter(([path]) => !startsClusters.test(path));
-  const waiting = runs.filter(([path]) => waitsMuch.test(path));
-  const busy = runs
-    .filter(([path]) => startsClusters.test(path) && !waitsMuch.test(path))
-    .sort((left, right) => right.length - left.length);
+  const clusters = runs
+    .filter(([path]) => startsClusters.test(path))
+    .sort(([left], [right]) => shortest.test(left) - shortest.test(right));
   const lane = async (...queues) => {
     for (const queue of queues) while (queue.length > 0) await run(queue.shift());
   };
   await Promise.all([
-    ...Array.from({ length: waitingLanes }, () => lane(waiting, busy, computing)),
-    lane(busy, computing),
-    ...Array.from({ length: computeLanes * (repeat > 1 ? 3 : 1) }, () => lane(computing)),
+    ...Array.from({ length: clusterLanes }, () => lane(clusters, computing)),
+    ...Array.from({ length: computeLanes * (repeat > 1 ? 3 : 1) }, () => lane(computing, clusters)),
   ]);
 }
 

@@ -297,7 +297,9 @@ export class LocalCluster {
         // Whether it is ever let in is not ours to wait for.
         if (node.fate === 'later' && this.#deps.clock.monotonicMs() - startedMs > limits.laterNodeMsMax) return this.#deps.say(`${node.name} is not ready: ${seen.reason}`);
         if (this.#deps.clock.monotonicMs() > deadline) throw new OffshoreError('timeout', { node: node.name }, { message: `${node.name} is not ready after ${Math.round(timeoutMs / 1000)} s: ${seen.reason}${tailOf(node)}` });
-        await sleep(limits.nodePollMs, this.#deps.clock, signal);
+        // Probes compete with the starting nodes for the processor, so they back off to a tenth of the time waited.
+        const backOffMs = Math.min(limits.nodeWatchMs, (this.#deps.clock.monotonicMs() - startedMs) / 10);
+        await sleep(Math.max(limits.nodePollMs, backOffMs), this.#deps.clock, signal);
       }
       this.#deps.say(`${node.name} is ready at ${node.url}`);
     }));
