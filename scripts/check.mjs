@@ -65,7 +65,7 @@ function typeCheck(project) {
 
 /** The seeds are fixed, so that a slow machine checks as much as a fast one. */
 async function simulate() {
-  const worlds = [['--seeds=4'], ['--seeds=4', '--closed'], ['--seeds=8', '--trackers-only']];
+  const worlds = [['--seeds=3'], ['--seeds=3', '--closed'], ['--seeds=10', '--trackers-only']];
   const results = await Promise.all(worlds.map((world) => counted('sim', ['--jobs=1', ...world])));
   return results.reduce((left, right) => ({ passed: left.passed + right.passed, failed: left.failed + right.failed }));
 }

@@ -7,11 +7,12 @@ const startsClusters =
   /^test\/(?:access|cluster|compat|console|dav|executable|fairness|install|interfaces|permissions|planted|s3)\//;
 /** The nodes of these keep the default compiler tuning and number of partitions. */
 export const runsAsShipped = /^test\/(?:compat\/|executable\/|install\/|cluster\/(?:mount|round-trip|tour)\.test)/;
-/** These change their process, or measure its processor time. */
-const runsAlone = /^(?:src\/platform\/|test\/shell\/tokenize\.)/;
-/** These take less than a minute. They start last, so that the run does not end with one long group alone. */
+/** These change their process, or start many programs, which is slower from a large process. */
+const runsAlone = /^(?:src\/platform\/|test\/shell\/coreutils\.)/;
+/** These groups are short. They start last, so that the run does not end with one long group alone. */
 const shortest = /^test\/(?:compat|dav|executable|install|interfaces|permissions|planted)\//;
 const clusterFilesMax = 9;
+/** With more lanes each cluster lives longer, and its heartbeats and polling cost more. */
 const clusterLanes = 3;
 const computeLanes = Math.min(3, Math.max(1, availableParallelism() - 1));
 

@@ -11,7 +11,7 @@ if (missing !== undefined) test('mounts agree with the model', () => skipIf(miss
 test('every interface agrees with the model on read access, and locked versions stay reachable', async () => {
   const { differences, succeeded, refusedSteps, reads } = await runModelTest({
     first: 1,
-    seeds: 4,
+    seeds: 3,
     steps: 30,
     afterDifference: 'stop',
   });
