@@ -1,12 +1,13 @@
 // Switches that the test runner sets through NODE_DEBUG (docs/HACKING.md). They are not options, and may change.
 
-import { debuglog } from 'node:util';
+/** Only exact names count: `NODE_DEBUG=*` must not change how a real cluster stores its data. */
+const names = process.env['NODE_DEBUG']?.split(',') ?? [];
 
 export const testSwitches = {
   /** Overwrites a buffer when it returns to its pool, so that any later use fails a checksum. */
-  poisonsBuffers: debuglog('offshore-buffers').enabled,
+  poisonsBuffers: names.includes('offshore-buffers'),
   /** For clusters that live for seconds: nodes optimize their code late, and new storage classes get few partitions. */
-  isShortLived: debuglog('offshore-short-lived').enabled,
+  isShortLived: names.includes('offshore-short-lived'),
 } as const;
 
 export const shortLivedPartitions = 64;
