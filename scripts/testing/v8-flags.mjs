@@ -1,5 +1,5 @@
 // V8's flags for test processes. A test runs much code a few times, so by default V8 spends more time interpreting and
-// optimizing it than that saves. Together these save about a third of the processor time.
+// optimizing it than that saves. Together these save about a quarter of the processor time.
 
 export const v8Flags = [
   '--always-sparkplug',

@@ -153,7 +153,7 @@ export class LiveCluster {
   /** One command of the shell, or any other word of the executable. */
   async run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
     if (this.#shell === undefined || (options.program ?? this.program) !== executable) return this.start(args, options).done;
-    return (await import('../support/in-process-shell.ts')).runInProcess(args, this.#withDefaults(options));
+    return (await import('../support/in-process-shell.ts')).runInProcess(args, this.#withDefaults(options), this.start.bind(this));
   }
 
   #withDefaults(options: RunOptions): RunOptions {
@@ -221,8 +221,8 @@ export class LiveCluster {
 }
 
 /** Ctrl-C does not interrupt it. Throws when nodes may be left: the folder says which. */
-export async function endNodes(dir: string, command: readonly ['down'] | readonly ['kill', ...string[]]): Promise<void> {
-  mustHaveEnded(dir, await startOffshore(['cluster', ...command, '--dir', dir], { group: 'own' }).done);
+export async function endNodes(dir: string): Promise<void> {
+  mustHaveEnded(dir, await startOffshore(['cluster', 'down', '--dir', dir], { group: 'own' }).done);
 }
 
 function mustHaveEnded(dir: string, { code, stderr }: Ran): void {

@@ -54,7 +54,7 @@ await inIsolatedNetwork(async (directory) => {
     }
   }
   if (names.length === Object.keys(scenarios).length) {
-    manual.skip(manual.inlineMatching(/^docker/), './scripts/test-compose runs it');
+    manual.skip(manual.inlineMatching(/^docker/), 'needs a container engine; see ./scripts/test-compose');
     failures.push(...manual.untested().map((recipe) => `${recipe.source}: not run: ${recipe.text}`));
   }
   const report = [

@@ -20,9 +20,9 @@ function needsProcess([command = '-']: readonly string[], { timeoutMs, env }: Ru
   return processCommands.test(command) || timeoutMs !== undefined || (command === 'cluster' && env !== undefined);
 }
 
-/** Falls back to the executable where a command needs its own process. */
-export async function runInProcess(args: readonly string[], options: RunOptions): Promise<Ran> {
-  if (needsProcess(args, options)) return startOffshore(args, options).done;
+/** Falls back to `start` where a command needs its own process. */
+export async function runInProcess(args: readonly string[], options: RunOptions, start = startOffshore): Promise<Ran> {
+  if (needsProcess(args, options)) return start(args, options).done;
   const streams = {
     stdin: new PassThrough().end(options.stdin ?? ''),
     stdout: new PassThrough(),

@@ -126,7 +126,7 @@ await withFolderKeptOnFailure(async (folder) => {
     await library.close();
     // It may be starting a node.
     await last;
-    await endNodes(dir, ['down']);
+    await endNodes(dir);
   });
 });
 process.stdout.write('1 passed, 0 failed\n');
