@@ -18,6 +18,15 @@ const linesKept = 2000;
 /** An environment variable that identifies every process a group has started, including daemons. */
 const markerName = 'TEST_FILE_RUN';
 const runningMarkers = new Set();
+const shortLivedEnvironment = {
+  NODE_DEBUG: 'offshore-buffers,offshore-short-lived',
+  NODE_OPTIONS: `--require ${JSON.stringify(join(root, 'scripts/testing/short-lived.cjs'))}`,
+  TEST_CODE_CACHE: outDir,
+  // Fewer page faults: malloc uses huge pages, and keeps what is freed.
+  GLIBC_TUNABLES: ['hugetlb=1', 'arena_max=1', `mmap_threshold=${2 ** 25}`, `trim_threshold=${2 ** 28}`]
+    .map((tunable) => `glibc.malloc.${tunable}`)
+    .join(':'),
+};
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.once(signal, () => {
@@ -95,7 +104,8 @@ function environmentOf(path, marker) {
     XDG_CONFIG_HOME: join(outDir, 'config', marker),
     [markerName]: marker,
     // See src/platform/test-switches.ts.
-    NODE_DEBUG: runsAsShipped.test(path) ? 'offshore-buffers' : 'offshore-buffers,offshore-short-lived',
+    NODE_DEBUG: 'offshore-buffers',
+    ...(runsAsShipped.test(path) ? {} : shortLivedEnvironment),
     NO_COLOR: '1',
     FORCE_COLOR: '0',
     NODE_DISABLE_COLORS: '1',
