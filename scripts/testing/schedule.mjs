@@ -1,12 +1,14 @@
 // Decides when each test file runs, and for how long it may. Files that start clusters wait much of the time, for
 // timeouts and disks, so the files that only compute run beside them and keep the cores busy.
 
-import { availableParallelism } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const startsClusters =
   /^test\/(?:access|cluster|compat|console|dav|executable|fairness|install|interfaces|permissions|planted|s3)\//;
-/** The nodes of these keep the default compiler tuning and number of partitions. */
-export const runsAsShipped = /^test\/(?:compat\/|executable\/|install\/|cluster\/(?:mount|round-trip|tour)\.test)/;
+/** The nodes of these keep their default tuning and partitions. Every test that measures memory belongs here. */
+export const runsAsShipped =
+  /^test\/(?:compat\/|executable\/|install\/|fairness\/gateway|cluster\/(?:large-\w+|mount|round-trip|tour)\.test)/;
 /** These change their process, or start many programs, which is slower from a large process. */
 const runsAlone = /^(?:src\/platform\/|test\/shell\/coreutils\.)/;
 /** These groups are short. They start last, so that the run does not end with one long group alone. */
@@ -33,10 +35,23 @@ export async function runScheduled(files, { repeat }, run) {
   const lane = async (...queues) => {
     for (const queue of queues) while (queue.length > 0) await run(queue.shift());
   };
+  const spareLane = async () => {
+    while (computing.length > 0) if ((await idleCores()) > 0.2 && computing.length > 0) await run(computing.pop());
+  };
   await Promise.all([
     ...Array.from({ length: clusterLanes }, () => lane(clusters, computing)),
-    ...Array.from({ length: computeLanes * (repeat > 1 ? 3 : 1) }, () => lane(computing, clusters)),
+    lane(computing, clusters),
+    ...Array.from({ length: computeLanes * (repeat > 1 ? 3 : 1) - 1 }, () => lane(computing)),
+    spareLane(),
   ]);
+}
+
+/** The mean number of idle cores over the next half second. */
+async function idleCores() {
+  const idleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const beforeMs = idleMs();
+  await sleep(500);
+  return (idleMs() - beforeMs) / 500;
 }
 
 /**
