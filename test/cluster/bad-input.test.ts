@@ -41,6 +41,8 @@ test('random bytes and broken JSON into every route are answered with a code of 
         const { error } = JSON.parse(answer.body.toString()) as { error: { code: string } };
         assert.ok(isErrorCode(error.code), `${name}: ${answer.body.toString()}`);
         assert.is.not(error.code, 'internal', `${node} ${route.method} ${path}: ${answer.body.toString()}`);
+        // This role lacks the route, so further rounds would reach no other code.
+        if (error.code === 'no-such-route' && path === route.pattern) break;
       }
     }
   }

@@ -20,33 +20,36 @@ const home = '/browse/home/anna';
 const countFiles = (): Promise<string> => anna.script("find /home/anna -name 'IMG_*' | wc -l");
 
 /**
- * Lets `allowedRequests` matching requests through, and delays the rest until the gateway has been killed. Then
+ * Lets `allowedRequests` requests to `route` through, and delays the rest until the gateway has been killed. Then
  * restarts the gateway and reloads the page.
  */
 async function interruptUpload(
-  pattern: string,
+  route: string,
   allowedRequests: number,
   begin: () => Promise<void>,
   progress: RegExp,
 ): Promise<void> {
   const { page } = tab;
-  const delayedRequests: (() => Promise<void>)[] = [];
-  let remaining = allowedRequests;
-  await page.route(pattern, (route) =>
-    remaining-- > 0 ? route.continue() : void delayedRequests.push(() => route.continue()),
-  );
+  // Not `page.route`, which copies every request body to this process as base64.
+  await page.evaluate(`{
+    const send = fetch;
+    window.gate = { remaining: ${allowedRequests}, delayed: [] };
+    window.fetch = async (url, options) => {
+      if (url.includes('${route}') && gate.remaining-- <= 0) await new Promise((resume) => gate.delayed.push(resume));
+      return send(url, options);
+    };
+    undefined;
+  }`);
   await begin();
   await tab.waitForText(progress);
   await cluster.cluster('kill', 'gateway-1');
   // The page may still be reading the files of its next request.
-  remaining = Number.POSITIVE_INFINITY;
-  await Promise.all(delayedRequests.map((send) => send()));
+  await page.evaluate('gate.remaining = Infinity; gate.delayed.forEach((resume) => resume())');
   await tab.waitForText('waiting for the gateway');
   await tab.waitForText('The gateway is not responding');
-  remaining = 0;
+  await page.evaluate('gate.remaining = 0');
   await cluster.cluster('start', 'gateway-1');
   await page.reload();
-  await page.unroute(pattern);
   await tab.waitForText('was interrupted');
 }
 
@@ -68,7 +71,7 @@ function declareBrowserTests(): void {
       writeDatedFile(cluster.path(`Trips/notes/IMG_${at}.txt`), `${at} `.repeat(1000), 9);
     mkdirSync(cluster.path('Trips/empty'));
     await tab.page.goto(home);
-    await interruptUpload('**/api/files*', 1, () => tab.drop(cluster.path('Trips')), /(?<!\d)(?:10|200) of 210 files/);
+    await interruptUpload('/api/files', 1, () => tab.drop(cluster.path('Trips')), /(?<!\d)(?:10|200) of 210 files/);
     await tab.drop(cluster.path('Trips'));
     await tab.waitForText(/Uploaded (?:10|200) files to “anna”\. Skipped (?:10|200) existing files\./);
     await anna.must(['get', '-r', '/home/anna/Trips', 'back']);
@@ -78,7 +81,7 @@ function declareBrowserTests(): void {
   test('after a reload, only the missing pieces of a large file are uploaded', async () => {
     const bytes = scaledBytes(25);
     const checksum = await writeRandomFile(cluster.path('film.bin'), bytes);
-    await interruptUpload('**/api/piece?*', 2, () => tab.drop(cluster.path('film.bin')), /17 MB of/);
+    await interruptUpload('/api/piece?', 2, () => tab.drop(cluster.path('film.bin')), /17 MB of/);
     assert.is((await anna.run(['ls', '/home/anna/film.bin'])).stdout, '');
     const pieces: string[] = [];
     tab.page.on('request', (request) => request.url().includes('/api/piece?') && pieces.push(request.url()));
