@@ -1,5 +1,6 @@
 // `npm run prove -- fixture`: the present version's disks, for all later versions to read. Run it when a version is released; docs/releasing.md says when.
 
+import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { toBase64 } from '../../src/base/base64.ts';
@@ -15,6 +16,10 @@ import { fillBucket, fillDenyingBucket } from './bucket.ts';
 const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { version: string };
 const fixture = join(fixturesFolder, `v${version}-level-${supportedLevel}`);
 const parts = partsOf(fixture);
+if (existsSync(fixture)) {
+  process.stderr.write(`${fixture} already exists. A released fixture must not change: raise the version in package.json, or delete the fixture if it is unreleased.\n`);
+  process.exit(1);
+}
 
 // Something of each kind that is stored: inline files and chunks, both kinds of links, attributes, versions, what was removed, a snapshot, settings. Leases come last.
 const write = `
@@ -141,7 +146,6 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   await leaveWitnessedJournal(holder);
   holder.close();
   await cluster.cluster('stop', 'seeder-1', 'tracker-1');
-  // Fails when there is one: a version's disks are what they were.
   await mkdir(fixture);
   await pack(cluster.dir, parts.disks);
   await copyFile(cluster.path('state.backup'), parts.backup);
