@@ -3,7 +3,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { formatStorageClass, minDurable, widthOf } from '../../src/model/storage-class.ts';
-import { MiB } from '../../src/base/limits.ts';
+import { limits, MiB } from '../../src/base/limits.ts';
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
 import { pause, withCluster, type LiveCluster } from '../cluster/live-cluster.ts';
 import { processClient, type ProcessClient } from '../support/process-client.ts';
@@ -65,7 +65,10 @@ await withCluster({ seeders }, async (cluster) => {
   const client = processClient(cluster.trackerUrls, { timeoutMs: 120_000 });
   const count = Math.ceil(mib * MiB / fileBytes);
   await fill(client.files, count, formatStorageClass(storageClass));
-  const before = await until(`${count} files are fully replicated`, client, isWhole);
+  // Seeders report their usage with heartbeats. An earlier report would understate the loss.
+  const copies = count * fileBytes / limits.chunkBytesDefault * Math.min(width, seeders);
+  const isReported = (status: ClusterStatus): boolean => status.seeders.reduce((sum, { chunks = 0 }) => sum + chunks, 0) >= copies;
+  const before = await until(`${count} files are fully replicated`, client, (status) => isWhole(status) && isReported(status));
   const victims = before.seeders.slice(0, kill).map(({ name }) => String(name));
   const others = before.seeders.map(({ name }) => String(name)).filter((name) => !victims.includes(name));
   const lost = before.seeders.filter(({ name }) => victims.includes(name)).reduce((sum, { chunkBytes }) => sum + (chunkBytes ?? 0), 0);
