@@ -4,6 +4,7 @@
 import { Canceller } from '../async/canceller.ts';
 import { onAbort, orAborted } from '../async/abort.ts';
 import { within } from '../async/deadline.ts';
+import { joinSignals } from '../async/join-signals.ts';
 import { Semaphore } from '../async/semaphore.ts';
 import { sleep } from '../async/sleep.ts';
 import { assert } from '../base/assert.ts';
@@ -20,6 +21,7 @@ import { type ClusterStatus, clusterStatus } from '../protocol/status-api.ts';
 import { type ContentsAnswer, contentsAnswer, type ListAnswer, listAnswer, type ManifestAnswer, nodeAnswer, quotasAnswer, retentionsAnswer, usageAnswer } from '../protocol/namespace-api.ts';
 import type { WatchAnswer } from '../protocol/watch-api.ts';
 import type { When } from '../model/when.ts';
+import { type AccountAdmin, clusterAccounts } from './admin/account-admin.ts';
 import { Bandwidth } from './wire/bandwidth.ts';
 import type { ChunkRef } from './core/chunk-standing.ts';
 import { locateChunks } from './health/chunk-locations.ts';
@@ -102,6 +104,7 @@ class OffshoreClient implements ServingFiles {
   readonly manifests: KnownManifests;
   readonly shares: Shares;
   readonly access: AccessAdmin;
+  readonly accounts: AccountAdmin;
   readonly history: FileHistory;
   readonly nodes: NodeSurvey;
   readonly #options: OffshoreClientOptions;
@@ -144,6 +147,7 @@ class OffshoreClient implements ServingFiles {
     this.jobs = new ClusterJobs({ trackers: this.#trackers, clock });
     this.settings = new ClusterSettings({ trackers: this.#trackers });
     this.shares = new ClusterShares({ trackers: this.#trackers });
+    this.accounts = clusterAccounts(this.#trackers);
     this.access = new ClusterAccess({ hasKey: options.hasKey === true }, { trackers: this.#trackers });
     this.collection = new ClusterCollection({ trackers: this.#trackers, clock });
     this.#layouts = new LayoutCache({ timeoutMs }, { trackers: this.#trackers, identity, clock, rng });
@@ -231,7 +235,7 @@ class OffshoreClient implements ServingFiles {
   }
 
   async *uploadTree(files: AsyncIterable<TreeFile>, options: UploadOptions & { readonly transfers?: number }): AsyncGenerator<TreeOutcome, void, undefined> {
-    const joined = this.#join(options.signal);
+    const joined = joinSignals(options.signal, this.#closing.signal);
     try {
       await this.#mustFollow(options.follow, joined.signal);
       for await (const outcome of uploadTree(files, { ...options, signal: joined.signal }, this.#uploads)) {
@@ -289,7 +293,7 @@ class OffshoreClient implements ServingFiles {
   }
 
   async *watch(path: string, options: WatchOptions): AsyncGenerator<WatchAnswer, void, undefined> {
-    const joined = this.#join(options.signal);
+    const joined = joinSignals(options.signal, this.#closing.signal);
     try {
       yield* watchPath(path, { ...options, signal: joined.signal }, this.#trackers);
     } finally {
@@ -377,7 +381,7 @@ class OffshoreClient implements ServingFiles {
 
   /** Runs `work` until it ends, the caller stops it, or the client is closed. */
   async #while<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const joined = this.#join(signal);
+    const joined = joinSignals(signal, this.#closing.signal);
     try {
       return await work(joined.signal);
     } finally {
@@ -385,15 +389,4 @@ class OffshoreClient implements ServingFiles {
     }
   }
 
-  #join(signal: AbortSignal): { readonly signal: AbortSignal; readonly off: () => void } {
-    const controller = new Canceller();
-    const closing = this.#closing.signal;
-    const offCaller = onAbort(signal, () => controller.abort(signal.reason));
-    const offClosing = onAbort(closing, () => controller.abort(closing.reason));
-    const off = (): void => {
-      offCaller();
-      offClosing();
-    };
-    return { signal: controller.signal, off };
-  }
 }

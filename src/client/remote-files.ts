@@ -2,6 +2,7 @@
 // test/support/memory-remote-files serves unit tests of the shell. Paths are absolute and normal (`/a/b`).
 // Every method throws OffshoreError with a code of the table.
 
+import type { AccountAdmin } from './admin/account-admin.ts';
 import type { ChunkRef } from './core/chunk-standing.ts';
 import type { ChunkId, ContentId, Ino, LogIndex, NodeName } from '../base/ids.ts';
 import type { ManifestEntry } from '../model/manifest.ts';
@@ -304,6 +305,7 @@ export interface RemoteFiles {
   readonly shares: Shares;
   /** Users, keys, invitations and the secret. */
   readonly access: AccessAdmin;
+  readonly accounts: AccountAdmin;
   /** Who changed what, and how to take it back. */
   readonly history: FileHistory;
   /** Every node by itself. */

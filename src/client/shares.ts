@@ -1,5 +1,6 @@
 // Port: links by which people without this program read or write one path, through a gateway; and the cluster's implementation.
 
+import { OffshoreError } from '../base/errors.ts';
 import type { WallMillis } from '../base/ids.ts';
 import type { OpenedShare, Share } from '../model/share.ts';
 import { makeShareAnswer, type MakeShareRequest, openShareAnswer, type OpenShareRequest } from '../protocol/share-api.ts';
@@ -17,7 +18,7 @@ export interface SharedLink {
 }
 
 export interface Shares {
-  make(share: Share, lastsMs: number, signal: AbortSignal): Promise<SharedLink>;
+  make(share: Share, lastsMs: number, signal: AbortSignal, password?: string): Promise<SharedLink>;
   /** What the token allows now. Throws `link-refused`, `link-over`, and `not-found` while its path leads elsewhere than it was created for. */
   open(token: string, signal: AbortSignal): Promise<OpenedShare>;
   /** No link works any more. */
@@ -31,8 +32,11 @@ export class ClusterShares implements Shares {
     this.#trackers = deps.trackers;
   }
 
-  async make(share: Share, lastsMs: number, signal: AbortSignal): Promise<SharedLink> {
-    return (await this.#trackers.mutate('makeShare', { share, lastsMs } satisfies MakeShareRequest, makeShareAnswer, signal)).value;
+  async make(share: Share, lastsMs: number, signal: AbortSignal, password?: string): Promise<SharedLink> {
+    const request: MakeShareRequest = { share, lastsMs, ...(password === undefined ? {} : { password }) };
+    const { hasPassword, ...link } = (await this.#trackers.mutate('makeShare', request, makeShareAnswer, signal)).value;
+    if (password !== undefined && hasPassword !== true) throw new OffshoreError('version-unsupported', {}, { message: 'Passwords on links require newer trackers' });
+    return link;
   }
 
   async open(token: string, signal: AbortSignal): Promise<OpenedShare> {

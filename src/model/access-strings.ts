@@ -54,16 +54,22 @@ export const authorityShape = struct<Authority>({ number: count(), key: hexOf(33
 /** The secret is 32 bytes, as hex digits. */
 export const secretString = accessStringCodec('OFS1.', hexOf(32));
 
+const invitationFields = {
+  name: text,
+  trackers: listOf(struct<Invitation['trackers'][number]>({ name: text, url: text })),
+  authority: authorityShape,
+  token: hexOf(32),
+};
+
 export const invitationString = accessStringCodec(
   'OFSJ1.',
-  struct<Invitation>({
-    role: oneOf(inviteeRoles),
-    name: text,
-    trackers: listOf(struct<Invitation['trackers'][number]>({ name: text, url: text })),
-    authority: authorityShape,
-    token: hexOf(32),
-  }),
+  struct<Invitation>({ role: oneOf(inviteeRoles), ...invitationFields }),
 );
+
+/** `offshore serve` exchanges it for the invitations of the machine's nodes. */
+export type MachineInvitation = Omit<Invitation, 'role'>;
+
+export const machineInvitationString = accessStringCodec('OFSM1.', struct<MachineInvitation>(invitationFields));
 
 export const keyString = accessStringCodec(
   'OFSK1.',
@@ -72,12 +78,14 @@ export const keyString = accessStringCodec(
 
 /** Lines with one of these strings are kept out of the shell's history. */
 export function containsSecret(line: string): boolean {
-  return /\bOFS[JK]?1\.[\w-]{20}/.test(line);
+  return /\bOFS[JKM]?1\.[\w-]{20}/.test(line);
 }
 
 /** Whether a text has a complete invitation, key or secret, so that no more lines need to be read. */
 export function hasAccessString(input: string): boolean {
-  return [invitationString, keyString, secretString].some((codec) => codec.parseAll(input).some(Boolean));
+  return [invitationString, machineInvitationString, keyString, secretString].some((codec) =>
+    codec.parseAll(input).some(Boolean),
+  );
 }
 
 function accessStringCodec<Value>(prefix: string, shape: Shape<Value>): AccessStringCodec<Value> {

@@ -107,8 +107,28 @@ export const operators = { name: 'operators', gid: 19_999 } as const;
 /** Above the uids that Linux allocates, so that no new user owns files that were stored with a local uid. */
 export const firstUid = 20_000;
 
+/** Leaves room for the suffix in the names of the machine's seeders, such as `attic-disk2`. */
+export const machineNamePattern = /^[a-z0-9][a-z0-9-]{0,39}$/;
+export const machineNameRule = 'must be 1 to 40 lower-case letters, digits and hyphens, such as attic';
+
+export const homesPath = '/home';
+
 export const userNamePattern = /^[a-z_][a-z0-9_-]{0,31}$/;
 export const userNameRule = 'must be 1 to 32 characters (a-z, 0-9, "_", "-") and start with a letter';
+
+/** `Zoë Müller` becomes `zoe-muller`. Empty if the text has no Latin letters. */
+export function suggestUserName(text: string): string {
+  const ascii = text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+  return ascii
+    .replace(/[^\w]+/g, '-')
+    .replace(/^[^a-z]+|-$/g, '')
+    .slice(0, 32);
+}
+
+/** Whether a URL for people works only on the machine that serves it. */
+export function isLocalUrl(url: string): boolean {
+  return /^https?:\/\/(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?(?:\/|$)/.test(url);
+}
 
 export function isLoopbackUrl(url: string): boolean {
   return /^http:\/\/127\.\d{1,3}\.\d{1,3}\.\d{1,3}:\d+$/.test(url);

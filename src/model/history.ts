@@ -26,6 +26,8 @@ export interface Change {
 export interface LoggedChange extends Change {
   /** Of an operation: how many changes it made that are still remembered. `index` is that of the last. */
   readonly changes?: number;
+  /** Of an operation with several changes: how many files it wrote. Absent if the page does not cover all of it. */
+  readonly files?: number;
 }
 
 /** `next`: from where to go on, if there may be more. */

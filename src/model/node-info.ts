@@ -2,6 +2,7 @@
 
 import type { ContentId, Ino, LogIndex, WallMillis } from '../base/ids.ts';
 import type { ExtendedAttribute } from './extended-attribute.ts';
+import type { GrantEffect } from './grant.ts';
 import type { Retention } from './retention.ts';
 import type { TreeQuota } from './tree-quota.ts';
 
@@ -44,6 +45,8 @@ export interface NodeInfo extends Attributes {
   readonly extended?: readonly ExtendedAttribute[];
   /** Of a version that is not the present one any more: the change that replaced it. */
   readonly until?: ChangeName;
+  /** How grants change the reader's permissions on this node. */
+  readonly grant?: GrantEffect;
 }
 
 export interface DirectoryEntry {

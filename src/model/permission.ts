@@ -1,9 +1,10 @@
-// POSIX permission checks by owner, group and mode (path_resolution(7), inode(7)). Trackers authorize every change and
-// read with these functions, and so does a mount that serves requests from its own memory. Only trackers check scopes
-// and paths (`storage/meta/core/access/permission-checker.ts`).
+// Permission checks by owner, group and mode (path_resolution(7), inode(7)), and by grants. Trackers authorize every
+// change and read with these functions, and so does a mount that serves requests from its own memory. Only trackers
+// check scopes and paths (`storage/meta/core/access/permission-checker.ts`).
 
 import { limits } from '../base/limits.ts';
 import { type Actor, operators } from './access.ts';
+import type { Grant, GrantEffect, GrantLevel } from './grant.ts';
 import type { NodeKind } from './node-info.ts';
 import type { AttributeChange } from './operation.ts';
 
@@ -12,6 +13,30 @@ export interface OwnedNode {
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
+  /** Set for one user by `withGrant`, and never stored. */
+  readonly grant?: GrantEffect;
+}
+
+/** What lets a user reach a node, weakest first: nothing, a grant that passes closed directories, or the modes alone. */
+const reaches = ['none', 'view', 'edit', 'modes'] as const;
+type Reach = (typeof reaches)[number];
+
+/** The state of one user's walk down a path. */
+export interface PathAccess {
+  readonly reach: Reach;
+  /** The strongest grant that covers this part of the tree. */
+  readonly granted: GrantLevel | 'none';
+  /** Below a node that was moved without its owner, a grant from above covers only what all users may read. */
+  readonly covers: 'shared' | 'public';
+}
+
+export const accessByModes: PathAccess = { reach: 'modes', granted: 'none', covers: 'shared' };
+export const noAccess: PathAccess = { ...accessByModes, reach: 'none' };
+
+export interface NodeSharing {
+  /** Undefined unless the node is a directory that is, or was, shared. */
+  readonly grants: readonly Grant[] | undefined;
+  readonly wasMovedByOthers: boolean;
 }
 
 export type User = Pick<Actor, 'uid' | 'gid' | 'groups'>;
@@ -24,11 +49,62 @@ const setGidBit = 0o2000;
 const stickyBit = 0o1000;
 const groupExecuteBit = 0o010;
 
-/** Root may do anything. For other users, exactly one class of the mode applies: owner, else group, else others. */
+/** Root may do anything. */
 export function permits(user: User, node: OwnedNode, access: AccessMode): boolean {
-  if (user.uid === 0) return true;
-  const shift = node.uid === user.uid ? 6 : user.groups.includes(node.gid) ? 3 : 0;
-  return ((node.mode >> shift) & accessBits[access]) === accessBits[access];
+  return user.uid === 0 || (permissionBits(user, node) & accessBits[access]) === accessBits[access];
+}
+
+/** The user's r, w and x bits. Exactly one class of the mode applies: owner, else group, else others. */
+export function permissionBits(user: User, node: OwnedNode): number {
+  const { kind, mode, uid, gid, grant } = node;
+  const byMode = (mode >> (uid === user.uid ? 6 : user.groups.includes(gid) ? 3 : 0)) & 7;
+  if (grant === undefined || grant === 'traverse') return byMode;
+  const readable = byMode | accessBits.r | (kind === 'directory' ? accessBits.x : (mode >> 6) & accessBits.x);
+  return grant === 'edit' ? readable | accessBits.w : grant === 'view' ? readable : readable & ~accessBits.w;
+}
+
+/** One step of a walk: the access to a node, given the access to the entries of its directory. */
+export function accessTo(user: User, node: OwnedNode, sharing: NodeSharing, directory: PathAccess): PathAccess {
+  const covers = sharing.wasMovedByOthers ? 'public' : directory.covers;
+  const isPrivate = (node.mode & (covers === 'public' ? 0o004 : 0o077)) === 0;
+  const inherited = isPrivate ? 'none' : directory.granted;
+  // The owner of a shared directory edits whatever others put there, but gains no way through closed parents.
+  const isManager = sharing.grants !== undefined && node.uid === user.uid && canModify(directory);
+  const own = (sharing.grants ?? [])
+    .filter((grant) => isGrantee(user, grant))
+    .reduce<GrantLevel | 'none'>((best, { level }) => stronger(best, level), isManager ? 'edit' : 'none');
+  if (own === 'none') return { reach: directory.reach, granted: inherited, covers };
+  return { reach: stronger(directory.reach, own), granted: stronger(inherited, own), covers: 'shared' };
+}
+
+/** The access to the entries of a directory, given the access to the directory itself. */
+export function accessInside(user: User, directory: OwnedNode, access: PathAccess): PathAccess {
+  return permits(user, directory, 'x') ? access : { ...access, reach: access.granted };
+}
+
+/** A grant does not override the mode of the user's own nodes, so that they can protect a file from themselves. */
+export function withGrant<Node extends OwnedNode>(user: User, node: Node, { reach, granted }: PathAccess): Node {
+  if (granted === 'none') return node;
+  if (reach === 'view') return { ...node, grant: 'view-only' };
+  return node.uid === user.uid ? node : { ...node, grant: granted };
+}
+
+/** A user who gets in only by a `view` grant changes nothing, whatever the modes and owners inside are. */
+export function canModify({ reach }: PathAccess): boolean {
+  return reach === 'modes' || reach === 'edit';
+}
+
+export function isGrantee(user: User, { to, id }: Pick<Grant, 'to' | 'id'>): boolean {
+  return to === 'user' ? id === user.uid : user.groups.includes(id);
+}
+
+/** For a file with several names. */
+export function strongerAccess(left: PathAccess, right: PathAccess): PathAccess {
+  return { ...left, reach: stronger(left.reach, right.reach), granted: stronger(left.granted, right.granted) };
+}
+
+function stronger<Level extends Reach>(left: Level, right: Level): Level {
+  return reaches.indexOf(left) >= reaches.indexOf(right) ? left : right;
 }
 
 export function owns(user: User, node: Pick<OwnedNode, 'uid'>): boolean {
@@ -37,28 +113,29 @@ export function owns(user: User, node: Pick<OwnedNode, 'uid'>): boolean {
 
 /** In a directory with the sticky bit, only the owner of a node or of the directory may unlink or rename the node. */
 export function passesSticky(user: User, directory: OwnedNode, node: OwnedNode): boolean {
-  return (directory.mode & stickyBit) === 0 || owns(user, directory) || owns(user, node);
+  return (directory.mode & stickyBit) === 0 || owns(user, directory) || owns(user, node) || node.grant === 'edit';
 }
 
 /**
  * The rules of chmod(2), chown(2) and utimensat(2). A user with write permission may also set the time to the current
- * time, and clear a file's set-id bits as a write does.
+ * time, and clear a file's set-id bits as a write does. An editor may set any time, as sync programs do.
  */
 export function mayChange(user: User, node: OwnedNode, change: AttributeChange, nowMs: number): boolean {
   if (user.uid === 0) return true;
   const { mode, uid = node.uid, gid = node.gid, mtimeMs = nowMs } = change;
   if (uid !== node.uid) return false;
   if (owns(user, node)) return gid === node.gid || user.groups.includes(gid);
-  const isNow = Math.abs(mtimeMs - nowMs) <= limits.touchSkewMsMax;
+  const isTimeAllowed = node.grant === 'edit' || Math.abs(mtimeMs - nowMs) <= limits.touchSkewMsMax;
   const keepsMode =
     mode === undefined || (node.kind === 'file' && mode !== node.mode && mode === withoutSetIds(node.mode));
-  return change.uid === undefined && change.gid === undefined && keepsMode && isNow && permits(user, node, 'w');
+  return change.uid === undefined && change.gid === undefined && keepsMode && isTimeAllowed && permits(user, node, 'w');
 }
 
 /**
  * Like Linux with `fs.protected_hardlinks`: a user cannot pin another user's file without read and write access to it.
+ * A grant does not suffice, because the new name would outlast it.
  */
-export function mayLink(user: User, node: OwnedNode): boolean {
+export function mayLink(user: User, { grant: _grant, ...node }: OwnedNode): boolean {
   return (
     owns(user, node) || (node.kind === 'file' && node.mode === withoutSetIds(node.mode) && permits(user, node, 'rw'))
   );

@@ -11,4 +11,4 @@ export type Share =
   | { readonly kind: 'add'; readonly path: string };
 
 /** `user` created the link; absent for a signed link, and from older trackers. */
-export type OpenedShare = Share & { readonly user?: string };
+export type OpenedShare = Share & { readonly user?: string; readonly displayName?: string };

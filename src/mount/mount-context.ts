@@ -173,7 +173,8 @@ export class MountContext {
 
   /** How long the kernel may cache attributes that were read at an epoch of `attributes`. */
   attributesMs(node: KernelNode, epoch: number): number {
-    return this.cacheMs > 0 && this.attributes.admit(node, epoch) ? this.cacheMs : 0;
+    const cacheMs = node.info.grant === undefined ? this.cacheMs : Math.min(this.cacheMs, limits.grantCacheMs);
+    return cacheMs > 0 && this.attributes.admit(node, epoch) ? cacheMs : 0;
   }
 
   /** The kernel lets go of its pages from an offset on. Waits for requests about them: whoever is needed for those must not wait for this. */

@@ -15,7 +15,9 @@ const failure = ['error', 'code', 'stack'] as const;
 export const events = {
   // access
   'access.refused': { fields: ['route', 'address', 'user', 'code'], about: 'A request failed authentication or authorization. At most ten are logged per second.' },
-  'access.login': { fields: ['user', 'key', 'address'], about: 'A user logged in with an invitation.', concerns: 'cluster' },
+  'access.login': { fields: ['user', 'key', 'address'], about: 'A user logged in.', concerns: 'cluster' },
+  'alarm.sent': { fields: ['channel', 'condition'], about: 'A gateway sent an alarm.' },
+  'alarm.failed': { fields: ['channel', 'reason'], about: 'A gateway could not send an alarm or a ping, and will retry.' },
   'access.joined': { fields: ['role', 'name', 'address'], about: 'A node was added to the node list.', concerns: 'cluster' },
   'access.open': { fields: ['hint'], about: 'This tracker has no secret, so any machine that can reach it has full access.' },
   'access.not-saved': { fields: [...failure], about: 'A node could not save its node list, its certificate or a secret. It continues with the copy in memory.' },

@@ -15,9 +15,23 @@ import {
 import { inviteeRoles, keyIdPattern } from '../model/access-strings.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
-import { baseUrl, clusterAge, flag, hex, logIndex, validNodeName, path, text, wallMs, whole } from './schema/values.ts';
+import {
+  baseUrl,
+  clusterAge,
+  flag,
+  hex,
+  logIndex,
+  path,
+  printable,
+  text,
+  validNodeName,
+  wallMs,
+  whole,
+} from './schema/values.ts';
 
-const userName = v.pipe(v.string(), v.regex(userNamePattern, userNameRule));
+/** Empty to remove it. */
+export const displayName = v.union([v.literal(''), printable(64)], 'must have at most 64 printable characters');
+export const userName = v.pipe(v.string(), v.regex(userNamePattern, userNameRule));
 /** The leader stores it in lower case. */
 const mixedCaseName = v.pipe(v.string(), v.regex(/^[A-Za-z_][\w-]{0,31}$/, userNameRule));
 const groupNames = v.pipe(v.array(mixedCaseName), v.maxLength(limits.groupsPerUserMax));
@@ -86,6 +100,14 @@ export const usersAnswer = v.object({
       groups: v.array(v.string()),
       state: v.picklist(['on', 'off']),
       keys: whole,
+      displayName: v.exactOptional(v.string()),
+      /** The remaining fields are only for the user and for operators. `usedBytes` is absent until it is counted. */
+      usedBytes: v.exactOptional(whole),
+      quotaBytes: v.exactOptional(whole),
+      mayPurge: v.exactOptional(flag),
+      hasPassword: v.exactOptional(flag),
+      /** The OpenID provider that the user is connected to. */
+      issuer: v.exactOptional(v.string()),
     }),
   ),
   groups: v.array(v.object({ name: v.string(), gid: whole })),
@@ -102,6 +124,17 @@ export const userChangeRequest = v.variant('kind', [
   }),
   v.object({ kind: v.literal('state'), name: mixedCaseName, state: v.picklist(['on', 'off']) }),
   v.object({ kind: v.literal('groups'), name: mixedCaseName, groups: groupNames }),
+  /** Absent fields are unchanged, and a quota of 0 removes the quota. This and the following kinds require format level 5. */
+  v.object({
+    kind: v.literal('profile'),
+    name: mixedCaseName,
+    displayName: v.exactOptional(displayName),
+    quotaBytes: v.exactOptional(whole),
+    purge: v.exactOptional(v.picklist(['allowed', 'denied'])),
+  }),
+  /** Removes the user's password and OpenID connection. */
+  v.object({ kind: v.literal('reset'), name: mixedCaseName }),
+  v.object({ kind: v.literal('remove'), name: mixedCaseName }),
 ]);
 export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
 
@@ -292,6 +325,7 @@ const linkInfo = v.object({
   path: v.string(),
   madeMs: wallMs,
   endsMs: wallMs,
+  hasPassword: v.exactOptional(flag),
   usedMs: v.exactOptional(wallMs),
 });
 export type LinkInfo = TypeOf<typeof linkInfo>;
@@ -300,3 +334,6 @@ export const linksAnswer = v.object({ links: v.array(linkInfo), next: v.exactOpt
 export type LinksAnswer = TypeOf<typeof linksAnswer>;
 
 export const removeLinkRequest = v.object({ id: linkId });
+
+/** `token` is absent for a link that was created below format level 5. */
+export const linkTokenAnswer = v.object({ token: v.exactOptional(v.string()) });

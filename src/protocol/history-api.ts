@@ -25,7 +25,7 @@ export const changeFields = {
   exchanged: v.exactOptional(typedAs<true>(flag)),
 };
 
-const loggedChange = objectOf<LoggedChange>({ ...changeFields, operation: operationId, changes: v.exactOptional(whole) });
+const loggedChange = objectOf<LoggedChange>({ ...changeFields, operation: operationId, changes: v.exactOptional(whole), files: v.exactOptional(whole) });
 
 export const historyLoss = objectOf<HistoryLoss>({ versions: whole, files: whole, more: flag });
 

@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { OpenedShare, Share } from '../model/share.ts';
+import { password } from './account-api.ts';
 import { pathTo } from './routes.ts';
 import { kindsOf, typedAs, type TypeOf } from './schema/typed.ts';
 import { contentId, logIndex, path, wallMs, whole } from './schema/values.ts';
@@ -15,6 +16,7 @@ export const makeShareRequest = v.object({
     add: { path },
   }),
   lastsMs: v.pipe(whole, v.minValue(1), v.maxValue(limits.shareMsMax)),
+  password: v.exactOptional(password),
 });
 export type MakeShareRequest = TypeOf<typeof makeShareRequest>;
 
@@ -22,6 +24,8 @@ export const makeShareAnswer = v.object({
   token: v.string(),
   /** Of its row, in a closed cluster. */
   id: v.exactOptional(v.string()),
+  /** Confirms the password, which an older tracker would ignore. */
+  hasPassword: v.exactOptional(v.boolean()),
   /** When it ends, by the leader's clock. */
   endsMs: wallMs,
   /** Base URL of a gateway; absent when the cluster knows none. */
@@ -40,7 +44,7 @@ export type OpenShareRequest = TypeOf<typeof openShareRequest>;
 export const openShareAnswer = v.object({
   share: typedAs<OpenedShare>(v.object({
     kind: v.picklist(['read', 'write', 'add']), path: v.string(), contentId: v.exactOptional(contentId), replaces: v.exactOptional(logIndex),
-    user: v.exactOptional(v.string()),
+    user: v.exactOptional(v.string()), displayName: v.exactOptional(v.string()),
   })),
 });
 export type OpenShareAnswer = TypeOf<typeof openShareAnswer>;

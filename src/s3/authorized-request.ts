@@ -243,8 +243,15 @@ export class AuthorizedRequest {
     } = this.state;
     if (need === 'object') return true;
     if (need === 'owner') return this.isOwner;
-    if (need === 'member') return this.isOwner || this.#authorization.byPolicy || this.user.groups.includes(bucket.gid);
-    if (need === 'list') return this.modeAllows(bucket, 'rx', this.settings.acl);
+    if (need === 'member')
+      return (
+        this.isOwner ||
+        this.#authorization.byPolicy ||
+        this.user.groups.includes(bucket.gid) ||
+        [bucket, ...way].some(({ grant }) => grant !== undefined && grant !== 'traverse')
+      );
+    // If only a directory in the bucket is shared, the trackers check the prefix.
+    if (need === 'list') return bucket.grant === 'traverse' || this.modeAllows(bucket, 'rx', this.settings.acl);
     const ancestors = key === '' ? [] : way.slice(0, namesOf(key).length - 1);
     return this.modeAllows(ancestors.findLast(({ kind }) => kind === 'directory') ?? bucket, 'wx', this.settings.acl);
   }

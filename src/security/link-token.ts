@@ -13,8 +13,9 @@ export interface LinkToken {
   readonly secret: string;
 }
 
-export function generateLinkToken(): string {
-  return Buffer.concat([Buffer.of(format), randomBytes(idBytes + secretBytes)]).toString('base64url');
+/** With `id`, another token for the same row. */
+export function generateLinkToken(id = randomBytes(idBytes).toString('hex')): string {
+  return Buffer.concat([Buffer.of(format), Buffer.from(id, 'hex'), randomBytes(secretBytes)]).toString('base64url');
 }
 
 /** Returns undefined for a signed token and for any other text. */

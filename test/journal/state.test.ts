@@ -8,8 +8,9 @@ import type { Operation, OperationId } from '../../src/model/operation.ts';
 import { sessionOwner } from '../../src/storage/meta/core/access/batch-user.ts';
 import type { BatchCommand } from '../../src/storage/meta/core/command.ts';
 import { isSealed, type TreeLease } from '../../src/storage/meta/core/records/records-leases.ts';
+import { mv } from '../meta/access/access-world.ts';
 import { chmod, KeyedWorld, put } from '../meta/keyed-world.ts';
-import { isLeased, LeaseHolder, leasedWorld, mkdir, mustBeConsistent, flushOf } from '../meta/lease-holder.ts';
+import { flushOf, isLeased, leasedWorld, LeaseHolder, mkdir, mustBeConsistent } from '../meta/lease-holder.ts';
 import { StateWorld } from '../meta/state-world.ts';
 
 const leaseOf = (world: StateWorld) => world.machine.treeLeases()[0] as TreeLease;
@@ -105,7 +106,8 @@ test('journals require format level 5', async () => {
 test("a journal is replayed with its user's permissions, even after the key is revoked", async () => {
   const { world, ann } = await KeyedWorld.ready();
   const { state } = world;
-  await world.root.must(mkdir('/home/ann/roots'), put('/home/ann/read-only', 'x'), put('/home/ann/write-only', 'x'));
+  await world.root.must(mkdir('/roots'), put('/read-only', 'x'), put('/write-only', 'x'));
+  await world.root.must(...['/roots', '/read-only', '/write-only'].map((path) => mv(path, `/home/ann${path}`)));
   await world.root.must(chmod('/home/ann/write-only', 0o622));
   await ann.must({ kind: 'take-lease', path: '/home/ann' });
   const asAnn = async (operation: Operation) => {

@@ -53,7 +53,7 @@ export class KeyedClient {
   }
 
   get holder(): string {
-    return Buffer.from(this.by.id.slice(-16)).toString('hex');
+    return Buffer.from(this.by.id.slice(-16).padStart(16)).toString('hex');
   }
 }
 

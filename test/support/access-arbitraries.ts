@@ -1,6 +1,7 @@
 // fast-check arbitraries for every kind of access change that the log can store.
 
 import * as fc from 'fast-check';
+import type { Ino } from '../../src/base/ids.ts';
 import { type Requester, nodeRoles, rights } from '../../src/model/access.ts';
 import { inviteeRoles } from '../../src/model/access-strings.ts';
 import type { AccessChange, ChangeOf } from '../../src/storage/meta/core/access/change.ts';
@@ -38,8 +39,11 @@ const admission = fc.oneof(
   variant('invitation', { hash }),
   variant('made-from-secret', { hash, number }),
   variant('holds-secret', { number }),
+  variant('password', { sealed: text }),
+  variant('identity', { identity: record({ issuer: text, subject: text }) }),
 );
 const role = oneOf(...nodeRoles);
+const smallIno = fc.nat(8).map((ino) => ino as Ino);
 const node = record({
   key: hash,
   role,
@@ -89,6 +93,32 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   'keep-s3-key': variant('keep-s3-key', { authority: text, sealed: text }),
   'keep-s3-secret': variant('keep-s3-secret', { key, sealed: text }),
   'reserve-ids': variant('reserve-ids', { freeFrom: fc.nat() }),
+  'set-grant': variant(
+    'set-grant',
+    { path: fc.oneof(oneOf('/', '/a'), text), name: text, level: oneOf('view', 'edit') },
+    'level',
+  ),
+  'set-profile': variant(
+    'set-profile',
+    { name: text, displayName: text, quotaBytes: fc.nat(), purge: oneOf('allowed', 'denied') },
+    'displayName',
+    'quotaBytes',
+    'purge',
+  ),
+  'set-identity': variant(
+    'set-identity',
+    { name: text, identity: record({ issuer: text, subject: text }), groups: fc.array(text) },
+    'identity',
+  ),
+  'remove-user': variant('remove-user', { name: text }),
+  'set-secret': variant(
+    'set-secret',
+    { name: oneOf('alarms', 'password ann', 'link 0000000000000001'), sealed: text },
+    'sealed',
+  ),
+  'count-users': variant('count-users', {}),
+  'count-files': variant('count-files', { next: smallIno, from: smallIno }),
+  purge: variant('purge', { ino: smallIno }),
 };
 
 export const accessChange: fc.Arbitrary<AccessChange> = fc.oneof(...Object.values<fc.Arbitrary<AccessChange>>(changes));

@@ -3,6 +3,7 @@
 
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { AccessAdmin } from '../../src/client/admin/access-admin.ts';
+import type { AccountAdmin } from '../../src/client/admin/account-admin.ts';
 
 function deny(): never {
   throw new OffshoreError('permission-denied');
@@ -31,3 +32,5 @@ export const keylessAccess: AccessAdmin = {
   checkSecret: deny,
   rotate: deny,
 };
+
+export const keylessAccounts = new Proxy({} as AccountAdmin, { get: () => deny });

@@ -27,7 +27,7 @@ import type { ContentsAnswer } from '../../src/protocol/namespace-api.ts';
 import type { WatchAnswer } from '../../src/protocol/watch-api.ts';
 import type { When } from '../../src/model/when.ts';
 import { ForgetfulHistory } from './forgetful-history.ts';
-import { keylessAccess } from './keyless-access.ts';
+import { keylessAccess, keylessAccounts } from './keyless-access.ts';
 import { MemoryCollectionAdmin } from './memory-collection-admin.ts';
 import { MemoryJobAdmin } from './memory-job-admin.ts';
 import { MemorySeederAdmin } from './memory-seeder-admin.ts';
@@ -105,6 +105,7 @@ export class MemoryRemoteFiles implements RemoteFiles {
   readonly nodes = new MemoryNodeSurvey();
   readonly shares = new MemoryShares();
   readonly access = keylessAccess;
+  readonly accounts = keylessAccounts;
 
   async stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo> {
     throwIfAborted(signal);

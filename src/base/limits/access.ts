@@ -8,6 +8,52 @@ export const accessLimits = {
   groupsPerUserMax: 64,
   keysPerUserMax: 256,
   scopesPerKeyMax: 16,
+  /** More are refused with `too-many`. Each user but root has a share of a grantee's directories. */
+  grantsPerDirectoryMax: 64,
+  directoriesPerGranteeMax: 4096,
+  directoriesPerGranteeAndUserMax: 256,
+  /** A mount is not notified of changed grants, so it caches the permissions that they give only this long. */
+  grantCacheMs: 1 * second,
+  /** Inode numbers that one command examines while the files of users are counted. */
+  countedInosMax: 2048,
+  /** `serve` refuses more directories: each needs one of the ports between S3's and the gateway's. */
+  disksPerMachineMax: 64,
+  /** Further machines that join run no tracker. */
+  machineTrackersMax: 3,
+  /** How long a tracker waits for a gateway to respond, and how long it caches the result. */
+  gatewayProbeMs: 2 * second,
+  /** How long `service add` waits for the service before it reports a failure. */
+  serviceStartMs: 1 * minute,
+  passwordLengthMin: 8,
+  passwordLengthMax: 256,
+  /** Password checks run one at a time, because each takes 32 MiB and a thread. Further ones fail with `overloaded`. */
+  passwordWaitersMax: 16,
+  /** Wrong passwords in a row for one user or link, and from one address. After that, one attempt per interval. */
+  guessesPerAccountMax: 5,
+  guessIntervalPerAccountMs: 5 * minute,
+  guessesPerAddressMax: 20,
+  guessIntervalPerAddressMs: 1 * minute,
+  /** The least recently used are evicted. Filling the list takes hours of password checks. */
+  throttledNamesMax: 100_000,
+  /** The time to log in at an OpenID provider, and the completed logins that a leader remembers to refuse replays. */
+  openIdLoginMs: 10 * minute,
+  openIdLoginsMax: 4096,
+  /** Concurrent requests to the provider, and as many waiting. Further logins fail with `overloaded`. */
+  openIdRequestsMax: 16,
+  /** Limits on each request to a provider, a webhook or a mail server. Beyond them it fails. */
+  outboundMs: 15 * second,
+  outboundResponseBytesMax: 1_048_576,
+  /** How long a change of the cluster's health must last before an alarm is sent. */
+  alarmDelayMsDefault: 3 * minute,
+  alarmDelayMsMax: 1 * day,
+  /** The longest interval between a gateway's health checks, and between its reads of the alarm settings. */
+  alarmCheckMsMax: 30 * second,
+  /** How long a gateway waits for a node during a check. */
+  alarmRequestMs: 5 * second,
+  /** How long a gateway has the right to send an alarm, before another one may try. */
+  alarmClaimMs: 1 * minute,
+  alarmPingMs: 1 * minute,
+  alarmRecipientsMax: 20,
   /**
    * A key that is limited to a directory follows the undo of up to this many consecutive restores of the directory,
    * even if it was renamed in between.

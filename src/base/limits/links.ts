@@ -4,7 +4,11 @@ import { day, hour, KiB } from './measures.ts';
 
 export const linkLimits = {
   /** The maximum lifetime of a link to a file (more is refused with `bad-option`), and the default. */
-  shareMsMax: 30 * day,
+  shareMsMax: 36_500 * day,
+  /** A larger directory is listed for guests in byte order, so that its page needs no buffer. */
+  guestSortedEntriesMax: 5000,
+  /** Numbered names that an upload form tries when a name is taken. Then it refuses the file. */
+  uploadRenamesMax: 100,
   shareMsDefault: 1 * hour,
   /** Files that one form stores. The rest are reported as not stored. */
   gatewayFormFilesMax: 1000,

@@ -31,14 +31,18 @@ export function historyBytes({ classes, bytes }: Pick<ClusterStatus, 'classes' |
 
 /**
  * Used and free space under the tightest quota at or above the path, or on the disks if they have less. `quota`: the
- * directory that has the quota.
+ * directory or the user that has the quota.
  */
 export async function spaceAt(
-  files: Pick<RemoteFiles, 'status' | 'quotas'>,
+  files: Pick<RemoteFiles, 'status' | 'quotas' | 'access'>,
   path: string,
   signal: AbortSignal,
 ): Promise<{ readonly usedBytes: number; readonly freeBytes: number; readonly quota?: string }> {
-  const [status, quotas] = await Promise.all([files.status(signal), files.quotas(path, signal)]);
+  const [status, quotas, own] = await Promise.all([
+    files.status(signal),
+    files.quotas(path, signal),
+    ownQuota(files, signal),
+  ]);
   const disks = {
     usedBytes: status.bytes,
     freeBytes: usableSpace(status, parseStorageClass(status.classes[0]?.storageClass ?? '') ?? defaultClass).freeBytes,
@@ -48,5 +52,26 @@ export async function spaceAt(
       ? []
       : [{ usedBytes: usage.bytes, freeBytes: Math.max(0, usage.quota.bytes - usage.bytes), quota: usage.path }],
   );
+  if (own !== undefined)
+    bounded.push({ usedBytes: own.usedBytes, freeBytes: Math.max(0, own.quotaBytes - own.usedBytes), quota: own.name });
   return bounded.reduce((least, each) => (each.freeBytes < least.freeBytes ? each : least), disks);
+}
+
+/** Undefined if the caller has no quota. */
+export async function ownQuota(
+  { access }: Pick<RemoteFiles, 'access'>,
+  signal: AbortSignal,
+): Promise<{ readonly name: string; readonly usedBytes: number; readonly quotaBytes: number } | undefined> {
+  const [me, { users }] = await Promise.all([access.me(signal), access.users(signal)]);
+  const { name = '', usedBytes = 0, quotaBytes } = users.find(({ uid }) => uid === me?.uid) ?? {};
+  return quotaBytes === undefined ? undefined : { name, usedBytes, quotaBytes };
+}
+
+/** One machine with several disks: the data has copies, but the only tracker does not. */
+export function hasNamesOnOneDisk({ trackers, seeders }: Pick<ClusterStatus, 'trackers' | 'seeders'>): boolean {
+  return (
+    trackers.length === 1 &&
+    seeders.length > 1 &&
+    seeders.every(({ name }) => name.startsWith(`${trackers[0]?.name}-disk`))
+  );
 }

@@ -50,7 +50,7 @@ export class UploadCheck {
       throw new OffshoreError(outcome.code, { path, ...outcome.details });
     const quota = ino === undefined || (outcome?.ok === true && outcome.ino === ino) ? response?.quota : undefined;
     if (quota !== undefined && bytes > quota.fileBytesMax) {
-      const hint = `${quota.tree} is limited to ${quota.bytes} bytes: see \`quota\`.`;
+      const hint = `${quota.tree} is limited to ${quota.bytes} ${quota.bytes === 1 ? 'byte' : 'bytes'}: see \`${quota.tree.startsWith('/') ? 'quota' : 'user usage'}\`.`;
       throw new OffshoreError('quota-exceeded', { path, bytes: quota.bytes, tree: quota.tree, hint });
     }
     this.#allowedBytes = quota?.fileBytesMax ?? limits.fileBytesMax;

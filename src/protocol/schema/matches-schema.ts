@@ -23,7 +23,8 @@ type SupportedSchema = { readonly pipe?: readonly [SupportedSchema, ...Step[]] }
 );
 type Step =
   | { readonly type: 'safe_integer' | 'finite' | 'check'; readonly requirement: Predicate }
-  | { readonly type: 'min_value' | 'min_length'; readonly requirement: number };
+  | { readonly type: 'min_value' | 'min_length' | 'max_length'; readonly requirement: number }
+  | { readonly type: 'regex'; readonly requirement: RegExp };
 
 const predicates = new WeakMap<Schema, Predicate>();
 
@@ -80,6 +81,10 @@ function compileStep(step: Step): Predicate {
       return step.requirement;
     case 'min_value':
       return (value) => (value as number) >= step.requirement;
+    case 'regex':
+      return (value) => step.requirement.test(value as string);
+    case 'max_length':
+      return (value) => (value as readonly unknown[]).length <= step.requirement;
     case 'min_length':
       return (value) => (value as readonly unknown[]).length >= step.requirement;
     default:

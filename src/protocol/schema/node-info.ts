@@ -2,6 +2,7 @@
 
 import * as v from 'valibot';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
+import { grantEffects } from '../../model/grant.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { ChangeName, NodeInfo } from '../../model/node-info.ts';
 import type { BundleChunk } from '../../model/operation.ts';
@@ -39,6 +40,7 @@ export const nodeInfo = objectOf<NodeInfo>({
   retention: v.exactOptional(retention),
   extended: v.exactOptional(v.array(objectOf<ExtendedAttribute>({ name: v.string(), value: v.string() }))),
   until: v.exactOptional(changeName),
+  grant: v.exactOptional(v.picklist(grantEffects)),
 });
 
 export const bundleChunk = objectOf<BundleChunk>({ chunk: chunkId, bytes: v.pipe(whole, v.minValue(1)) });

@@ -79,3 +79,19 @@ export const zoneName = v.pipe(text, v.maxLength(255));
 
 /** An empty body: `{}`. */
 export const empty = v.object({});
+
+export const printable = (lengthMax: number) =>
+  v.pipe(
+    text,
+    v.minLength(1, 'cannot be empty'),
+    v.maxLength(lengthMax, `cannot have more than ${lengthMax} characters`),
+    v.regex(/^[^\p{Cc}\u2028-\u202e\u2066-\u2069]*$/u, 'cannot contain control characters'),
+  );
+
+export const webUrl = v.pipe(
+  printable(2048),
+  v.check(
+    (url) => /^https?:\/\/\S+$/i.test(url) && URL.canParse(url),
+    'must be a URL that begins with https:// or http://',
+  ),
+);

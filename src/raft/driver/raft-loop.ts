@@ -172,6 +172,7 @@ export class RaftLoop<Result> {
     const { clock, rng, dial, observe } = this.#deps;
     return new Transport({ self, cluster }, {
       clock, rng, dial, observe, failed: this.#failed,
+      currentUrl: ({ name, incarnation }) => (this.#parts.addresses.some((each) => each.name === name) ? undefined : this.#deps.registeredUrl?.(incarnation)),
       received: (message, bytes) => this.#arrived(message, bytes),
       floorHeard: (peer, floor) => this.floors.heard(peer, floor),
       woken: (by) => this.#guard(() => (by === 'peer' ? this.quiet.leave() : this.quiet.wake())),

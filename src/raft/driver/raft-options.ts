@@ -62,6 +62,8 @@ export interface RaftDeps<Result> {
   readonly dial: RaftDial;
   /** Whether every member knows quiet mode. Without it the group never goes quiet. */
   readonly mayBeQuiet?: () => boolean;
+  /** The current address of a member, which may have moved since it was added. */
+  readonly registeredUrl?: (incarnation: Incarnation) => string | undefined;
   /** Calls `propose` when the members may change, or throws. */
   readonly aroundChange?: (propose: () => Promise<unknown>, signal: AbortSignal) => Promise<unknown>;
   /** Receives what is worth a log line or a metric; must not throw. */

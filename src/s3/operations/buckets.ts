@@ -33,7 +33,7 @@ import { bucketAttribute, lockAttribute } from './bucket-settings.ts';
 
 const defaultRegion = 'us-east-1';
 
-/** Lists the buckets that belong to the user or to one of the user's groups. Root sees all buckets. */
+/** Lists the buckets that belong to the user or to one of the user's groups, or are shared with them. Root sees all. */
 export async function listBuckets(call: S3Call): Promise<HttpReply> {
   const { user, scopes } = requireSignature(call);
   const { query } = call.request;
@@ -47,7 +47,7 @@ export async function listBuckets(call: S3Call): Promise<HttpReply> {
   for await (const { name, node } of candidates(call)) {
     const isVisible =
       node.kind === 'directory' &&
-      (owns(user, node) || user.groups.includes(node.gid)) &&
+      (owns(user, node) || user.groups.includes(node.gid) || node.grant !== undefined) &&
       keyAllows(scopes, 'any', `${pathIn(name)}/`);
     const matchesFilter =
       name.startsWith(prefix) &&
@@ -118,7 +118,7 @@ export async function createBucket(call: S3Call): Promise<HttpReply> {
       existing.kind === 'directory' &&
       aclOf(existing, bucketRecordOf(existing).acl) === (acl ?? 'private') &&
       (!isLocked || hasAttribute(existing, s3Attributes.lock));
-    if (!isSame || !(owns(user, existing) || user.groups.includes(existing.gid)))
+    if (!isSame || !(owns(user, existing) || user.groups.includes(existing.gid) || existing.grant !== undefined))
       throw new S3Error('BucketAlreadyExists');
     if ((tags?.length ?? 0) > 0 || (region ?? defaultRegion) !== defaultRegion)
       throw new S3Error('BucketAlreadyOwnedByYou');

@@ -123,7 +123,7 @@ export function endOf(body: string): Since {
 }
 
 /** What stood at the path. Throws `not-found`, `not-a-directory`, `too-many-links`, `symlink-in-path`, and what the form of the path throws. */
-export async function resolveAt(past: PastView, path: string, follow: Follow, looked?: (directory: Ino, name: string, found: Ino | undefined) => Promise<void>): Promise<Ino> {
+export async function resolveAt(past: PastView, path: string, follow: Follow, looked?: (directory: Ino, name: string, entry: Dirent | undefined) => Promise<void>): Promise<Ino> {
   const pending = parsePath(path).reverse();
   let above: Ino[] = [];
   let current = rootIno;
@@ -135,7 +135,7 @@ export async function resolveAt(past: PastView, path: string, follow: Follow, lo
       continue;
     }
     const dirent = await direntAt(past, { parent: current, name });
-    await looked?.(current, name, dirent?.ino);
+    await looked?.(current, name, dirent);
     if (dirent === undefined) throw new OffshoreError('not-found', { path });
     if (dirent.kind === 'directory') {
       above.push(current);

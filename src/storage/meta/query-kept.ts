@@ -29,7 +29,7 @@ export async function removed(view: PinnedView, page: { readonly before?: string
       const change = view.get(changeTable, since);
       const inode = view.get(inodeTable, ino);
       // Without a change it is pruned, or was never in the namespace; what is being taken apart cannot come back.
-      if (change === undefined || inode === undefined || row.left === 'name') continue;
+      if (change === undefined || inode === undefined || row.left !== 'all') continue;
       const { bytes, inodes } = row;
       const { wallMs, user, operation } = change;
       nodes.push({ ino, kind: inode.kind, path: placeOf(view, { since, ino, change }), index: since.index, wallMs, user, bytes, inodes, operation });

@@ -25,14 +25,14 @@ export interface LogQuery {
 }
 
 /** Of one path, one operation, or everything. A page may hold little, or nothing, when few changes are among many others: `next` goes on. */
-export async function log(view: PinnedView, query: LogQuery, isSeen: (row: ChangeRow) => boolean = () => true): Promise<LogPage> {
+export async function log(view: PinnedView, query: LogQuery, isSeen: (row: ChangeRow, index: LogIndex) => boolean = () => true): Promise<LogPage> {
   mustBeFounded(view);
   const operation = query.operation === undefined ? undefined : view.get(operationTable, query.operation);
   if (query.operation !== undefined && operation === undefined) return { changes: [] };
   const from = operation === undefined ? '' : changeTable.key(operation.first);
   const end = query.before ?? (operation === undefined ? undefined : behind(operation.last));
   const isWanted = wanted(view, query);
-  const seen = new Set<OperationId>();
+  const seen = new Map<OperationId, SeenOperation>();
   const changes: LoggedChange[] = [];
   let to = end === undefined ? undefined : changeTable.key(end);
   for (let round = 0; round < limits.logRoundsMax; round += 1) {
@@ -40,9 +40,10 @@ export async function log(view: PinnedView, query: LogQuery, isSeen: (row: Chang
     for (const { body, row } of rows) {
       if (changes.length >= query.limit) return { changes, ...(to === undefined ? {} : { next: sinceIn(to) }) };
       to = body;
-      if (!isWanted(row) || seen.has(row.operation) || !isSeen(row)) continue;
+      countFiles(changes, seen.get(row.operation), row);
+      if (!isWanted(row) || seen.has(row.operation) || !isSeen(row, sinceIn(body).index)) continue;
       changes.push({ ...sinceIn(body), ...(query.each === 'change' ? toChange(row) : toOperation(view, row, isSeen)) });
-      if (query.each === 'operation') seen.add(row.operation);
+      if (query.each === 'operation') seen.set(row.operation, { at: changes.length - 1, changes: 1, files: new Set(row.what === 'publish' ? [row.ino] : []) });
     }
     if (rows.length < limits.listPageMax) return { changes };
   }
@@ -51,6 +52,21 @@ export async function log(view: PinnedView, query: LogQuery, isSeen: (row: Chang
 
 /** What takes everything below a path along. */
 const ofTrees: readonly OperationKind[] = ['rename', 'remove', 'take-back', 'attach'];
+
+interface SeenOperation {
+  /** Its position in the page. */
+  readonly at: number;
+  changes: number;
+  readonly files: Set<Ino>;
+}
+
+function countFiles(page: LoggedChange[], seen: SeenOperation | undefined, { what, ino }: ChangeRow): void {
+  const listed = seen && page[seen.at];
+  if (seen === undefined || listed === undefined) return;
+  seen.changes += 1;
+  if (what === 'publish') seen.files.add(ino);
+  if (seen.changes === listed.changes && seen.files.size > 0) page[seen.at] = { ...listed, files: seen.files.size };
+}
 
 function wanted(view: PinnedView, { path, operation }: LogQuery): (row: ChangeRow) => boolean {
   const isOfPath = path === undefined || path === '/' ? () => true : concerning(view, path);
@@ -72,10 +88,10 @@ function toChange({ operation, user, key, wallMs, what, ino, paths }: ChangeRow)
 }
 
 /** Its first change says best what somebody wanted: the tree that was made before it was filled, the copy before its attributes. */
-function toOperation(view: PinnedView, row: ChangeRow, isSeen: (row: ChangeRow) => boolean): Shown {
+function toOperation(view: PinnedView, row: ChangeRow, isSeen: (row: ChangeRow, index: LogIndex) => boolean): Shown {
   const operation = view.get(operationTable, row.operation);
   const first = operation === undefined ? undefined : view.get(changeTable, operation.first);
-  return { ...toChange(first !== undefined && isSeen(first) ? first : row), wallMs: row.wallMs, changes: operation?.changes ?? 1 };
+  return { ...toChange(operation !== undefined && first !== undefined && isSeen(first, operation.first.index) ? first : row), wallMs: row.wallMs, changes: operation?.changes ?? 1 };
 }
 
 function behind({ index, position }: Since): Since {

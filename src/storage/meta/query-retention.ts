@@ -3,6 +3,7 @@
 import type { ClusterAge, Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { RetentionRule, Retentions } from '../../model/retention.ts';
+import { purgedFact } from './core/accounts/records.ts';
 import type { RemovedTree } from './core/command.ts';
 import { readU64, u64 } from './core/records/key.ts';
 import { firstLevel } from './core/levels.ts';
@@ -51,7 +52,7 @@ export async function retentionState(view: PinnedView): Promise<string> {
     const inode = view.get(inodeTable, ino);
     return [ino, inode?.kind === 'directory' ? inode.retention : undefined];
   });
-  return JSON.stringify([view.get(settingsFact, 'only'), view.get(collectionFact, 'only'), view.get(snapshotsFact, 'only'), rules]);
+  return JSON.stringify([view.get(settingsFact, 'only'), view.get(collectionFact, 'only'), view.get(snapshotsFact, 'only'), view.get(purgedFact, 'only'), rules]);
 }
 
 /** Where the next look begins in each table; absent: at its beginning. */

@@ -21,6 +21,7 @@ export function isAllowedLocally(tree: TreeCache, operation: Operation, user: Us
   )
     return false;
   if (dentries.some(({ node }) => node?.info.quota !== undefined)) return false;
+  if (dentries.some(({ directory }) => directory.info.grant !== undefined)) return false;
   const [first] = dentries;
   const node = first?.node?.info;
   const mayChangeEntry = ({ directory }: Dentry): boolean => permits(user, directory.info, 'wx');

@@ -24,6 +24,7 @@ export interface TransportDeps {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly dial: RaftDial;
+  readonly currentUrl?: (member: Member) => string | undefined;
   /** A checked message from the peer it says it is from. */
   readonly received: (message: Message, bytes: number) => void;
   readonly floorHeard: (peer: NodeId, floor: DiskFloor) => void;
@@ -43,7 +44,8 @@ export interface TransportDeps {
 
 interface Peer {
   readonly id: NodeId;
-  url: string;
+  /** The address that it gave when it last called. */
+  url: string | undefined;
   readonly incarnation: Incarnation;
   readonly outgoing: Readonly<Record<Lane, OutgoingLane>>;
   readonly incoming: Map<Lane, IncomingStream>;
@@ -77,9 +79,10 @@ export class Transport {
     if (gone.length > 0) this.#deps.clock.schedule(limits.streamSilenceMsMax, () => this.#dropRemoved());
   }
 
-  /** Where the peer is reached, as it said itself, else as the configuration says. */
+  /** Where the peer is reached, as it said itself, else its current address. The configuration keeps only its first one. */
   urlOf(id: NodeId): string | undefined {
-    return this.#peers.get(id)?.url ?? this.#members.find((member) => member.id === id)?.url;
+    const member = this.#members.find((each) => each.id === id);
+    return this.#peers.get(id)?.url ?? (member && (this.#deps.currentUrl?.(member) ?? member.url));
   }
 
   /** Each message is encoded once; those of one peer and lane leave in one write. */
@@ -187,7 +190,7 @@ export class Transport {
       return;
     }
     if (known !== undefined) this.#drop(known);
-    this.#addPeer(member);
+    this.#addPeer({ ...member, url: undefined });
   }
 
   /** It was welcome. One that no configuration names in time is dropped, and calls again if it is real. */
@@ -207,7 +210,7 @@ export class Transport {
     return [...this.#peers.values()].filter((peer) => peer.cancelDrop !== undefined).length;
   }
 
-  #addPeer({ id, url, incarnation }: Caller): Peer {
+  #addPeer({ id, url, incarnation }: Pick<Peer, 'id' | 'url' | 'incarnation'>): Peer {
     const outgoing = { control: this.#makeLane(id, 'control'), bulk: this.#makeLane(id, 'bulk') };
     const peer: Peer = { id, url, incarnation, outgoing, incoming: new Map(), cancelDrop: undefined };
     this.#peers.set(id, peer);

@@ -1,11 +1,16 @@
 // Lists the access records in the state: nodes, users, keys, links and audit records. The route must authorize the
 // caller.
 
+import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { LeaderTime, Scope, Trust } from '../../../model/access.ts';
+import { grantLevels, type SharedDirectoryInfo, type SharedDirectoryPage } from '../../../model/grant.ts';
+import { isGrantee } from '../../../model/permission.ts';
 import { liveKey, liveLink } from '../core/access/actor.ts';
+import type { PermissionChecker } from '../core/access/permission-checker.ts';
 import {
   type AccessFact,
+  accountsFact,
   type AuditRow,
   auditTable,
   type KeyRow,
@@ -16,7 +21,9 @@ import {
 } from '../core/access/records.ts';
 import { hex, readHex, readU64, u64 } from '../core/records/key.ts';
 import { foundedFact } from '../core/records/records-facts.ts';
+import { inodeTable } from '../core/records/records-names.ts';
 import type { Rows } from '../core/records/tables.ts';
+import { grantTable } from '../core/sharing/records.ts';
 import { bodyBehind, type PinnedView } from '../pinned-view.ts';
 import { pathOf } from '../query-names.ts';
 import { toDisplayedText } from '../core/stored-texts.ts';
@@ -86,4 +93,33 @@ export async function listAuditRecords(
     limits.listPageDefault,
   );
   return rows.map(({ body, row }) => ({ number: readU64(body, 0), ...row, what: toDisplayedText(row.what) }));
+}
+
+/** With `permissions`, omits the directories that its user cannot list. */
+export async function listSharedDirectories(
+  view: PinnedView,
+  after: Ino | undefined,
+  permissions: PermissionChecker | undefined,
+): Promise<SharedDirectoryPage> {
+  const names = new Map(view.get(accountsFact, 'only')?.groups.map(({ id, name }) => [id, name]));
+  const nameOf = (id: number): string => names.get(id) ?? String(id);
+  const rows = await view.scan(grantTable, { from: u64((after ?? 0) + 1) }, limits.listPageMax);
+  const directories = rows.flatMap(({ body, row: { grants } }): SharedDirectoryInfo[] => {
+    const ino = readU64(body, 0) as Ino;
+    const path = grants.length === 0 || permissions?.canList(ino) === false ? undefined : pathOf(view, ino);
+    if (path === undefined) return [];
+    const own = grants.filter((grant) => permissions !== undefined && isGrantee(permissions.actor, grant));
+    const level = grantLevels.findLast((each) => own.some((grant) => grant.level === each));
+    const owner = nameOf(view.get(inodeTable, ino)?.uid ?? 0);
+    return [
+      {
+        path,
+        owner,
+        grants: grants.map((grant) => ({ to: grant.to, name: nameOf(grant.id), level: grant.level })),
+        ...(level && { level }),
+      },
+    ];
+  });
+  const last = rows[limits.listPageMax - 1];
+  return { directories, ...(last && { next: readU64(last.body, 0) as Ino }) };
 }

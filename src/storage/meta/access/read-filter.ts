@@ -5,25 +5,32 @@
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import type { Actor, Right } from '../../../model/access.ts';
-import type { NodeInfo } from '../../../model/node-info.ts';
+import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import type { Follow } from '../../../model/operation.ts';
-import { owns } from '../../../model/permission.ts';
+import { accessByModes, noAccess, owns, type PathAccess, permits, withGrant } from '../../../model/permission.ts';
 import { lastPathOf } from '../core/access/directory-identity.ts';
 import { denied, PermissionChecker, type TreeLocation } from '../core/access/permission-checker.ts';
+import { profileTable } from '../core/accounts/records.ts';
 import { isDeniedByPolicy } from '../core/bucket-policy/denials.ts';
+import { describeInode } from '../core/namespace/describe.ts';
 import type { ChangeRow } from '../core/records/records-change.ts';
 import { type DirentName, historyPrefix, historyTable, type Inode, inodeTable } from '../core/records/records-names.ts';
 import { snapshotsFact } from '../core/records/records-snapshots.ts';
 import { rootIno } from '../core/namespace/resolve.ts';
-import { below, mustInodeAt, type PastView, pastView, resolveAt } from '../past-view.ts';
+import { Passage } from '../core/sharing/passage.ts';
+import { below, describeAt, mustInodeAt, pastView, type PastView, resolveAt } from '../past-view.ts';
 import type { PinnedView } from '../pinned-view.ts';
 import { memoizeRows } from '../memoize-rows.ts';
+import { withPassage } from './passages.ts';
 
 export class ReadFilter {
   readonly permissions: PermissionChecker;
   readonly #view: PinnedView;
   /** Cached, because a page of changes refers to a few directories many times. */
   readonly #listable = new Map<Ino | string, boolean>();
+
+  /** The access that the last `resolveInHistory` found at that time: to the node, and to its entries. */
+  #then = { node: accessByModes, entries: accessByModes };
 
   constructor(view: PinnedView, actor: Actor) {
     this.#view = view;
@@ -32,15 +39,16 @@ export class ReadFilter {
 
   /** Whether the user may read the file, or list the directory, at this location. */
   canRead(node: NodeInfo, location: TreeLocation): boolean {
-    return this.permissions.has(node, 'r') && this.permissions.grants(location, rightFor(node));
+    const { permissions } = this;
+    return permissions.has(permissions.withGrant(node.ino, node), 'r') && permissions.allows(location, rightFor(node));
   }
 
-  /** Returns the node, without the fields that reveal its content unless the user may read it or owns it. */
-  redact(node: NodeInfo, location: TreeLocation): NodeInfo {
-    return this.canRead(node, location) ||
-      (owns(this.permissions.actor, node) && this.permissions.grants(location, rightFor(node)))
-      ? node
-      : withoutContents(node);
+  /** Returns the node with its grant, and without the fields that reveal its content unless the user may read it or owns it. */
+  redact(stored: NodeInfo, location: TreeLocation): NodeInfo {
+    const { permissions } = this;
+    const node = withPassage(permissions, permissions.withGrant(stored.ino, stored));
+    const isReadable = permissions.has(node, 'r') || owns(permissions.actor, node);
+    return isReadable && permissions.allows(location, rightFor(node)) ? node : withoutContents(node);
   }
 
   /**
@@ -50,20 +58,30 @@ export class ReadFilter {
   async resolveInHistory(history: PastView, path: string, follow: Follow, right?: Right): Promise<Ino> {
     const { permissions } = this;
     const oldNames = new Map<Ino, readonly DirentName[]>();
-    const ino = await resolveAt(history, path, follow, async (parent, name, found) => {
-      if (found !== undefined) oldNames.set(found, [{ parent, name }]);
-      const wasSearchable =
-        permissions.has((await mustInodeAt(history, parent)).row, 'x') &&
-        permissions.has(await this.#latestInode(parent), 'x');
-      const isSearchableNow = permissions.inode(parent) === undefined || permissions.canTraverse(parent);
-      if (
-        !wasSearchable ||
-        !isSearchableNow ||
-        !permissions.canSee({ parent, name, ...(found === undefined ? {} : { ino: found }) })
-      )
-        throw denied(path);
+    const passage = new Passage(permissions.grants);
+    const accessThen = new Map<Ino, PathAccess>();
+    const aboveThen = (each: Ino): PathAccess =>
+      accessThen.get(oldNames.get(each)?.[0]?.parent as Ino) ?? accessByModes;
+    const ino = await resolveAt(history, path, follow, async (parent, name, entry) => {
+      if (entry !== undefined) oldNames.set(entry.ino, [{ parent, name }]);
+      const inside = this.#insideVersion(parent, (await mustInodeAt(history, parent)).row, aboveThen(parent));
+      accessThen.set(parent, inside);
+      const isSearchable =
+        inside.reach !== 'none' &&
+        permissions.has(await this.#latestInode(parent), 'x') &&
+        (permissions.inode(parent) === undefined || permissions.canTraverse(parent));
+      const location = { parent, name, ...(entry === undefined ? {} : { ino: entry.ino }) };
+      if (!passage.admits({ parent, entry, isSearchable }) || !permissions.canSee(location)) throw denied(path);
     });
-    if (permissions.inode(ino) !== undefined && !permissions.canReach(ino)) throw denied(path);
+    if (!passage.isComplete || (permissions.inode(ino) !== undefined && !permissions.canReach(ino))) throw denied(path);
+    if (permissions.grants !== undefined) {
+      const { row, until } = await mustInodeAt(history, ino);
+      const above = aboveThen(ino);
+      this.#then = { node: above, entries: this.#insideVersion(ino, row, above) };
+      const version = { ...describeInode(ino, row), ...(until && { until }) };
+      if (!this.#wasShared(version, above) || (right !== undefined && !this.#wasReadable(version, above)))
+        throw denied(path);
+    }
     const historical = { actor: permissions.actor, namesOf: (each: Ino) => oldNames.get(each) ?? [] };
     if (right !== undefined && isDeniedByPolicy(this.#view, historical, { ...historical.namesOf(ino)[0], ino }, right))
       throw denied(path);
@@ -73,14 +91,25 @@ export class ReadFilter {
   /** Whether the user may read a version that was reached through a historical path. */
   async canReadVersion(node: NodeInfo): Promise<boolean> {
     const { permissions } = this;
-    if (!permissions.has(node, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;
+    const version = permissions.withGrant(node.ino, node, node.until?.index);
+    if (!permissions.has(version, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;
     return permissions.inode(node.ino) === undefined
       ? permissions.actor.scopes.length === 0 && permissions.actor.link === undefined
       : permissions.canReach(node.ino, rightFor(node));
   }
 
-  async redactVersion(node: NodeInfo): Promise<NodeInfo> {
-    return (await this.canReadVersion(node)) ? node : withoutContents(node);
+  /** Call after `resolveInHistory` of the node. */
+  redactVersion(node: NodeInfo): Promise<NodeInfo> {
+    return this.#redactVersion(node, this.#then.node);
+  }
+
+  /** Call after `resolveInHistory` of the directory. Omits the entries that were gone before it was shared. */
+  async filterOldEntries(entries: readonly DirectoryEntry[]): Promise<readonly DirectoryEntry[]> {
+    const visible: DirectoryEntry[] = [];
+    for (const { name, node } of entries)
+      if (this.#wasShared(node, this.#then.entries))
+        visible.push({ name, node: await this.#redactVersion(node, this.#then.entries) });
+    return visible;
   }
 
   /**
@@ -108,18 +137,22 @@ export class ReadFilter {
    * A change reveals paths, so the user must be able to list the directories that it touched, and the directories that
    * its paths refer to now.
    */
-  canSeeChange({ user, records, paths }: ChangeRow): boolean {
+  canSeeChange({ user, records, paths }: ChangeRow, index: LogIndex): boolean {
     const { permissions } = this;
+    const canList = (directory: Ino): boolean =>
+      this.#canList(directory) && permissions.grants?.inside(directory, index).reach !== 'none';
     if (
       user === permissions.actor.name &&
+      // An earlier change is by a removed user of the same name.
+      index > (this.#view.get(profileTable, user)?.removedAt ?? 0) &&
       permissions.actor.scopes.length === 0 &&
       permissions.actor.link === undefined
     )
       return true;
     const canListTouched = records.every((record) =>
       record.kind === 'dirent'
-        ? this.#canList(record.parent)
-        : record.ino === rootIno || permissions.namesOf(record.ino).some(({ parent }) => this.#canList(parent)),
+        ? canList(record.parent)
+        : record.ino === rootIno || permissions.namesOf(record.ino).some(({ parent }) => canList(parent)),
     );
     return canListTouched && paths.every((path) => this.canSeePath(path));
   }
@@ -142,12 +175,44 @@ export class ReadFilter {
 
   /** Whether the user may see a removed file or tree. */
   canSeeRemoved(ino: Ino): boolean {
-    return this.permissions.namesOf(ino).some(({ parent }) => this.#canList(parent));
+    const { permissions } = this;
+    const isListable = permissions.namesOf(ino).some(({ parent }) => this.#canList(parent));
+    return isListable && (permissions.grants === undefined || permissions.canReach(ino));
+  }
+
+  async #redactVersion(node: NodeInfo, directory: PathAccess): Promise<NodeInfo> {
+    return this.#wasReadable(node, directory) && (await this.canReadVersion(node)) ? node : withoutContents(node);
+  }
+
+  #insideVersion(ino: Ino, version: Inode, above: PathAccess): PathAccess {
+    const { permissions } = this;
+    return permissions.grants?.stepInside(ino, version, above) ?? (permissions.has(version, 'x') ? above : noAccess);
+  }
+
+  /** `directory`: the access to the directory that contained the version. */
+  #wasReadable(version: NodeInfo, directory: PathAccess): boolean {
+    const { actor, grants } = this.permissions;
+    return (
+      grants === undefined ||
+      permits(actor, withGrant(actor, version, grants.step(version.ino, version, directory)), 'r')
+    );
+  }
+
+  /** A grant covers only the versions that still existed when it was made. */
+  #wasShared(version: NodeInfo, directory: PathAccess): boolean {
+    return (
+      directory.reach === 'modes' ||
+      this.permissions.grants?.accessTo(version.ino, version, version.until?.index).reach !== 'none'
+    );
   }
 
   async #tryResolve(at: LogIndex, path: string): Promise<Ino | undefined> {
     try {
-      return await this.resolveInHistory(pastView(this.#view, at), path, 'never');
+      const history = pastView(this.#view, at);
+      const ino = await this.resolveInHistory(history, path, 'never');
+      const wasReadable =
+        this.permissions.grants === undefined || this.#wasReadable(await describeAt(history, ino), this.#then.node);
+      return wasReadable ? ino : undefined;
     } catch (error) {
       if (isOffshoreError(error) && error.row.status < 500) return undefined;
       throw error;

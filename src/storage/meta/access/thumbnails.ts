@@ -26,6 +26,6 @@ export async function isReadableThumbnail(
   if (directory?.uid !== uid || file?.kind !== 'file' || file.uid !== uid || file.bytes > limits.thumbnailBytesMax)
     return false;
   const isReadable = ({ node }: ContentMatch): boolean =>
-    node.uid === uid && permissions.has(node, 'r') && permissions.canReach(node.ino, 'read');
+    node.uid === uid && permissions.has(permissions.inode(node.ino), 'r') && permissions.canReach(node.ino, 'read');
   return (await findContent(view, contentId, 1, isReadable)).length > 0;
 }

@@ -5,9 +5,10 @@
 import { OffshoreError } from '../../../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { type Actor, type Requester, requesterName } from '../../../model/access.ts';
+import type { SharedDirectoryPage } from '../../../model/grant.ts';
 import type { LogPage, PathVersion, RemovedPage, UndoPlan, UndoTarget, VersionsPage } from '../../../model/history.ts';
 import { type LockHolder, lockedIno } from '../../../model/lock.ts';
-import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
+import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Follow, NodeVersion } from '../../../model/operation.ts';
 import { isUnrestrictedRoot } from '../../../model/permission.ts';
 import type { Retentions } from '../../../model/retention.ts';
@@ -17,6 +18,9 @@ import { anyone } from '../core/access/batch-user.ts';
 import { mustTrustSymlinks } from '../core/access/directory-identity.ts';
 import { denied, treeLocationOf } from '../core/access/permission-checker.ts';
 import { userTable } from '../core/access/records.ts';
+import { inoOf, mustResolve } from '../core/namespace/resolve.ts';
+import { listSharedDirectories } from './lists.ts';
+import { listPassage, statPassage } from './passages.ts';
 import { isReadableThumbnail } from './thumbnails.ts';
 import { changeTable } from '../core/records/records-change.ts';
 import { historyTable, inodeTable } from '../core/records/records-names.ts';
@@ -73,6 +77,8 @@ export class UserQueries {
   stat(path: string, follow: Follow, at?: LogIndex): Promise<NodeInfo> {
     return this.#query(async (view, filter) => {
       if (at === undefined) {
+        const passage = filter && statPassage(view, filter.permissions, path);
+        if (passage !== undefined) return passage;
         const found = filter?.permissions.resolve(path, follow);
         const node = await names.stat(view, path, follow);
         return filter === undefined || found === undefined ? node : filter.redact(node, treeLocationOf(found));
@@ -91,12 +97,16 @@ export class UserQueries {
         return at === undefined ? names.list(view, path, page) : past.list(pastView(view, at), path, page);
       const { permissions } = filter;
       if (at === undefined) {
+        const passage = listPassage(view, { permissions, redact: filter.redact.bind(filter) }, path, page);
+        if (passage !== undefined) return passage;
         const location = treeLocationOf(permissions.resolve(path, follow));
         const listing = await names.list(view, path, page);
         const parent = listing.directory.ino;
-        if (!permissions.has(listing.directory, 'rx') || !permissions.grants(location, 'list')) throw denied(path);
+        const directory = permissions.withGrant(parent, listing.directory);
+        if (!permissions.has(directory, 'rx') || !permissions.allows(location, 'list')) throw denied(path);
         return {
           ...listing,
+          directory,
           entries: listing.entries.map(({ name, node }) => ({
             name,
             node: filter.redact(node, { parent, name, ino: node.ino }),
@@ -105,11 +115,18 @@ export class UserQueries {
       }
       await filter.resolveInHistory(pastView(view, at), path, follow, 'list');
       const listing = await past.list(pastView(view, at), path, page);
-      if (!permissions.has(listing.directory, 'x') || !(await filter.canReadVersion(listing.directory)))
-        throw denied(path);
-      const entries: DirectoryEntry[] = [];
-      for (const { name, node } of listing.entries) entries.push({ name, node: await filter.redactVersion(node) });
-      return { ...listing, entries };
+      const directory = permissions.withGrant(listing.directory.ino, listing.directory);
+      if (!permissions.has(directory, 'x') || !(await filter.canReadVersion(listing.directory))) throw denied(path);
+      const entries = [...(await filter.filterOldEntries(listing.entries))];
+      // The cursor is a name, so a page must not end at an omitted entry.
+      let { next } = listing;
+      while (next !== undefined && entries.length === 0 && listing.entries.length > 0) {
+        const more: Listing = await past.list(pastView(view, at), path, { ...page, after: next });
+        entries.push(...(await filter.filterOldEntries(more.entries)));
+        next = more.next;
+      }
+      if (next !== undefined) next = entries.at(-1)?.name ?? next;
+      return { directory: listing.directory, entries, ...(next === undefined ? {} : { next }) };
     });
   }
 
@@ -133,7 +150,7 @@ export class UserQueries {
       const isReplaced = at === undefined && filter.permissions.inode(node.ino)?.since.index !== node.version;
       if (isReplaced && !(await filter.wasAccessible(node.ino, node, { from: node.version, through: node.version })))
         throw new OffshoreError('changed', { path });
-      return { ...manifest, bundles: 'hidden' };
+      return { ...manifest, node: filter.permissions.withGrant(node.ino, node), bundles: 'hidden' };
     });
   }
 
@@ -180,7 +197,7 @@ export class UserQueries {
         limit,
         filter &&
           (({ node, path }) =>
-            filter.permissions.has(node, 'r') &&
+            filter.permissions.has(filter.permissions.inode(node.ino), 'r') &&
             filter.permissions.canReach(node.ino, 'read') &&
             filter.canSeePath(path)),
       ),
@@ -190,7 +207,7 @@ export class UserQueries {
   quotas(path: string | undefined): Promise<readonly QuotaUse[]> {
     return this.#query(async (view, filter) => {
       if (path !== undefined) filter?.permissions.resolve(path, 'final-symlink');
-      return (await quotas(view, path)).filter((each) => path !== undefined || (filter?.canSeePath(each.path) ?? true));
+      return (await quotas(view, path)).filter((each) => isRuleVisible(view, filter, { rule: each.path, path }));
     });
   }
 
@@ -198,7 +215,7 @@ export class UserQueries {
     return this.#query(async (view, filter) => {
       if (path !== undefined) filter?.permissions.resolve(path, 'final-symlink');
       const { usual, rules } = await retentions(view, path);
-      return { usual, rules: rules.filter((each) => path !== undefined || (filter?.canSeePath(each.path) ?? true)) };
+      return { usual, rules: rules.filter((each) => isRuleVisible(view, filter, { rule: each.path, path })) };
     });
   }
 
@@ -227,7 +244,7 @@ export class UserQueries {
   log(query: LogQuery): Promise<LogPage> {
     return this.#query((view, filter) => {
       if (query.path !== undefined) filter?.permissions.resolve(query.path, 'never');
-      return log(view, query, filter && ((row) => filter.canSeeChange(row)));
+      return log(view, query, filter && ((row, index) => filter.canSeeChange(row, index)));
     });
   }
 
@@ -240,7 +257,7 @@ export class UserQueries {
         ...page,
         changes: page.changes.filter((change) => {
           const row = view.get(changeTable, change);
-          return row !== undefined && filter.canSeeChange(row);
+          return row !== undefined && filter.canSeeChange(row, change.index);
         }),
       };
     });
@@ -294,12 +311,17 @@ export class UserQueries {
         plan.user === user &&
         plan.changes.every((change) => {
           const row = view.get(changeTable, change);
-          return row !== undefined && filter.canSeeChange(row);
+          return row !== undefined && filter.canSeeChange(row, change.index);
         });
       if (!isVisible)
         throw new OffshoreError('permission-denied', { hint: 'Only root can undo the operations of other users.' });
       return plan;
     });
+  }
+
+  /** A page of the shared directories that the user can list. */
+  grants(after: Ino | undefined): Promise<SharedDirectoryPage> {
+    return this.#query((view, filter) => listSharedDirectories(view, after, filter?.permissions));
   }
 
   /** Resolves the directory for the scope of a key of `user`. */
@@ -329,4 +351,17 @@ export class UserQueries {
     mustBeFounded(view);
     return actorOf(view, this.#requester, { age: clockOf(view), wallMs: this.#wallMs });
   }
+}
+
+/** The rules above a path are visible, except on the closed directories that only a grant lets the user pass. */
+function isRuleVisible(
+  view: PinnedView,
+  filter: ReadFilter | undefined,
+  { rule, path }: { readonly rule: string; readonly path: string | undefined },
+): boolean {
+  if (filter === undefined || path === undefined) return filter?.canSeePath(rule) ?? true;
+  const { permissions } = filter;
+  return (
+    permissions.grants === undefined || rule === path || permissions.canTraverse(inoOf(mustResolve(view, rule, 'none')))
+  );
 }

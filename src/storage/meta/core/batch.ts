@@ -4,6 +4,7 @@
 import { unreachable } from '../../../base/assert.ts';
 import { levelOfOperation, type GroupedOperation, type Operation, type Outcome, type SingleOperation } from '../../../model/operation.ts';
 import type { WriteBackInfo } from '../../../model/tree-lease.ts';
+import { checkUserQuotas } from './accounts/user-quota.ts';
 import { attach, copyNode } from './namespace/attach.ts';
 import { setPolicy } from './namespace/attributes.ts';
 import type { BatchCommand, SessionMark } from './command.ts';
@@ -34,6 +35,7 @@ import { setAttributesMasked } from './s3/private-modes.ts';
 import { applyBucketRules, beginOperationTracking } from './s3/rules.ts';
 import { markUnreadMoves } from './access/unread-moves.ts';
 import { editLock } from './leases/edit-locks.ts';
+import { markForeignMoves } from './sharing/foreign-moves.ts';
 
 /** One step an operation. Throws `TreesLeased` when one comes into a tree that another client has a lease on: then the batch waits (`whole-batch.ts`). */
 export function runBatch(context: Context, batch: BatchCommand): Steps<readonly Outcome[]> {
@@ -112,6 +114,7 @@ function* runGroup(context: Context, batch: BatchCommand, operation: Extract<Ope
 function begin(context: Context): Start {
   context.draft.savepoint();
   if (context.weighed.size > 0) context.weighed = new Map();
+  context.ownedBefore = undefined;
   return { feedEvents: context.feedEvents, position: context.position };
 }
 
@@ -136,6 +139,7 @@ function checkLevel({ level }: Context, operation: Operation): void {
 
 function withinQuotas(context: Context, outcome: Outcome): Outcome {
   if (outcome.ok) checkQuotas(context);
+  if (outcome.ok) checkUserQuotas(context);
   return outcome;
 }
 
@@ -158,6 +162,8 @@ function* performAll(context: Context, batch: BatchCommand, { operations, done }
     yield;
   }
   if (telling !== undefined) endWriteBack(context, telling);
+  // The holder has acknowledged these changes already, so a user's quota must not refuse them.
+  if (telling !== undefined) context.ownedBefore = undefined;
   return last;
 }
 
@@ -197,6 +203,7 @@ function performNoted(context: Context, batch: BatchCommand, operation: SingleOp
   context.running = running;
   const outcome = perform(context, batch, operation);
   if (outcome.ok && outcome.ino !== undefined && operation.kind === 'publish' && batch.holder !== undefined) supersedeFile(context, batch, outcome.ino);
+  if (outcome.ok) markForeignMoves(context, operation);
   if (outcome.ok) markUnreadMoves(context, operation);
   if (outcome.ok && running !== undefined) applyBucketRules(context, running, outcome);
   if (outcome.ok && context.touched.size > 0) noteChange(context, { batch, operation, outcome });

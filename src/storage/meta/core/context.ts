@@ -6,6 +6,7 @@ import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import type { ClusterAge, Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import type { Sha256 } from '../../../model/chunk.ts';
 import type { BundledContent, OperationId, SingleOperation } from '../../../model/operation.ts';
+import type { UserUsage } from './accounts/records.ts';
 import type { Draft } from './draft.ts';
 import type { Since } from './records/record-parts.ts';
 import type { ClassChunk, ClassPage } from './records/records-content.ts';
@@ -53,6 +54,8 @@ export interface Context {
   readonly idle?: ClassChunk[];
   /** What the running command takes away was deleted for good: no bundle may keep its bytes. */
   readonly forGood?: boolean;
+  /** Users with a quota whose files the running operation changed, by uid, and what they used before. */
+  ownedBefore?: Map<number, UserUsage> | undefined;
   /** Directories with a quota below which the running operation changed something, and what they held before. */
   weighed: Map<Ino, { readonly bytes: number; readonly inodes: number }>;
 }

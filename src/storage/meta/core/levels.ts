@@ -3,6 +3,7 @@
 // added.
 
 import { levelOfOperation } from '../../../model/operation.ts';
+import { levelOfAccessChange } from './access/change.ts';
 import type { Command } from './command.ts';
 import { levelOfSetting } from './settings.ts';
 
@@ -34,7 +35,7 @@ export function levelOf(command: Command): number {
     case 'recover-stream':
       return 5;
     case 'access':
-      return command.change.kind === 'reserve-ids' ? 5 : 4;
+      return levelOfAccessChange(command.change);
     default:
       return firstLevel;
   }

@@ -12,6 +12,7 @@ import { leasesOf, TreesLeased } from './leases/tree-leases.ts';
 import { treesChanged } from './leases/tree-footprint.ts';
 import { actorOfBatch } from './access/batch-user.ts';
 import { mayRestore, rebindKeys } from './access/restored-keys.ts';
+import { rebindGrants } from './sharing/grants.ts';
 import { toDisplayedOutcomes } from './stored-texts.ts';
 
 export const noTrees: ReadonlySet<Ino> = new Set();
@@ -33,7 +34,10 @@ export function* applyBatch(context: Context, batch: BatchCommand): Steps<Comman
       ? { kind: 'batch', outcomes: toDisplayedOutcomes(yield* runBatch(context, batch)) }
       : yield* applyUnlessLeased(context, batch, leased);
   context.draft.follower = undefined;
-  if (result.kind === 'batch' && mayRestore(context, batch)) yield* rebindKeys(context);
+  if (result.kind === 'batch' && mayRestore(context, batch)) {
+    yield* rebindKeys(context);
+    yield* rebindGrants(context);
+  }
   context.credential = undefined;
   context.actor = undefined;
   return result;

@@ -10,19 +10,12 @@ import {
   type Scope,
 } from '../../../../model/access.ts';
 import { isUnrestrictedRoot } from '../../../../model/permission.ts';
+import { userNameOf } from '../accounts/lookup.ts';
+import { profileTable } from '../accounts/records.ts';
 import { refusal } from '../context.ts';
 import type { Rows } from '../records/tables.ts';
 import { boundScope, emptyScope, scopeAtPath } from './link-target.ts';
-import {
-  accessFact,
-  type KeyRow,
-  keyTable,
-  type LinkRow,
-  linkTable,
-  accountsFact,
-  revocationTable,
-  userTable,
-} from './records.ts';
+import { accessFact, type KeyRow, keyTable, type LinkRow, linkTable, revocationTable, userTable } from './records.ts';
 import { s3Actor } from '../s3/actor.ts';
 
 /**
@@ -70,8 +63,14 @@ export function liveLink(rows: Rows, id: string, now: LeaderTime): LinkRow | und
   const link = rows.get(linkTable, id);
   if (link === undefined || hasExpired(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0))
     return undefined;
+  if (isOfRemovedUser(rows, link)) return undefined;
   const isKeyInvalid = link.key === undefined ? isRevoked(rows, link) : liveKey(rows, link.key, now) === undefined;
   return isKeyInvalid ? undefined : link;
+}
+
+/** True even if a new user has the same name. */
+export function isOfRemovedUser(rows: Rows, { user, made }: LinkRow): boolean {
+  return made <= (rows.get(profileTable, user)?.removedAt ?? 0);
 }
 
 function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor | undefined {
@@ -82,7 +81,7 @@ function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor |
 
 /** A uid that is not a user of the cluster belongs only to the group `nobody`. */
 function actorWithUid(rows: Rows, uid: number): Actor {
-  const name = rows.get(accountsFact, 'only')?.users.find(({ id }) => id === uid)?.name;
+  const name = userNameOf(rows, uid);
   if (name === undefined) return { name: `#${uid}`, uid, gid: nobody.uid, groups: [nobody.uid], scopes: [] };
   const actor = actorNamed(rows, name, []);
   if (actor === undefined) throw refusal('key-refused', { user: name });

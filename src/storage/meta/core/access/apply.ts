@@ -14,12 +14,16 @@ import {
   rootUser,
   isFrontendRole,
 } from '../../../../model/access.ts';
+import { removeUser, setIdentity, setProfile, setSecret } from '../accounts/accounts.ts';
+import { countFiles, startCounting } from '../accounts/owned-bytes.ts';
+import { purge } from '../accounts/purge.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { shareKeyFact } from '../shares.ts';
+import { setGrant } from '../sharing/grants.ts';
 import { mustActor } from './actor.ts';
 import { writeAuditRecord } from './audit-log.ts';
-import type { AccessChange, ChangeOf } from './change.ts';
+import { type AccessChange, type ChangeOf, levelOfAccessChange } from './change.ts';
 import { auditText } from './audit-text.ts';
 import { updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { invite, withdraw } from './invitations.ts';
@@ -43,6 +47,8 @@ export function applyAccess(
 ): CommandResult {
   if (change.kind !== 'begin') mustAccessFact(context);
   const actor = by === undefined ? undefined : mustActor(context.draft, by, leaderTimeOf(context));
+  if (levelOfAccessChange(change) > Math.max(4, context.level))
+    throw refusal('version-unsupported', { level: context.level, needed: 5 });
   const what = auditText(context.draft, change);
   perform(context, change, { actor, by });
   const user = actor?.name ?? (change.kind === 'log-in' ? change.user : undefined);
@@ -78,7 +84,6 @@ function perform(
       addUser(context, change);
       return;
     case 'reserve-ids':
-      if (context.level < 5) throw refusal('version-unsupported', { level: context.level, needed: 5 });
       context.draft.update(accountsFact, 'only', (accounts) => ({ ...accounts, freeFrom: change.freeFrom }));
       return;
     case 'change-user':
@@ -132,6 +137,30 @@ function perform(
     case 'keep-s3-secret':
       if (context.draft.get(keyTable, change.key.id)?.hash === change.key.hash)
         context.draft.put(s3SecretTable, change.key.id, change.sealed);
+      return;
+    case 'set-grant':
+      setGrant(context, change, actor);
+      return;
+    case 'set-profile':
+      setProfile(context, change);
+      return;
+    case 'set-identity':
+      setIdentity(context, change);
+      return;
+    case 'remove-user':
+      removeUser(context, change);
+      return;
+    case 'set-secret':
+      setSecret(context, change);
+      return;
+    case 'count-users':
+      startCounting(context, context.draft.get(accountsFact, 'only')?.users.map(({ id }) => id) ?? []);
+      return;
+    case 'count-files':
+      countFiles(context, change);
+      return;
+    case 'purge':
+      purge(context, change, actor);
       return;
     default:
       unreachable(change);

@@ -2,8 +2,11 @@
 // requires a new format level.
 
 import { unreachable } from '../../../../base/assert.ts';
+import { limits } from '../../../../base/limits.ts';
+import { userWithIdentity } from '../accounts/lookup.ts';
 import type { Rows } from '../records/tables.ts';
 import type { AccessChange } from './change.ts';
+import { lastPathOf } from './directory-identity.ts';
 import { keyTable, nodesFact } from './records.ts';
 
 /**
@@ -52,6 +55,36 @@ export function auditText(rows: Rows, change: AccessChange): string | undefined 
       return 'share --revoke-all';
     case 'deed':
       return change.what;
+    case 'set-grant':
+      return change.level === undefined
+        ? `grant remove ${change.path} ${change.name}`
+        : `grant ${change.level} ${change.path} ${change.name}`;
+    case 'set-profile':
+      return [
+        `user set ${change.name}`,
+        ...(change.displayName === undefined ? [] : [`--display-name ${change.displayName}`]),
+        ...(change.quotaBytes === undefined ? [] : [`--quota ${change.quotaBytes || 'none'}`]),
+        ...(change.purge === undefined ? [] : [`--purge ${change.purge}`]),
+      ].join(' ');
+    case 'set-identity':
+      if (change.identity === undefined) return `disconnected ${change.name} from the identity provider`;
+      return userWithIdentity(rows, change.identity) === change.name
+        ? undefined
+        : `connected ${change.name} to ${change.identity.issuer}`;
+    case 'remove-user':
+      return `user remove ${change.name}`;
+    case 'set-secret':
+      return change.name.startsWith('link ')
+        ? undefined
+        : `${change.sealed === undefined ? 'removed' : 'set'} ${change.name}`;
+    case 'purge':
+      return `trash purge ${
+        lastPathOf(rows, change.ino)
+          ?.slice(0, limits.auditTextMax)
+          .replace(/\p{Cs}$/u, '') ?? change.ino
+      }`;
+    case 'count-users':
+    case 'count-files':
     case 'add-link':
     case 'remove-link':
     case 'forget-links':

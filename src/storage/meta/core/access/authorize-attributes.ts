@@ -4,6 +4,7 @@
 import type { AttributeChange, SingleOperation } from '../../../../model/operation.ts';
 import {
   mayChange,
+  type OwnedNode,
   owns,
   permittedMode,
   widensAccess,
@@ -28,8 +29,8 @@ export function authorizeAttributes(
   const { ino } = treeLocationOf(found);
   const node = ino === undefined ? undefined : permissions.inode(ino);
   if (node === undefined) return operation;
-  const change = actor.uid === 0 ? operation.change : withoutCopiedOwner(permissions, operation.change);
-  if (!permissions.grants(treeLocationOf(found), 'write') || !mayChange(actor, node, change, enteredMs))
+  const change = actor.uid === 0 ? operation.change : withoutCopiedOwner(permissions, operation.change, node);
+  if (!permissions.allows(treeLocationOf(found), 'write') || !mayChange(actor, node, change, enteredMs))
     throw denied(operation.path);
   if (level >= 5 && !permissions.canExpose(treeLocationOf(found), node) && widensAccess(node, { ...node, ...change }))
     throw refusal('permission-denied', {
@@ -92,10 +93,11 @@ export function maySetExtended(permissions: PermissionChecker, node: Inode, name
 
 /**
  * A change that also sets the mode or time is copying all attributes of another node, as `cp -p` does. Owners that the
- * user may not set are then ignored.
+ * user may not set are then ignored, and so is the mode that an editor copies onto another user's node.
  */
-function withoutCopiedOwner({ actor }: PermissionChecker, change: AttributeChange): AttributeChange {
+function withoutCopiedOwner({ actor }: PermissionChecker, change: AttributeChange, node: OwnedNode): AttributeChange {
   if (change.mode === undefined && change.mtimeMs === undefined) return change;
+  if (node.grant === 'edit' && change.mtimeMs !== undefined) return { mtimeMs: change.mtimeMs };
   const { uid: _uid, gid, ...rest } = change;
   return gid !== undefined && actor.groups.includes(gid) ? { ...rest, gid } : rest;
 }

@@ -55,7 +55,8 @@ export function authorizeCopyNode(
   const isReadableNow =
     current === undefined ||
     (permissions.has(current, 'r') && permissions.canReach(source.ino, current.kind === 'directory' ? 'list' : 'read'));
-  if (!permissions.has(version, 'r') || !isReadableNow) return false;
+  if (!permissions.has(permissions.withGrant(source.ino, version, source.until?.index), 'r') || !isReadableNow)
+    return false;
   const root = into === undefined ? undefined : topOf(draft, into.directory);
   return (
     into === undefined ||
@@ -87,7 +88,8 @@ function mayMoveNode(permissions: PermissionChecker, ino: Ino): boolean {
   if (name === undefined) return permissions.isOwn(ino);
   return (
     permissions.canTraverse(name.parent) &&
-    permissions.grants(name, 'read') &&
+    (permissions.grants === undefined || permissions.canReach(ino)) &&
+    permissions.allows(name, 'read') &&
     (permissions.isOwn(ino) ? permissions.canUnlink(name, ino, 'remove') : permissions.canMoveAway(name, ino))
   );
 }

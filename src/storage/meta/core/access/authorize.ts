@@ -62,8 +62,8 @@ function isAllowed(
       // A hard link to a file outside the scopes would bring the file into them.
       const isUsable = (node: Inode, found: Found): boolean =>
         mayLink(actor, node) &&
-        permissions.grants(treeLocationOf(found), 'read') &&
-        permissions.grants(treeLocationOf(found), 'write');
+        permissions.allows(treeLocationOf(found), 'read') &&
+        permissions.allows(treeLocationOf(found), 'write');
       return (
         checkNode(permissions, operation.from, follow, isUsable) &&
         mayCreateOrReplace(permissions, permissions.resolve(operation.to, follow), operation.replace)
@@ -75,9 +75,9 @@ function isAllowed(
         if (!maySetExtended(permissions, node, operation.name)) return false;
         // A policy that denies everything must not prevent the owner from changing it.
         if (isBucketSetting(node, operation.name))
-          return owns(actor, node) && rights.every((right) => permissions.scopesGrant(location, right));
+          return owns(actor, node) && rights.every((right) => permissions.scopesAllow(location, right));
         return (
-          permissions.grants(location, 'write') &&
+          permissions.allows(location, 'write') &&
           (context.level < 5 || !isAclOrLock(operation) || permissions.canExpose(location, node))
         );
       });
@@ -86,7 +86,7 @@ function isAllowed(
         permissions,
         operation.path,
         operation.follow ?? 'final-symlink',
-        (node, found) => owns(actor, node) && permissions.grants(treeLocationOf(found), 'write'),
+        (node, found) => owns(actor, node) && permissions.allows(treeLocationOf(found), 'write'),
       );
     case 'set-retention':
       return checkNode(
@@ -95,7 +95,7 @@ function isAllowed(
         operation.follow ?? 'final-symlink',
         (node, found) =>
           owns(actor, node) &&
-          permissions.grants(treeLocationOf(found), 'write') &&
+          permissions.allows(treeLocationOf(found), 'write') &&
           preservesRetention(context, treeLocationOf(found).ino ?? rootIno, operation.retention),
       );
     case 'set-quota':
@@ -110,14 +110,14 @@ function isAllowed(
         operation.path,
         'none',
         (node, found) =>
-          permissions.has(node, 'rwx') && rights.every((right) => permissions.grants(treeLocationOf(found), right)),
+          permissions.has(node, 'rwx') && rights.every((right) => permissions.allows(treeLocationOf(found), right)),
       );
     case 'journal': {
       // A patch preserves part of the file's content, so it also requires read permission.
       const mayPatch = (node: Inode, found: Found): boolean =>
         mayWriteInPlace(permissions, found) &&
         permissions.has(node, 'r') &&
-        permissions.grants(treeLocationOf(found), 'read');
+        permissions.allows(treeLocationOf(found), 'read');
       return operation.file === undefined || checkNode(permissions, operation.file.path, 'none', mayPatch);
     }
     case 'edit-lock': {
@@ -127,7 +127,7 @@ function isAllowed(
       if (step.kind === 'drop' || step.kind === 'heed') return true;
       // A lock blocks writers, so a user who can only read may not take one.
       return (
-        permissions.grants(treeLocationOf(found), 'write') &&
+        permissions.allows(treeLocationOf(found), 'write') &&
         (node === undefined
           ? actor.uid === 0
           : owns(actor, node) || (step.kind === 'take' && permissions.has(node, 'w')))
@@ -207,8 +207,8 @@ function mayRename(
     // A key that may not read a file must not move it to where this key, the user's other keys or more users can read
     // it.
     const gainsAccess =
-      !permissions.grants(before, 'read') &&
-      (permissions.grants(after, 'read') ||
+      !permissions.allows(before, 'read') &&
+      (permissions.allows(after, 'read') ||
         (permissions.isDenied(before, 'read') && !permissions.isDenied(after, 'read')) ||
         (level >= 5 && permissions.isMoreAccessible({ from: entry.parent, to: destination.parent })));
     return (
@@ -230,7 +230,7 @@ function mayRename(
 
 function mayCopy(permissions: PermissionChecker, { from, to, follow, replace }: OperationOf<'copy'>): boolean {
   return checkNode(permissions, from, follow ?? 'never', (source, location) => {
-    if (!permissions.has(source, 'r') || !permissions.grants(treeLocationOf(location), 'read')) return false;
+    if (!permissions.has(source, 'r') || !permissions.allows(treeLocationOf(location), 'read')) return false;
     if (source.kind === 'symlink')
       return mayCreateOrReplace(permissions, permissions.resolve(to, follow ?? 'never'), replace);
     const target = permissions.resolve(to, follow ?? 'final-symlink');
@@ -243,7 +243,7 @@ function mayWriteInPlace(permissions: PermissionChecker, found: Found): boolean 
     found.kind === 'entry' &&
     found.dirent.kind === 'file' &&
     permissions.has(permissions.inode(found.dirent.ino), 'w') &&
-    permissions.grants(treeLocationOf(found), 'write')
+    permissions.allows(treeLocationOf(found), 'write')
   );
 }
 

@@ -1,7 +1,7 @@
 // Access changes as log entries, and their encoding. The route decides which kind of caller may request a change;
 // `apply.ts` validates everything else again.
 
-import { count, hexOf, kinds, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
+import { count, hexOf, kinds, listOf, maybe, oneOf, type Shape, struct, text } from '../../../../base/shape.ts';
 import {
   type Access,
   type Requester,
@@ -14,7 +14,10 @@ import {
   type TrustedNode,
 } from '../../../../model/access.ts';
 import { authorityShape } from '../../../../model/access-strings.ts';
+import type { GrantLevel } from '../../../../model/grant.ts';
 import type { Share } from '../../../../model/share.ts';
+import { type ExternalIdentity, identityShape, type VaultName } from '../accounts/records.ts';
+import { grantLevelShape } from '../sharing/records.ts';
 import {
   accessShape,
   hashShape,
@@ -44,7 +47,11 @@ export interface HashedKey {
 export type Admission =
   | { readonly kind: 'invitation'; readonly hash: string }
   | { readonly kind: 'made-from-secret'; readonly hash: string; readonly number: number }
-  | { readonly kind: 'holds-secret'; readonly number: number };
+  | { readonly kind: 'holds-secret'; readonly number: number }
+  /** The leader has verified a password against this stored hash. Format level 5. */
+  | { readonly kind: 'password'; readonly sealed: string }
+  /** The leader has verified an ID token. Format level 5. */
+  | { readonly kind: 'identity'; readonly identity: ExternalIdentity };
 
 export type AccessChange =
   /** Installs the first secret, and creates root, nobody and the operators group. */
@@ -118,8 +125,48 @@ export type AccessChange =
   | { readonly kind: 'keep-s3-key'; readonly authority: string; readonly sealed: string }
   /** The encrypted secret of a key that the same entry has added. */
   | { readonly kind: 'keep-s3-secret'; readonly key: HashedKey; readonly sealed: string }
-  /** New users and groups get ids starting at `freeFrom`. Format level 5. */
-  | { readonly kind: 'reserve-ids'; readonly freeFrom: number };
+  /** New users and groups get ids starting at `freeFrom`. This and all following changes require format level 5. */
+  | { readonly kind: 'reserve-ids'; readonly freeFrom: number }
+  /** Shares a directory with a user or group. Without a level, revokes the grant. */
+  | { readonly kind: 'set-grant'; readonly path: string; readonly name: string; readonly level?: GrantLevel }
+  /** Absent fields are unchanged. An empty name and a quota of 0 remove the value. */
+  | {
+      readonly kind: 'set-profile';
+      readonly name: string;
+      readonly displayName?: string;
+      readonly quotaBytes?: number;
+      readonly purge?: 'allowed' | 'denied';
+    }
+  | {
+      readonly kind: 'set-identity';
+      readonly name: string;
+      readonly identity?: ExternalIdentity;
+      readonly groups: readonly string[];
+    }
+  | { readonly kind: 'remove-user'; readonly name: string }
+  | { readonly kind: 'set-secret'; readonly name: VaultName; readonly sealed?: string }
+  /** Starts counting the files of all users. */
+  | { readonly kind: 'count-users' }
+  | { readonly kind: 'count-files'; readonly next: Ino; readonly from: Ino }
+  | { readonly kind: 'purge'; readonly ino: Ino };
+
+const level5Kinds: readonly AccessChange['kind'][] = [
+  'reserve-ids',
+  'set-grant',
+  'set-profile',
+  'set-identity',
+  'remove-user',
+  'set-secret',
+  'count-users',
+  'count-files',
+  'purge',
+];
+
+export function levelOfAccessChange(change: AccessChange): number {
+  const isNewLogin =
+    'admission' in change && (change.admission.kind === 'password' || change.admission.kind === 'identity');
+  return isNewLogin || level5Kinds.includes(change.kind) ? 5 : 4;
+}
 
 export const requesterShape = kinds<Requester>({
   key: { id: text, as: maybe(count()) },
@@ -133,6 +180,8 @@ const admission = kinds<Admission>({
   invitation: { hash: hashShape },
   'made-from-secret': { hash: hashShape, number: count() },
   'holds-secret': { number: count() },
+  password: { sealed: text },
+  identity: { identity: identityShape },
 });
 
 export const accessChangeShape = kinds<AccessChange>({
@@ -174,6 +223,19 @@ export const accessChangeShape = kinds<AccessChange>({
   'keep-s3-key': { authority: text, sealed: text },
   'keep-s3-secret': { key: hashedKey, sealed: text },
   'reserve-ids': { freeFrom: count() },
+  'set-grant': { path: text, name: text, level: maybe(grantLevelShape) },
+  'set-profile': {
+    name: text,
+    displayName: maybe(text),
+    quotaBytes: maybe(count()),
+    purge: maybe(oneOf(['allowed', 'denied'])),
+  },
+  'set-identity': { name: text, identity: maybe(identityShape), groups: listOf(text) },
+  'remove-user': { name: text },
+  'set-secret': { name: text as Shape<VaultName>, sealed: maybe(text) },
+  'count-users': {},
+  'count-files': { next: count(), from: count() },
+  purge: { ino: count() },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;

@@ -5,6 +5,8 @@ import { unreachable } from '../../../../base/assert.ts';
 import { limits } from '../../../../base/limits.ts';
 import { type Requester, hasExpired } from '../../../../model/access.ts';
 import type { InviteeRole } from '../../../../model/access-strings.ts';
+import { userWithIdentity } from '../accounts/lookup.ts';
+import { vaultTable } from '../accounts/records.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Admission, ChangeOf } from './change.ts';
 import { leaderTimeOf, mustAccessFact } from './fact.ts';
@@ -26,9 +28,12 @@ export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by:
   save(context, { open: [...others, invitation], spent, makers: [...makers, ...creator] });
 }
 
-export function withdraw(context: Context, { name }: ChangeOf<'withdraw'>): void {
+export function withdraw(
+  context: Context,
+  { name, role }: { readonly name: string; readonly role?: InviteeRole },
+): void {
   const fact = currentInvitations(context);
-  save(context, { ...fact, open: fact.open.filter((each) => each.name !== name) });
+  save(context, { ...fact, open: fact.open.filter((each) => each.name !== name || each.role !== (role ?? each.role)) });
 }
 
 /**
@@ -75,6 +80,14 @@ export function admit(
       return;
     case 'holds-secret':
       if (!isCurrent(admission.number) || invitee.role !== 'tracker') throw refusal('invitation-refused');
+      return;
+    case 'password':
+      if (invitee.role !== 'user' || context.draft.get(vaultTable, `password ${invitee.name}`) !== admission.sealed)
+        throw refusal('login-refused');
+      return;
+    case 'identity':
+      if (invitee.role !== 'user' || userWithIdentity(context.draft, admission.identity) !== invitee.name)
+        throw refusal('login-refused');
       return;
     default:
       unreachable(admission);

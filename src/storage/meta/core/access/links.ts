@@ -2,8 +2,9 @@
 // a key or link was last used.
 
 import { limits } from '../../../../base/limits.ts';
+import { vaultTable } from '../accounts/records.ts';
 import { type Context, refusal } from '../context.ts';
-import { liveLink, liveKey } from './actor.ts';
+import { isOfRemovedUser, liveKey, liveLink } from './actor.ts';
 import type { ChangeOf } from './change.ts';
 import { type ChangeRequester, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { mustTrustSymlinks } from './directory-identity.ts';
@@ -107,5 +108,6 @@ function bind(context: Context, id: string, link: LinkRow): void {
 
 function dropLink({ draft }: Context, id: string, link: LinkRow): void {
   draft.remove(linkTable, id);
-  draft.update(userTable, link.user, (user) => ({ ...user, links: user.links - 1 }));
+  draft.remove(vaultTable, `link ${id}`);
+  if (!isOfRemovedUser(draft, link)) draft.update(userTable, link.user, (user) => ({ ...user, links: user.links - 1 }));
 }

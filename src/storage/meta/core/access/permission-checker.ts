@@ -1,17 +1,30 @@
-// Permission checks for a location in the tree, based on the node's mode, its ancestor directories and the key's scopes.
-// Changes (`authorize.ts`) and reads (`../../access/`) use the same functions. It never writes rows.
+// Permission checks for a location in the tree, based on the node's mode, its ancestor directories, their grants and
+// the key's scopes. Changes (`authorize.ts`) and reads (`../../access/`) use the same functions. It never writes rows.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { Actor, Right, Scope } from '../../../../model/access.ts';
 import type { Follow } from '../../../../model/operation.ts';
-import { type AccessMode, type OwnedNode, owns, passesSticky, permits } from '../../../../model/permission.ts';
+import {
+  type AccessMode,
+  canModify,
+  noAccess,
+  type OwnedNode,
+  owns,
+  passesSticky,
+  type PathAccess,
+  permits,
+  withGrant,
+} from '../../../../model/permission.ts';
 import { isDeniedByPolicy } from '../bucket-policy/denials.ts';
 import { type Refusal, refusal } from '../context.ts';
 import { type Dirent, type DirentName, direntTable, type Inode, inodeTable } from '../records/records-names.ts';
 import { type Found, resolve, rootIno } from '../namespace/resolve.ts';
-import { isClosedByS3 } from '../s3/closed-directories.ts';
 import type { Rows, Table } from '../records/tables.ts';
+import { withS3Restrictions } from '../s3/closed-directories.ts';
+import { GrantResolver } from '../sharing/grant-resolver.ts';
+import { Passage } from '../sharing/passage.ts';
+import { grantTable } from '../sharing/records.ts';
 import { lastNamesOf } from './directory-identity.ts';
 
 /** A directory entry and its node. The root has no name. */
@@ -31,6 +44,7 @@ export function treeLocationOf(found: Found): TreeLocation {
 
 export class PermissionChecker {
   readonly actor: Actor;
+  readonly grants: GrantResolver | undefined;
   readonly #rows: Rows;
   readonly #owners: 'by-mode' | 'unhindered';
 
@@ -42,17 +56,29 @@ export class PermissionChecker {
     this.#rows = rows;
     this.actor = actor;
     this.#owners = owners;
+    this.grants = GrantResolver.of(rows, actor, owners);
   }
 
-  inode(ino: Ino): Inode | undefined {
-    return this.#rows.get(inodeTable, ino);
+  inode(ino: Ino): (Inode & OwnedNode) | undefined {
+    const inode = this.#rows.get(inodeTable, ino);
+    return inode && this.withGrant(ino, inode);
+  }
+
+  /** The node as `has` must see it. `endedAt`: the entry that replaced this version. */
+  withGrant<Node extends OwnedNode>(ino: Ino, node: Node, endedAt?: number): Node {
+    return this.grants === undefined ? node : withGrant(this.actor, node, this.grants.accessTo(ino, node, endedAt));
+  }
+
+  /** False if the user reaches the node only through a grant. The caller must have resolved its path. */
+  isReachedByModes(ino: Ino): boolean {
+    return this.grants === undefined || this.#accessAt(this.grants, { ino }).reach === 'modes';
   }
 
   has(node: OwnedNode | undefined, access: AccessMode): boolean {
     return (
       node !== undefined &&
-      !isClosedByS3(this.#rows, this.actor, node) &&
-      (permits(this.actor, node, access) || (this.#owners === 'unhindered' && owns(this.actor, node)))
+      (permits(this.actor, withS3Restrictions(this.#rows, this.actor, node), access) ||
+        (this.#owners === 'unhindered' && owns(this.actor, node)))
     );
   }
 
@@ -62,17 +88,23 @@ export class PermissionChecker {
    */
   resolve(path: string, follow: Follow): Found {
     const passesScopes = this.#scopeCheck();
+    const passage = new Passage(this.grants);
     const get = <K, V>(table: Table<K, V>, name: K): V | undefined => {
       const row = this.#rows.get(table, name);
       if (table.number !== direntTable.number) return row;
       const { parent, name: own } = name as DirentName;
-      const ino = (row as { readonly ino: Ino } | undefined)?.ino;
-      const location = ino === undefined ? { parent, name: own } : { parent, name: own, ino };
-      if (!this.has(this.inode(parent), 'x') || !passesScopes(location)) throw denied(path);
+      const entry = row as Dirent | undefined;
+      const location = entry === undefined ? { parent, name: own } : { parent, name: own, ino: entry.ino };
+      const isSearchable = this.grants === undefined ? this.has(this.inode(parent), 'x') : this.canTraverse(parent);
+      if (!passage.admits({ parent, entry, isSearchable }) || !passesScopes(location)) throw denied(path);
       return row;
     };
     const found = resolve({ get, follower: this.#rows.follower }, path, follow);
-    if (!this.canSee(treeLocationOf(found)) || (found.kind === 'entry' && this.#isHiddenFromLink(found.dirent)))
+    if (
+      !passage.isComplete ||
+      !this.canSee(treeLocationOf(found)) ||
+      (found.kind === 'entry' && this.#isHiddenFromLink(found.dirent))
+    )
       throw denied(path);
     return found;
   }
@@ -83,8 +115,8 @@ export class PermissionChecker {
     return this.#overlaps(scopes, location) && (link === undefined || this.#overlaps([link], location));
   }
 
-  grants(location: TreeLocation, right: Right): boolean {
-    return this.scopesGrant(location, right) && !this.isDenied(location, right);
+  allows(location: TreeLocation, right: Right): boolean {
+    return this.scopesAllow(location, right) && !this.isDenied(location, right);
   }
 
   /** Whether a bucket policy denies the right. A policy applies to all of the user's keys. */
@@ -93,17 +125,19 @@ export class PermissionChecker {
   }
 
   /**
-   * Whether the scopes grant the right at this location. A scope covers its own directory only if `location` includes
-   * that directory's inode.
+   * Whether the scopes allow the right at this location. A scope covers its own directory only if `location` includes
+   * that directory's inode. A grant that the user needs to reach the location restricts like a scope.
    */
-  scopesGrant(location: TreeLocation, right: Right): boolean {
+  scopesAllow(location: TreeLocation, right: Right): boolean {
     const { scopes, link } = this.actor;
-    const grantsRight = (scope: Scope): boolean => scope.rights.includes(right) && this.#covers(scope, location);
-    return (scopes.length === 0 || scopes.some(grantsRight)) && (link === undefined || grantsRight(link));
+    const isChange = right === 'write' || right === 'remove';
+    if (isChange && this.grants !== undefined && !canModify(this.#accessAt(this.grants, location))) return false;
+    const hasRight = (scope: Scope): boolean => scope.rights.includes(right) && this.#covers(scope, location);
+    return (scopes.length === 0 || scopes.some(hasRight)) && (link === undefined || hasRight(link));
   }
 
   canCreate({ parent, name }: DirentName): boolean {
-    return this.has(this.inode(parent), 'wx') && this.grants({ parent, name }, 'write');
+    return this.has(this.inode(parent), 'wx') && this.allows({ parent, name }, 'write');
   }
 
   /** Whether the user may remove this name of the node. Replacing it requires the right `write`. */
@@ -111,7 +145,7 @@ export class PermissionChecker {
     const [directory, node] = [this.inode(parent), this.inode(ino)];
     if (directory === undefined || node === undefined) return false;
     return (
-      this.has(directory, 'wx') && passesSticky(this.actor, directory, node) && this.grants({ parent, name }, right)
+      this.has(directory, 'wx') && passesSticky(this.actor, directory, node) && this.allows({ parent, name }, right)
     );
   }
 
@@ -126,6 +160,7 @@ export class PermissionChecker {
    * directories that it was removed from.
    */
   canTraverse(directory: Ino): boolean {
+    if (this.grants !== undefined) return this.grants.inside(directory).reach !== 'none';
     let root: Ino = directory;
     for (const ino of this.#ancestors(directory)) {
       if (!this.has(this.inode(ino), 'x')) return false;
@@ -138,7 +173,7 @@ export class PermissionChecker {
     return (
       this.has(this.inode(directory), 'r') &&
       this.canTraverse(directory) &&
-      this.grants({ ...this.namesOf(directory)[0], ino: directory }, 'list')
+      this.allows({ ...this.namesOf(directory)[0], ino: directory }, 'list')
     );
   }
 
@@ -148,11 +183,14 @@ export class PermissionChecker {
    */
   canReach(ino: Ino, right?: Right): boolean {
     const isAllowed = (location: TreeLocation): boolean =>
-      right === undefined ? this.canSee(location) : this.grants(location, right);
+      right === undefined ? this.canSee(location) : this.allows(location, right);
     if (ino === rootIno) return isAllowed({ ino });
     const names = this.namesOf(ino);
     if (names.length === 0) return this.isOwn(ino) && this.actor.scopes.length === 0 && this.actor.link === undefined;
-    return names.some((name) => this.canTraverse(name.parent) && isAllowed({ ...name, ino }));
+    const { grants } = this;
+    const isReached = (name: DirentName): boolean =>
+      grants === undefined ? this.canTraverse(name.parent) : this.#accessAt(grants, { ...name, ino }).reach !== 'none';
+    return names.some((name) => isReached(name) && isAllowed({ ...name, ino }));
   }
 
   isOwn(ino: Ino): boolean {
@@ -166,17 +204,29 @@ export class PermissionChecker {
 
   /** Whether the key may read everything at the location. Only such a key may expose it to other users. */
   canExpose(location: TreeLocation, { kind }: Pick<OwnedNode, 'kind'>): boolean {
-    return this.grants(location, 'read') && (kind !== 'directory' || this.grants(location, 'list'));
+    return this.allows(location, 'read') && (kind !== 'directory' || this.allows(location, 'list'));
   }
 
-  /** Whether group or others may search the path to `to` but not the path to `from`. Common ancestors are ignored. */
+  /**
+   * Whether the path to `to` has a shared directory, or group or others may search it but not the path to `from`.
+   * Common ancestors are ignored.
+   */
   isMoreAccessible({ from, to }: { readonly from: Ino; readonly to: Ino }): boolean {
-    const searchBits = (directory: Ino, other: Ino): number => {
-      const common = new Set(this.#ancestors(other));
-      const own = [...this.#ancestors(directory)].filter((ino) => !common.has(ino));
-      return own.reduce((bits, ino) => bits & (this.inode(ino)?.mode ?? 0), 0o011);
-    };
-    return (searchBits(to, from) & ~searchBits(from, to)) !== 0;
+    const [before, after] = [new Set(this.#ancestors(from)), new Set(this.#ancestors(to))];
+    const left = [...before].filter((ino) => !after.has(ino));
+    const entered = [...after].filter((ino) => !before.has(ino));
+    const searchBits = (directories: readonly Ino[]): number =>
+      directories.reduce((bits: number, ino) => bits & (this.inode(ino)?.mode ?? 0), 0o011);
+    const isShared = (ino: Ino): boolean => this.#rows.get(grantTable, ino) !== undefined;
+    const leavesPrivate = left.some((ino) => ((this.inode(ino)?.mode ?? 0) & 0o077) === 0);
+    return (searchBits(entered) & ~searchBits(left)) !== 0 || (leavesPrivate ? [...after] : entered).some(isShared);
+  }
+
+  #accessAt(grants: GrantResolver, { parent, ino }: TreeLocation): PathAccess {
+    const node = ino === undefined ? undefined : this.#rows.get(inodeTable, ino);
+    if (ino !== undefined && node !== undefined && (node.links === 1 || parent === undefined))
+      return grants.accessTo(ino, node);
+    return parent === undefined ? noAccess : grants.inside(parent);
   }
 
   /** `#overlaps` for the successive names of one path, in time linear in its depth. */

@@ -304,7 +304,7 @@ export const revocationTable = table<string, readonly Revocation[]>(
 /** `USER`: how many audit records the user has written. `USER/SLOT`: the number of the record in that slot of the user's ring. Level 5. */
 export const auditRingTable = table<string, number>(tableNumbers.deedRing, utf8, count());
 
-function fact<Row>(id: number, shape: Shape<Row>): Table<Only, Row> {
+export function fact<Row>(id: number, shape: Shape<Row>): Table<Only, Row> {
   return factTable(id, shape.write, shape.read);
 }
 

@@ -28,7 +28,7 @@ export function* rebindKeys(context: Context): Steps<void> {
   }
 }
 
-export function scopeDirectoryOf(rows: Rows, { ino }: Scope): ScopeDirectory {
+export function scopeDirectoryOf(rows: Rows, { ino }: Pick<Scope, 'ino'>): ScopeDirectory {
   return { identity: identityOf(rows, ino), path: lastPathOf(rows, ino) ?? '/', earlier: [] };
 }
 
@@ -50,7 +50,12 @@ function rebindKey(context: Context, id: string): void {
   });
 }
 
-function successorOf(context: Context, removed: Ino, { identity, path, earlier }: ScopeDirectory): Ino | undefined {
+/** The directory that this log entry restored in place of a removed one. */
+export function successorOf(
+  context: Context,
+  removed: Ino,
+  { identity, path, earlier }: ScopeDirectory,
+): Ino | undefined {
   const { draft } = context;
   const copies = [lastPathOf(draft, removed) ?? path, path].flatMap((each) => {
     const found = lookUp(draft, { path: each, follow: 'none' });

@@ -4,7 +4,8 @@
 import type { SingleOperation } from '../../../../model/operation.ts';
 import { owns, permits } from '../../../../model/permission.ts';
 import type { Context } from '../context.ts';
-import { direntTable, inodeTable } from '../records/records-names.ts';
+import { direntTable } from '../records/records-names.ts';
+import { PermissionChecker } from './permission-checker.ts';
 
 /** Call it right after the operation, while `context.touched` lists what it wrote. */
 export function markUnreadMoves({ draft, actor, level, touched }: Context, { kind }: SingleOperation): void {
@@ -13,7 +14,7 @@ export function markUnreadMoves({ draft, actor, level, touched }: Context, { kin
   for (const record of touched.values()) {
     if (record.kind !== 'dirent') continue;
     const dirent = draft.get(direntTable, record);
-    const file = dirent?.kind === 'file' ? draft.get(inodeTable, dirent.ino) : undefined;
+    const file = dirent?.kind === 'file' ? new PermissionChecker(draft, actor).inode(dirent.ino) : undefined;
     if (dirent !== undefined && file !== undefined && !owns(actor, file) && !permits(actor, file, 'r'))
       draft.put(direntTable, record, { ...dirent, movedUnread: true });
   }

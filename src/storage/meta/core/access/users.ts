@@ -209,7 +209,7 @@ function earlier(left: LeaderTime | undefined, right: LeaderTime | undefined): L
 }
 
 /** Creates any groups that do not exist yet. */
-function groupIds(context: Context, names: readonly string[]): readonly number[] {
+export function groupIds(context: Context, names: readonly string[]): readonly number[] {
   const ids = [...new Set(names)].map((name) => {
     const accounts = accountsOf(context);
     const existing = accounts.groups.find((group) => group.name === name);

@@ -35,7 +35,7 @@ function deniedAt(
     const permissions = new PermissionChecker(view, actor);
     return paths.map((path) =>
       requested
-        .filter((right) => !permissions.grants(treeLocationOf(permissions.resolve(path, 'never')), right))
+        .filter((right) => !permissions.allows(treeLocationOf(permissions.resolve(path, 'never')), right))
         .join(),
     );
   });
@@ -70,7 +70,7 @@ test('a directory name is readable as the destination of a file, so a denied fil
   await world.machine.queries.pinned(async (view) => {
     const permissions = new PermissionChecker(view, bob);
     const { ino: _ino, ...name } = treeLocationOf(permissions.resolve('/s3/b/a', 'none'));
-    assert.ok(permissions.grants(name, 'read'));
+    assert.ok(permissions.allows(name, 'read'));
   });
   assert.equal(await deniedAt(world, ['/s3/b/a', '/s3/b/c/k.exe'], bob, ['read']), ['read', 'read']);
 });

@@ -36,7 +36,7 @@ function mayWrite(rows: Rows, actor: Actor, path: string): boolean {
     if (found.kind === 'vacant') return permissions.canCreate(found);
     const location = treeLocationOf(found);
     const node = location.ino === undefined ? undefined : permissions.inode(location.ino);
-    if (node === undefined || !permissions.grants(location, 'write')) return false;
+    if (node === undefined || !permissions.allows(location, 'write')) return false;
     if (owns(actor, node) || permissions.has(node, 'w')) return true;
     return found.kind === 'entry' && permissions.canUnlink(found, found.dirent.ino, 'write');
   } catch (error) {

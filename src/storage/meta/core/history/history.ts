@@ -4,6 +4,7 @@
 import { mustExist } from '../../../../base/assert.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import type { NodeKind } from '../../../../model/node-info.ts';
+import { countVersion } from '../accounts/owned-bytes.ts';
 import { type Context, now } from '../context.ts';
 import { releaseContent, retainContent } from '../content/contents.ts';
 import { countsFact } from '../records/records-facts.ts';
@@ -39,6 +40,7 @@ export function putInode(context: Context, ino: Ino, row: InodeDraft, content: '
   touch(context, { kind: 'inode', ino });
   draft.put(inodeTable, ino, versionOf(row, now(context), ordinalAfter(context, old)));
   indexContent(context, { ino, old, row });
+  if (old?.kind === 'file' && row.kind === 'file') countVersion(context, ino, { before: old, after: row });
   if (row.kind === 'directory') indexRules(context, ino, { before: old?.kind === 'directory' ? old : {}, after: row });
 }
 

@@ -6,13 +6,14 @@ import { limits } from '../../../../base/limits.ts';
 import type { CommandResult, RemovedTree } from '../command.ts';
 import { releaseContent } from '../content/contents.ts';
 import type { Context } from '../context.ts';
+import { forgetSharing } from '../sharing/grants.ts';
 import { indexRules } from './history.ts';
 import { isHeldByEarlier, otherNames, saveNames } from '../namespace/names.ts';
 import type { Since } from '../records/record-parts.ts';
 import { collectionFact, noCollection } from '../records/records-facts.ts';
 import { contentIndexTable, type Detached, detachedTable, type DirentName, direntTable, inodeTable, namesTable, standingTable } from '../records/records-names.ts';
 import { holdsTable } from '../retention/holds.ts';
-import { isEmptiable, isPruned, isShortLived } from '../retention/retention.ts';
+import { isEmptiable, isPruned, isPurged, isShortLived } from '../retention/retention.ts';
 import { retireDirent, retireInode } from './snapshots.ts';
 import { forgetNames, growTree, standingOf, topOf } from '../namespace/tree.ts';
 
@@ -32,7 +33,7 @@ export function reap(context: Context, trees: readonly RemovedTree[]): CommandRe
     const isOver = isPruned(draft, tree);
     if (!isOver && !isShortLived(draft, tree, context)) continue;
     let work = 0;
-    const taking: Context = tree.since.index <= fact.dropHistoryThrough ? { ...context, forGood: true } : context;
+    const taking: Context = tree.since.index <= fact.dropHistoryThrough || isPurged(draft, tree.ino) ? { ...context, forGood: true } : context;
     for (const name of tree.below) work += reapBelow(taking, tree, name);
     if (!isOver && work > 0) reapedThrough = Math.max(reapedThrough, tree.since.index) as LogIndex;
     if (isLeaf(context, tree.ino)) work += isOver ? reapTop(taking, tree) : emptyTop(taking, tree);
@@ -67,7 +68,7 @@ function reapTop(context: Context, tree: RemovedTree): number {
 }
 
 function withoutContents(sums: Detached): Detached {
-  return { ...sums, left: 'name' };
+  return sums.left === 'purged' ? sums : { ...sums, left: 'name' };
 }
 
 /** Removes one name and its node, if it hangs in the tree and nothing hangs below it. */
@@ -79,7 +80,7 @@ function reapBelow(context: Context, tree: RemovedTree, name: DirentName): numbe
   const others = inode.links === 1 ? [] : otherNames(draft, dirent.ino, name);
   if (inode.links > 1 && isHeldByEarlier(draft, dirent.ino, others, tree.since)) return 0;
   const bytes = inode.kind === 'file' ? inode.bytes : 0;
-  growTree(context, name.parent, { children: -1, bytes: -bytes, inodes: -1 });
+  growTree(context, name.parent, { children: -1, bytes: -bytes, inodes: -1, node: dirent.ino });
   forgetNames(draft, name.parent, tree.since.index);
   draft.update(detachedTable, { since: tree.since, ino: tree.ino }, (sums) => withoutContents({ ...sums, bytes: sums.bytes - bytes, inodes: sums.inodes - 1 }));
   draft.remove(direntTable, name);
@@ -97,6 +98,7 @@ function dropNode(context: Context, ino: Ino, removed: Since): number {
   draft.remove(inodeTable, ino);
   draft.remove(standingTable, ino);
   if (context.level >= 5) draft.remove(holdsTable, ino);
+  if (context.level >= 5) forgetSharing(draft, ino);
   if (inode.kind === 'directory') indexRules(context, ino, { before: inode, after: {} });
   if (inode.kind === 'file') draft.remove(contentIndexTable, { contentId: inode.contentId, ino });
   return 1 + retireInode(context, { kind: 'inode', ino }, { row: inode, until: removed });

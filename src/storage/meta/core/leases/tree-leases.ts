@@ -7,8 +7,9 @@ import { mustExist } from '../../../../base/assert.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { Operation, Outcome, SingleOperation } from '../../../../model/operation.ts';
-import { owns } from '../../../../model/permission.ts';
+import { owns, permits } from '../../../../model/permission.ts';
 import { leasedInos } from '../../../../model/tree-lease.ts';
+import { quotaBytesOf } from '../accounts/owned-bytes.ts';
 import { allocate } from '../allocate.ts';
 import type { BatchCommand, CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
@@ -26,6 +27,7 @@ import {
 } from '../records/records-leases.ts';
 import { inodeTable, quotaTable } from '../records/records-names.ts';
 import { inoOf, mustResolve } from '../namespace/resolve.ts';
+import { GrantResolver } from '../sharing/grant-resolver.ts';
 import { selfAndAncestors, treesBelow, treesChanged } from './tree-footprint.ts';
 import { overlapsLockedBucket } from '../s3/object-lock.ts';
 
@@ -60,6 +62,9 @@ export function takeLease(
   const top = inoOf(found);
   if ([...selfAndAncestors(draft, top)].some((ino) => draft.get(quotaTable, ino) !== undefined))
     throw refusal('locked', { path, reason: 'a quota counts there' });
+  if (context.actor !== undefined && quotaBytesOf(draft, context.actor.uid) !== undefined)
+    throw refusal('locked', { path, reason: 'the user has a quota' });
+  if (dependsOnGrant(context, top)) throw refusal('locked', { path, reason: 'the user has access only by a grant' });
   if (overlapsLockedBucket(context, top)) throw refusal('locked', { path, reason: 'a bucket has object lock' });
   if (isSharedWithOthers(context, top))
     throw refusal('locked', { path, reason: 'a sticky directory can only be leased by its owner' });
@@ -209,6 +214,14 @@ function evictForLease(
 function isSharedWithOthers({ draft, level, actor }: Context, root: Ino): boolean {
   const inode = level < 5 || actor === undefined ? undefined : draft.get(inodeTable, root);
   return inode !== undefined && actor !== undefined && (inode.mode & stickyBit) !== 0 && !owns(actor, inode);
+}
+
+/** A holder serves its tree from memory, so it would not notice that its user has left a group with a grant. */
+function dependsOnGrant({ draft, actor }: Context, root: Ino): boolean {
+  const grants = actor && GrantResolver.of(draft, actor);
+  const inode = draft.get(inodeTable, root);
+  if (actor === undefined || grants === undefined || inode === undefined) return false;
+  return grants.inside(root).reach !== 'modes' || !permits(actor, inode, 'rwx');
 }
 
 function hasRecords(draft: Draft, { top }: TreeLease): boolean {

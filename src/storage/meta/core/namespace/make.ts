@@ -4,6 +4,7 @@ import type { Ino, LogIndex } from '../../../../base/ids.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
 import { inheritedMode } from '../../../../model/permission.ts';
 import { s3Attributes, toAttribute } from '../../../../model/s3.ts';
+import { withHomeOwner } from '../accounts/homes.ts';
 import { takeIno } from '../allocate.ts';
 import { attributesOf, mustMode } from './attributes.ts';
 import { type Context, refusal } from '../context.ts';
@@ -84,7 +85,7 @@ export function createNode(context: Context, place: NodePlace, node: NewNode): I
   const { path, inode } = node;
   checkDepth(context.draft, place.parent, { levels: 1, path });
   const ino = placeNode(context, place, { ...node, children: 0, inodes: 0 });
-  growTree(context, place.parent, { children: 1, bytes: inode.kind === 'file' ? inode.bytes : 0, inodes: 1 });
+  growTree(context, place.parent, { children: 1, bytes: inode.kind === 'file' ? inode.bytes : 0, inodes: 1, node: ino });
   return ino;
 }
 
@@ -93,7 +94,7 @@ function placeNode(context: Context, { parent, name }: NodePlace, node: NewNode 
   const { path, content, children, inodes } = node;
   checkName(name, path);
   const { draft } = context;
-  const own = asCreatedBy(context.actor, node.inode, node.group === 'own' ? 'named' : 'own');
+  const own = withHomeOwner(context, parent, asCreatedBy(context.actor, node.inode, node.group === 'own' ? 'named' : 'own'));
   const grouped = node.group === 'own' ? own : withGroupOf(context, parent, own);
   const inode = node.inherit === undefined ? grouped : withInheritedMode(context, parent, grouped);
   const ino = takeIno(context);

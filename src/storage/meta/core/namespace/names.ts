@@ -46,7 +46,7 @@ export function giveName(context: Context, ino: Ino, { parent, name }: DirentNam
   // No version of its own: what the node is has not changed.
   if (inode.links === 1) draft.put(inodeTable, ino, { ...inode, links: 2 });
   saveNames(context, ino, [...names, { parent, name }]);
-  growTree(context, parent, { children: 1, bytes: inode.kind === 'file' ? inode.bytes : 0, inodes: 1 });
+  growTree(context, parent, { children: 1, bytes: inode.kind === 'file' ? inode.bytes : 0, inodes: 1, node: ino });
 }
 
 /** The list of names, and a standing that is one of them. Directory entries and sums are the caller's. */

@@ -4,6 +4,7 @@ import { mustExist, unreachable } from '../../../../base/assert.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import type { Attributes } from '../../../../model/node-info.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
+import { PermissionChecker } from '../access/permission-checker.ts';
 import { attributesOf, checkExpect } from './attributes.ts';
 import { type PreparedContent, prepareContent } from '../content/contents.ts';
 import { type Context, refusal } from '../context.ts';
@@ -26,7 +27,7 @@ export function publish(context: Context, operation: Extract<Operation, { kind: 
   const there = found.kind === 'entry' ? mustFile(context, found.dirent.ino, path) : undefined;
   if (found.kind === 'root') throw refusal('is-a-directory', { path });
   checkExpect(context, operation.expect, { ino: there?.ino, path });
-  const takesOver = found.kind === 'entry' && there !== undefined && isTakenOver(context.actor, there.inode);
+  const takesOver = found.kind === 'entry' && there !== undefined && isReplacedByName(context, there.ino);
   if (takesOver) detachNode(context, found);
   const [old, place] = takesOver ? [undefined, found] : [there, vacant];
   const content = prepareContent(context, operation.content);
@@ -58,13 +59,19 @@ function copyTo(context: Context, copied: { readonly inode: Inode; readonly foun
     const place = mustExist(vacancy(context, found, { path: to, parents: 'must-exist' }), 'vacant');
     return createNode(context, place, { path: to, inode: fresh, content: 'shared' });
   }
-  if (inode.kind === 'file' && found.dirent.kind === 'file' && !isTakenOver(context.actor, mustInode(context, found.dirent.ino))) {
+  if (inode.kind === 'file' && found.dirent.kind === 'file' && !isReplacedByName(context, found.dirent.ino)) {
     const old = mustFile(context, found.dirent.ino, to);
     const { mode, uid, gid } = old.inode;
     return replaceContent(context, old, { ...fresh, mode: modeAfterWrite(context.actor, mode), uid, gid, kind: 'file', bytes: inode.bytes, contentId: inode.contentId, body: inode.body }, 'shared');
   }
   detachNode(context, found);
   return createNode(context, found, { path: to, inode: fresh, content: 'shared' });
+}
+
+function isReplacedByName(context: Context, ino: Ino): boolean {
+  const { draft, actor } = context;
+  const file = mustInode(context, ino);
+  return actor !== undefined && isTakenOver(actor, file) && isTakenOver(actor, new PermissionChecker(draft, actor).withGrant(ino, file));
 }
 
 /** Where to make what is not there; undefined when something is. */

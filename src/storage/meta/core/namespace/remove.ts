@@ -55,7 +55,7 @@ export function detachNode(context: Context, found: FoundEntry): number {
     if (inode.kind === 'file' && others.length === 0) draft.remove(contentIndexTable, { contentId: inode.contentId, ino });
   }
   if (inode.links > 1) saveNames(context, ino, others);
-  growTree(context, found.parent, { children: -1, bytes: -bytes, inodes: -inodes });
+  growTree(context, found.parent, { children: -1, bytes: -bytes, inodes: -inodes, node: ino });
   return inodes;
 }
 
@@ -66,7 +66,7 @@ export function attachNode(context: Context, ino: Ino, place: DirentName): void 
   const { removed, ...standing } = standingOf(draft, ino);
   const top = { since: mustExist(removed, 'only what is not in the namespace is attached'), ino };
   const { bytes, inodes, left } = mustExist(draft.get(detachedTable, top), 'a removed tree is listed');
-  if (left === 'name') throw refusal('pruned', { ino, index: top.since.index });
+  if (left !== 'all') throw refusal('pruned', { ino, index: top.since.index });
   if (context.running !== undefined) context.running.attachesCopy = standing.name === '';
   draft.remove(detachedTable, top);
   (context.moved ??= []).push({ ino, from: top.since });
@@ -75,5 +75,5 @@ export function attachNode(context: Context, ino: Ino, place: DirentName): void 
   const listed = draft.get(namesTable, ino);
   if (listed !== undefined) saveNames(context, ino, [...listed, { parent: place.parent, name: place.name }]);
   if (inode.kind === 'file') draft.put(contentIndexTable, { contentId: inode.contentId, ino }, true);
-  growTree(context, place.parent, { children: 1, bytes, inodes });
+  growTree(context, place.parent, { children: 1, bytes, inodes, node: ino });
 }

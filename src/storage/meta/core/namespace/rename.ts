@@ -78,7 +78,7 @@ function takeFrom(context: Context, source: FoundEntry): Leaving {
   const inodes = 1 + (tally?.treeInodes ?? 0);
   const others = inode.links > 1 ? otherNames(draft, ino, source) : [];
   dropDirent(context, source);
-  growTree(context, source.parent, { children: -1, bytes: -bytes, inodes: -inodes });
+  growTree(context, source.parent, { children: -1, bytes: -bytes, inodes: -inodes, node: ino });
   return { dirent: source.dirent, others, bytes, inodes };
 }
 
@@ -88,5 +88,5 @@ function putAt(context: Context, { parent, name }: DirentName, { dirent, others,
   putDirent(context, { parent, name }, { ino, kind });
   if (mustInode(context, ino).links > 1) saveNames(context, ino, [...others, { parent, name }]);
   else draft.put(standingTable, ino, { ...standingOf(draft, ino), parent, name });
-  growTree(context, parent, { children: 1, bytes, inodes });
+  growTree(context, parent, { children: 1, bytes, inodes, node: ino });
 }

@@ -3,6 +3,7 @@
 import { mustExist } from '../../../../base/assert.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
+import { countName } from '../accounts/owned-bytes.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Draft } from '../draft.ts';
 import { parentOf, rootIno } from './resolve.ts';
@@ -14,6 +15,8 @@ export interface TreeChange {
   readonly children: number;
   readonly bytes: number;
   readonly inodes: number;
+  /** The node that gains or loses its name in the directory. */
+  readonly node?: Ino;
 }
 
 export function standingOf(rows: Rows, ino: Ino): Standing {
@@ -27,6 +30,7 @@ export function tallyOf(rows: Rows, directory: Ino): Tally {
 /** Adds to a directory and to every directory above it. Its mtime moves when its entries change. */
 export function growTree(context: Context, directory: Ino, change: TreeChange): void {
   const entriesChanged = change.children !== 0 || change.inodes !== 0;
+  if (change.node !== undefined && change.bytes !== 0) countName(context, directory, { ino: change.node, sign: change.children });
   let above = 0;
   context.draft.update(standingTable, directory, (standing) => {
     above = standing.parent;

@@ -197,11 +197,11 @@ export const historyTable: Table<HistoryName, Uint8Array> = {
 export interface Detached {
   readonly bytes: number;
   readonly inodes: number;
-  /** `name`: it is being taken apart, and cannot come back. */
-  readonly left: 'all' | 'name';
+  /** `name`: it is being taken apart, and cannot come back. `purged`: the same, because a user deleted it permanently (level 5). */
+  readonly left: 'all' | 'name' | 'purged';
 }
 
-const leftovers = ['all', 'name'] as const;
+const leftovers = ['all', 'name', 'purged'] as const;
 
 /** Tops of removed trees and removed files, in order of removal, for pruning. */
 export const detachedTable: Table<{ readonly since: Since; readonly ino: Ino }, Detached> = {

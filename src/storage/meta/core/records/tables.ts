@@ -42,6 +42,10 @@ export const tableNumbers = {
   /** Not at the end of the keys: every scan that is cut short seeks there, and would step over their tombstones. */
   journal: 34,
   journalRecord: 35,
+  grant: 36,
+  grantee: 37,
+  movedByOthers: 38,
+  ownedBytes: 39,
   quota: 40,
   lock: 41,
   lockCount: 42,
@@ -60,6 +64,8 @@ export const tableNumbers = {
   claimCount: 55,
   revocation: 56,
   deedRing: 57,
+  profile: 58,
+  vault: 59,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;

@@ -5,11 +5,12 @@ import type { ClusterAge, Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { Retention } from '../../../../model/retention.ts';
 import { accountsFact } from '../access/records.ts';
+import { purgedFact } from '../accounts/records.ts';
 import { readU64 } from '../records/key.ts';
 import { sinceIn, type Since } from '../records/record-parts.ts';
 import { type ChangeRow, changeTable } from '../records/records-change.ts';
 import { collectionFact, countsFact, foundedFact, noCollection } from '../records/records-facts.ts';
-import { type Dirent, type DirentName, direntTable, type FileInode, historyTable, type Inode, inodeTable, isGivenUp, namesTable, type RecordName, standingTable } from '../records/records-names.ts';
+import { detachedTable, type Dirent, type DirentName, direntTable, type FileInode, historyTable, type Inode, inodeTable, isGivenUp, namesTable, type RecordName, standingTable } from '../records/records-names.ts';
 import { holdsTable, activeHold, type EffectiveRetention, longerRetention } from './holds.ts';
 import { existedAtMark } from './marks.ts';
 import type { Settings } from '../settings.ts';
@@ -136,7 +137,7 @@ export function isSurplus(rows: Rows, { ino, until, inode }: ReplacedFile & { re
   const present = rows.get(inodeTable, ino);
   const isPushedOut = (newest: Inode): boolean =>
     newest.ordinal - inode.ordinal >= versions && !(sparesMarks(rows, versions) && existedAtMark(rows, { since: inode.since, until }, judgement));
-  const isOver = present === undefined || isPushedOut(present) || isOverEarly(rows, until, { ...judgement, ageMs });
+  const isOver = present === undefined || (present.links === 1 && isPurged(rows, ino)) || isPushedOut(present) || isOverEarly(rows, until, { ...judgement, ageMs });
   return isOver && shownBy(rows, inode.since, until) === undefined;
 }
 
@@ -157,6 +158,12 @@ export function isPruned(rows: Rows, { since }: Removed): boolean {
   return since.index <= prunedThrough && rows.get(changeTable, since) === undefined;
 }
 
+/** Whether the node is the root of a removed tree that a user has deleted permanently. */
+export function isPurged(rows: Rows, ino: Ino): boolean {
+  const since = rows.get(purgedFact, 'only') === undefined ? undefined : rows.get(standingTable, ino)?.removed;
+  return since !== undefined && rows.get(detachedTable, { since, ino })?.left === 'purged';
+}
+
 /** Whether a removed file can lose its bytes and stay listed: no other name and no snapshot needs them. */
 export function isEmptiable(rows: Rows, { since, ino }: Removed, inode: Inode): inode is FileInode {
   return inode.kind === 'file' && !isGivenUp(inode) && rows.get(namesTable, ino) === undefined && shownBy(rows, inode.since, since) === undefined;
@@ -165,7 +172,7 @@ export function isEmptiable(rows: Rows, { since, ino }: Removed, inode: Inode): 
 /** Whether a removed file or tree may go before its removal is pruned: its name stood for enough others since, or its directory keeps less than the cluster. */
 export function isShortLived(rows: Rows, removed: Removed, judgement: Judgement): boolean {
   const { ageMs, versions } = retentionOf(rows, judgement, { kind: 'inode', ino: removed.ino });
-  if (isOverEarly(rows, removed.since, { ...judgement, ageMs })) return true;
+  if (isPurged(rows, removed.ino) || isOverEarly(rows, removed.since, { ...judgement, ageMs })) return true;
   if (!isOutnumbered(rows, removed, versions)) return false;
   if (!sparesMarks(rows, versions)) return true;
   const inode = rows.get(inodeTable, removed.ino);

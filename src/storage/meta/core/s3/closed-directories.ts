@@ -12,11 +12,12 @@ import { isS3 } from './actor.ts';
 /**
  * A bucket that ignores public ACLs is closed to users outside its group. An open upload is closed to everyone but its
  * owner, except through S3, which checks the directories of its key.
+ * Returns the node with mode 0 if it is closed, so that only a grant on the node itself opens it.
  */
-export function isClosedByS3(rows: Rows, actor: Actor, node: OwnedNode & WithAttributes): boolean {
-  if (node.kind !== 'directory' || node.extended === undefined || owns(actor, node)) return false;
+export function withS3Restrictions(rows: Rows, actor: Actor, node: OwnedNode & WithAttributes): OwnedNode {
+  if (node.kind !== 'directory' || node.extended === undefined || owns(actor, node)) return node;
   const isClosed =
     (!actor.groups.includes(node.gid) && blocksPublic(node, 'IgnorePublicAcls')) ||
     (!isS3(actor) && recordField(node, s3Attributes.object, 'key') !== undefined);
-  return isClosed && (rows.get(foundedFact, 'only')?.level ?? 0) >= 5;
+  return isClosed && (rows.get(foundedFact, 'only')?.level ?? 0) >= 5 ? { ...node, mode: 0 } : node;
 }

@@ -6,8 +6,8 @@ import type { Ino } from '../../../../base/ids.ts';
 import { splitText } from '../../../../base/split-text.ts';
 import type { Actor } from '../../../../model/access.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
-import { permits } from '../../../../model/permission.ts';
 import { bucketsName, reserved, s3Attributes } from '../../../../model/s3.ts';
+import { PermissionChecker } from '../access/permission-checker.ts';
 import type { Context } from '../context.ts';
 import { direntTable, type Inode, inodeTable } from '../records/records-names.ts';
 import type { Rows, Table } from '../records/tables.ts';
@@ -59,13 +59,13 @@ function hiddenStep(
 
 /** `names` are the directories above the key. The deepest one that exists must be writable. */
 function mayWriteKey(rows: Rows, actor: Actor, bucket: Ino, names: readonly string[]): boolean {
-  const ancestors = [bucket, ...directoriesOn(rows, bucket, names)].map((ino) => rows.get(inodeTable, ino));
-  return ancestors.every(
-    (node, at) => node !== undefined && permits(actor, node, at === ancestors.length - 1 ? 'wx' : 'x'),
-  );
+  const permissions = new PermissionChecker(rows, actor);
+  const deepest = directoriesOn(rows, bucket, names).at(-1) ?? bucket;
+  return permissions.canTraverse(deepest) && permissions.has(permissions.inode(deepest), 'wx');
 }
 
-function directoriesOn(rows: Rows, start: Ino | undefined, names: readonly string[]): readonly Ino[] {
+/** The directories along `names`, as far as they exist. */
+export function directoriesOn(rows: Rows, start: Ino | undefined, names: readonly string[]): readonly Ino[] {
   const found: Ino[] = [];
   for (const name of names) {
     const parent = found.at(-1) ?? start;

@@ -1,0 +1,70 @@
+// Port for grants, accounts, machines, and the settings of alarms and OpenID Connect, and its implementation.
+
+import type { Ino } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import type { SharedDirectoryInfo } from '../../model/grant.ts';
+import { type InviteAnswer, inviteAnswer, linkTokenAnswer } from '../../protocol/access-api.ts';
+import {
+  type AccountChangeRequest,
+  type BeginOpenIdAnswer,
+  beginOpenIdAnswer,
+  grantsAnswer,
+  openIdConfiguration,
+  type OpenIdConfiguration,
+  type SetGrantRequest,
+} from '../../protocol/account-api.ts';
+import { alarmSettings, type AlarmSettings } from '../../protocol/alarm-api.ts';
+import { gatewayUrlAnswer, type InviteMachineRequest } from '../../protocol/machine-api.ts';
+import type { RouteName } from '../../protocol/routes.ts';
+import { empty } from '../../protocol/schema/values.ts';
+import type { TrackerClient } from '../../rpc/tracker-client.ts';
+
+export interface AccountAdmin {
+  /** The shared directories that the caller can list. */
+  sharedDirectories(signal: AbortSignal): AsyncIterable<SharedDirectoryInfo>;
+  setGrant(request: SetGrantRequest, signal: AbortSignal): Promise<void>;
+  changeAccount(request: AccountChangeRequest, signal: AbortSignal): Promise<void>;
+  /** Starts counting `usedBytes` for all users. */
+  countUsage(signal: AbortSignal): Promise<void>;
+  inviteMachine(request: InviteMachineRequest, signal: AbortSignal): Promise<InviteAnswer>;
+  /** The base URL for links, of a gateway that is up if possible. */
+  gatewayUrl(signal: AbortSignal): Promise<string | undefined>;
+  /** Permanently deletes an entry of the trash. */
+  purge(ino: Ino, signal: AbortSignal): Promise<void>;
+  linkToken(id: string, signal: AbortSignal): Promise<string | undefined>;
+  openId(signal: AbortSignal): Promise<OpenIdConfiguration>;
+  setOpenId(configuration: OpenIdConfiguration, signal: AbortSignal): Promise<void>;
+  beginOpenId(redirectUri: string, signal: AbortSignal): Promise<BeginOpenIdAnswer>;
+  alarms(signal: AbortSignal): Promise<AlarmSettings>;
+  setAlarms(settings: AlarmSettings, signal: AbortSignal): Promise<void>;
+}
+
+export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
+  const change = (route: RouteName) => async (body: unknown, signal: AbortSignal) => {
+    await trackers.mutate(route, body, empty, signal);
+  };
+  return {
+    async *sharedDirectories(signal) {
+      let after: Ino | undefined;
+      do {
+        const page = await trackers.read('grants', { after }, grantsAnswer, signal);
+        yield* page.directories;
+        after = page.next;
+      } while (after !== undefined);
+    },
+    setGrant: change('setGrant'),
+    changeAccount: change('changeAccount'),
+    countUsage: (signal) => change('countUsage')({}, signal),
+    inviteMachine: (request, signal) => trackers.ask('inviteMachine', request, inviteAnswer, signal),
+    gatewayUrl: async (signal) => (await trackers.read('gatewayUrl', {}, gatewayUrlAnswer, signal)).url,
+    purge: (ino, signal) => change('purge')({ ino }, signal),
+    linkToken: async (id, signal) => (await trackers.ask('linkToken', { id }, linkTokenAnswer, signal)).token,
+    openId: (signal) => trackers.read('openId', {}, openIdConfiguration, signal),
+    setOpenId: async (configuration, signal) =>
+      void (await trackers.ask('setOpenId', configuration, empty, signal, limits.outboundMs)),
+    beginOpenId: (redirectUri, signal) =>
+      trackers.ask('beginOpenId', { redirectUri }, beginOpenIdAnswer, signal, limits.outboundMs),
+    alarms: (signal) => trackers.read('alarms', {}, alarmSettings, signal, 'lead'),
+    setAlarms: change('setAlarms'),
+  };
+}
