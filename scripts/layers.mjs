@@ -57,6 +57,8 @@ export const packageHomes = {
   'prom-client': ['src/observe/metrics.ts'],
   'hash-wasm': ['src/s3/body/'],
   saxes: ['src/s3/read-xml.ts', 'src/dav/read-xml.ts'],
+  oauth4webapi: ['src/platform/outbound/openid-client.ts'],
+  nodemailer: ['src/platform/outbound/mail.ts'],
   preact: ['src/console/page/'],
   '@preact/signals': ['src/console/page/'],
   marked: ['src/console/page/files/markdown.tsx'],

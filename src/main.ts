@@ -2,7 +2,7 @@
 // Nothing else may read process.argv or end the process in the ordinary way.
 
 import { setMaxListeners } from 'node:events';
-import { clusterHelp, generalHelp, joinHelp, roleHelp } from './config/core/help.ts';
+import { clusterHelp, generalHelp, joinHelp, roleHelp, serveHelp } from './config/core/help.ts';
 import type { OptionProblem } from './config/core/parse.ts';
 import { readRoleOptions, roleNames } from './config/core/role-options.ts';
 import { versionLine } from './model/program-version.ts';
@@ -13,7 +13,7 @@ const exitUsage = 2;
 // File and hashing calls of a daemon wait for libuv's threads: four, its default, are too few for a disk. It takes the number when
 // the first of them is started, so it must be set before anything else runs. Each role has its share: a seeder whose disk hangs takes none of the tracker's.
 const [, askedRoles = process.env['OFFSHORE_ROLE'] ?? ''] = / --role[= ](\S+)/.exec(process.argv.join(' ')) ?? [];
-process.env['UV_THREADPOOL_SIZE'] ??= String(16 * askedRoles.split(',').length);
+process.env['UV_THREADPOOL_SIZE'] ??= String(16 * (process.argv[2] === 'serve' ? 1 + process.argv.slice(3).filter((word) => !word.startsWith('-')).length : askedRoles.split(',').length));
 
 // One signal ends many calls at once, on purpose: Node's warning about more than ten listeners would only confuse users.
 setMaxListeners(0);
@@ -24,7 +24,7 @@ async function main(argv: readonly string[]): Promise<number> {
   if (isRole(argv)) return asksHelp ? showRoleHelp(argv) : runRoles(argv);
   if (first === undefined) return showUsage(generalHelp);
   if (first === 'cluster') return argv.length === 1 ? showUsage(clusterHelp) : asksHelp ? show(clusterHelp) : (await import('./roles/local-cluster/run-cluster.ts')).runCluster(argv.slice(1));
-  if (first === 'join' || first === 'service') return asksHelp ? show(joinHelp) : (await import('./roles/join/run-join.ts')).runJoin(argv);
+  if (first === 'serve' || first === 'join' || first === 'service') return asksHelp ? show(first === 'serve' ? serveHelp : joinHelp) : (await import('./roles/join/run-join.ts')).runJoin(argv);
   if (first === 'prepare-disks') return (await import('./roles/local-cluster/prepare-disks.ts')).prepareDisks(argv.slice(1));
   if (first === 'health') return (await import('./roles/health-probe/health-probe.ts')).runHealthProbe(argv.slice(1));
   if (first === 'version' || first === '--version') return showVersion(argv.includes('--json'));

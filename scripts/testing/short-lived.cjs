@@ -16,7 +16,7 @@ const flags = [
   '--no-flush-bytecode',
 ];
 
-const [, role] = / (?:--role[= ]|(?=mount ))([\w,]+)/.exec(process.argv.join(' ')) ?? [];
+const [, role] = / (?:--role[= ]|(?=mount |serve ))([\w,]+)/.exec(process.argv.join(' ')) ?? [];
 const { Script, runInNewContext } = vm;
 const { setFlagsFromString } = v8;
 

@@ -1,5 +1,6 @@
 // Every command of the shell, in the order that `help` shows them.
 
+import { GrantCommand } from './commands/access/grant.ts';
 import type { ShellCommandClass } from './framework/base-command.ts';
 import { Config } from './commands/cluster/config.ts';
 import { Doctor } from './commands/cluster/doctor.ts';
@@ -90,7 +91,7 @@ export function allCommands(): Registry {
     Put, Get, Sync, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
     Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Locate, Doctor, Metrics, Logs, Events, Trace,
-    Login, Logout, Whoami, User, Key, Invite, Node, Secret, Secure, S3, Console,
+    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, Secret, Secure, S3, Console,
     helpClass(() => classes), Exit, Ping, Pwd, Cd, Lpwd, Lcd, Lls, History, SetCommand, Unset, Env, Alias, Unalias, Echo, Time, Lock, Sleep, Test, True, False, Source, LocalShell, Completion, Clear, Version,
   ];
   return new Registry(classes);

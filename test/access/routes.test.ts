@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
 import { type Party, pathTo, type Role, type Route, type RouteName, routes } from '../../src/protocol/routes.ts';
+import { Vault } from '../../src/roles/tracker/access/vault.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { ShellUser, rootOf } from './shell-user.ts';
 import {
@@ -119,7 +120,7 @@ test.before(async () => {
   const asRoot = await client(root);
   const s3Key = await addS3Key(cluster, '--user', 'alice');
   const proof = (secret: string): string =>
-    new S3Secrets({ secrets: undefined }).proofFor(s3Key.id, secret, Date.now());
+    new S3Secrets({ vault: new Vault({ secrets: undefined }) }).proofFor(s3Key.id, secret, Date.now());
   const viaS3 = (credential: string, certificate = nodeCertificate('s3-1')): RawCredentials => ({
     certificate,
     headers: { [headerNames.s3]: credential },
@@ -252,6 +253,7 @@ test('only the expected routes are open to unauthenticated callers', () => {
     // This route only upgrades the connection. Each frame is then authorized separately.
     'calls',
     'authority',
+    'joinMachine',
     'login',
     'joinNode',
     'shared',

@@ -6,19 +6,22 @@ import type { Credential } from '../../src/model/access-strings.ts';
 import { userKeyStore } from '../../src/roles/shell/find-key.ts';
 import type { LiveCluster, Ran, RunOptions } from '../cluster/live-cluster.ts';
 
+/** A cluster whose commands run as root by default. */
+export type ShellHost = Pick<LiveCluster, 'run' | 'must' | 'path' | 'trackerUrls'>;
+
 export class ShellUser {
   readonly env: Readonly<Record<string, string>>;
-  readonly #cluster: LiveCluster;
+  readonly #cluster: ShellHost;
 
   /** Creates a user and logs in. `options` are passed to `user add`. */
-  static async add(cluster: LiveCluster, name: string, ...options: readonly string[]): Promise<ShellUser> {
+  static async add(cluster: ShellHost, name: string, ...options: readonly string[]): Promise<ShellUser> {
     const user = new ShellUser(cluster, name);
     await user.must(['login'], { stdin: (await cluster.must(['user', 'add', name, ...options])).stdout });
     return user;
   }
 
   /** Does not log in. The key, if any, comes from `env` or from an earlier login on `machine`. */
-  constructor(cluster: LiveCluster, machine: string, env: Readonly<Record<string, string>> = {}) {
+  constructor(cluster: ShellHost, machine: string, env: Readonly<Record<string, string>> = {}) {
     this.#cluster = cluster;
     this.env = { XDG_CONFIG_HOME: cluster.path(`machine-${machine}`), ...env };
   }
@@ -49,7 +52,7 @@ export class ShellUser {
 }
 
 /** Returns root, authenticated with the key that `cluster up` saved for the test process. */
-export function rootOf(cluster: LiveCluster): ShellUser {
+export function rootOf(cluster: ShellHost): ShellUser {
   return new ShellUser(cluster, 'root', {
     XDG_CONFIG_HOME: mustExist(process.env['XDG_CONFIG_HOME'], 'tests must use a separate key directory'),
   });

@@ -90,7 +90,7 @@ test("the pieces of one user's large upload do not push other changes out of the
 
 test("a user who is over a limit does not make other users' pages report an outage", async () => {
   const changeFeed = new ChangeFeed({ clock: new ManualClock(), verdictOf: headlineOf });
-  const subscription = { folder: undefined, after: undefined, withStatus: false, durationMs: 1000 };
+  const subscription = { folder: undefined, after: undefined, withStatus: false, isOperator: true, durationMs: 1000 };
   const follow = (status: () => Promise<never>) =>
     changeFeed.follow({ status } as unknown as RemoteFiles, subscription, new AbortController().signal);
   const pages = [

@@ -359,7 +359,7 @@ test('status and ping show every node', () => world(async (options) => {
   const status = await run(['status', '--json'], options);
   assert.is((JSON.parse(status.stdout) as { leader: string }).leader, 'tracker-1');
   assert.is(status.status, 0);
-  assert.match((await run(['admin', 'status'], options)).stdout, /^OK: .*\n.*leader tracker-1/);
+  assert.match((await run(['admin', 'status'], options)).stdout, /^OK: .*\nONE COPY.*\n.*leader tracker-1/);
   assert.match((await run(['ping'], options)).stdout, /tracker-1 {2}leader {2}0\.1 ms/);
 }));
 

@@ -45,7 +45,7 @@ test('a length of time has a unit, and the end is told beside the link', async (
 test('nothing is promised that would not work', async () => {
   const { share, remote } = await desk();
   for (const [words, status] of [
-    [['/none'], 4], [['--method', 'PUT', '/none/x'], 4], [['--method', 'PUT', '/d/a b/x'], 3], [['--expires', '31d', '/d'], 2], [['--expires', 'soon', '/d'], 2], [['--method', 'POST', '/d'], 2],
+    [['/none'], 4], [['--method', 'PUT', '/none/x'], 4], [['--method', 'PUT', '/d/a b/x'], 3], [['--expires', '36600d', '/d'], 2], [['--expires', 'soon', '/d'], 2], [['--method', 'POST', '/d'], 2],
     [['--pin', '/d'], 3], [[], 2], [['--revoke-all', '/d'], 2], [['--revoke-all'], 2],
   ] as const) assert.equal([(await share(...words)).status, words], [status, words]);
   remote.shares.gateway = undefined;

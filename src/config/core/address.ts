@@ -1,5 +1,7 @@
 // Addresses as options give them: HOST:PORT to listen on, base URLs to reach a node by.
 
+import { isLocalUrl } from '../../model/access.ts';
+
 export interface HostPort {
   readonly host: string;
   readonly port: number;
@@ -37,4 +39,10 @@ export function isWildcard(host: string): boolean {
 export function toBaseUrl(address: HostPort): string {
   const host = address.host.includes(':') ? `[${address.host}]` : address.host;
   return `http://${host}:${address.port}`;
+}
+
+/** The base URL of a gateway for people. Only on this machine can they log in without HTTPS. */
+export function publicUrlOf(address: HostPort, { domain, certificate }: { readonly domain?: string | undefined; readonly certificate?: unknown }): string {
+  const url = toBaseUrl({ host: domain ?? address.host, port: address.port });
+  return isLocalUrl(url) && certificate === undefined ? url : url.replace('http:', 'https:').replace(/:443$/, '');
 }

@@ -2,18 +2,19 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { wrapWords } from '../../base/wrap-words.ts';
-import { clusterTable, envName, gatewayTable, processTable, s3Table, seederTable, trackerTable, type OptionRow, type OptionTable } from './option-table.ts';
+import { clusterTable, envName, gatewayTable, type OptionRow, type OptionTable, processTable, s3Table, seederTable, serveTable, trackerTable } from './option-table.ts';
 import type { RoleName } from './role-options.ts';
 
 export const generalHelp = `offshore: a distributed file system
 
 Usage:
+  offshore serve DIRECTORY…          store files on this machine; prints a link
   offshore shell                     open the shell
   offshore COMMAND …                 run one shell command: offshore ls /
   offshore help                      list the commands; help COMMAND describes one
   offshore cluster up|down|status …  run a cluster on this machine
   offshore join                      join a cluster as a node, using an invitation
-  offshore service add               join, and run the node as a systemd service
+  offshore service add               run serve or join as a systemd service
   offshore --role=tracker …          run a tracker
   offshore --role=seeder …           run a seeder
   offshore --role=gateway …          run a gateway: the console, WebDAV and links
@@ -31,12 +32,34 @@ Examples:
   OFFSHORE_TRACKER=http://10.0.0.1:7001,http://10.0.0.2:7001 offshore ls /photos
 `;
 
+export const serveHelp = `offshore serve: store files on this machine, alone or with others
+
+Usage:
+  offshore serve [OPTION…] DIRECTORY…              run in the foreground
+  sudo offshore service add [OPTION…] DIRECTORY…   install it as a systemd service;
+                                                   --dry-run only prints the unit
+
+Name one empty directory on each disk. One process runs a tracker, a seeder for
+each directory, the console, WebDAV and S3. The first start creates a closed
+cluster and prints a link to finish the setup in a browser. The names of all
+files are stored in the first directory.
+
+${describe(serveTable)}
+
+Examples:
+  offshore serve ~/offshore
+  sudo offshore service add /mnt/disk1/offshore /mnt/disk2/offshore
+  sudo offshore service add --join /srv/offshore
+`;
+
 export const joinHelp = `offshore join: add this machine to a closed cluster as a node
 
 Usage:
   offshore join [OPTION…]          run the node in the foreground
   offshore service add [OPTION…]   install and start it as a systemd service;
                                    --dry-run only prints the unit
+
+To install a whole machine, name its directories: see offshore serve --help.
 
 Both commands prompt for an invitation (see "offshore invite"), or read it from
 OFFSHORE_INVITE or a pipe. The invitation specifies the node's role, its name
@@ -140,7 +163,7 @@ Examples:
 function describe(table: OptionTable, envPrefix = ''): string {
   const lines = Object.entries(table).flatMap(([name, row]) => [
     `  --${name}${row.value === '' ? '' : ` ${row.value}`}`,
-    ...wrapWords(`        ${row.about}${noteOf(row)} [${envName(envPrefix + name)}]`, { width: 80, hanging: 8 }),
+    ...wrapWords(`        ${row.about}${noteOf(row)}${table === serveTable ? '' : ` [${envName(envPrefix + name)}]`}`, { width: 80, hanging: 8 }),
   ]);
   return `Options:\n${lines.join('\n')}`;
 }

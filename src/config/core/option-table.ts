@@ -2,6 +2,7 @@
 // `--listen` is `OFFSHORE_LISTEN`; a flag wins over the environment, the environment over the default.
 
 import { parseBytes, parseMillis } from '../../base/units.ts';
+import { machineNamePattern, machineNameRule } from '../../model/access.ts';
 import { parseBaseUrl, parseHostPort, parseOwnIp, type HostPort } from './address.ts';
 
 export type Parsed<Value> = { readonly ok: true; readonly value: Value } | Unparsed;
@@ -129,6 +130,7 @@ const frontTable = {
   advertise: { value: 'URL', about: 'base URL for links, unless "offshore config set gateway" overrides it (default: the --listen address)', parse: parseUrl, need: optional },
   trackers: { value: 'URL,…', about: 'base URLs of the trackers', parse: parseUrls, need: required },
   data: { value: 'DIR', about: 'directory for this gateway\'s key; required in a closed cluster', parse: parsePath, need: optional },
+  'public-url': { value: 'URL', about: 'base URL for links in place of --advertise, such as https://files.example.org', parse: parser((text) => /^(https?:\/\/[^/\s]+)\/?$/.exec(text)?.[1], 'must be a base URL, such as https://files.example.org'), need: optional },
   certificate: { value: 'FILE', about: 'TLS certificate chain (PEM) for browsers; reloaded when it changes', parse: parsePath, need: optional },
   'certificate-key': { value: 'FILE', about: 'private key for --certificate (PEM)', parse: parsePath, need: optional },
   'access-log': { value: 'FILE', about: 'log each request to this file as a JSON line', parse: parsePath, need: optional },
@@ -148,6 +150,23 @@ export const s3Table = {
   domain: { value: 'NAME', about: 'also accept virtual-hosted-style requests to BUCKET.NAME', parse: parser((text) => (/^[a-z0-9.-]{1,200}$/.test(text) ? text : undefined), 'must be a host name such as s3.example.org'), need: optional },
 } as const satisfies OptionTable;
 
+const httpsRows = {
+  certificate: { value: 'FILE', about: 'TLS certificate chain for browsers and S3 clients; reloaded when it changes (default: the cluster\'s own certificate)', parse: parsePath, need: optional },
+  'certificate-key': gatewayTable['certificate-key'],
+  domain: { value: 'NAME', about: 'host name to use in links; S3 also accepts requests to BUCKET.NAME', parse: parser((text) => (/^[a-z0-9][a-z0-9.-]{0,199}$/i.test(text) ? text.toLowerCase() : undefined), 'must be a host name such as files.example.org'), need: optional },
+} as const satisfies OptionTable;
+
+export const serveTable = {
+  join: { value: '', about: 'join an existing cluster, with the invitation from "Add a machine" on standard input or in OFFSHORE_INVITE', parse: parseSwitch, need: withDefault('false') },
+  address: { value: 'IP', about: 'listen only on this address; 127.0.0.1 keeps other machines out (default: this machine\'s address on the local network)', parse: parser(parseOwnIp, 'must be an IP address of this machine, such as 192.168.1.5'), need: optional },
+  'base-port': { value: 'PORT', about: 'the console listens on PORT+200, S3 on PORT+100, the tracker on PORT+1, and seeders from PORT+101', parse: parseCount(1, 65_000), need: withDefault('7000') },
+  name: { value: 'NAME', about: 'name of the first machine of a cluster (default: its host name)', parse: parser((text) => (machineNamePattern.test(text) ? text : undefined), machineNameRule), need: optional },
+  capacity: { value: 'SIZE', about: 'maximum space per directory (default: the whole disk)', parse: parser(parseBytes, 'must be a size such as 500G'), need: optional },
+  ...httpsRows,
+  unattended: { value: '', about: 'for services: use no empty directory, because its disk may not be mounted, and print no login link', parse: parseSwitch, need: withDefault('false') },
+  'log-level': { ...processTable['log-level'], need: withDefault('warn') },
+} as const satisfies OptionTable;
+
 export const clusterTable = {
   dir: { value: 'DIR', about: 'directory for the cluster\'s data, logs and cluster.json', parse: parsePath, need: withDefault('.disks') },
   'base-port': { value: 'PORT', about: 'trackers listen on PORT+1, +2, …, seeders on PORT+101, …, S3 on PORT+100, and gateways on PORT+201, … (PORT+200 without --gateways) (default: the previous value, or 7000)', parse: parseCount(1, 65_000), need: optional },
@@ -162,6 +181,7 @@ export const clusterTable = {
   keys: { value: 'WHICH', about: 'up --restore: restore all keys in the backup (all), or only root\'s first key (root)', parse: parseKeys, need: withDefault('all') },
   open: { value: '', about: 'up: create a cluster without authentication; anyone who can reach its ports has full access', parse: parseSwitch, need: withDefault('false') },
   address: { value: 'IP', about: 'up: create the cluster on this local IP address, so that other machines can reach it (default: 127.0.0.1)', parse: parser(parseOwnIp, 'must be an IP address of this machine, such as 192.168.1.5 or ::1'), need: optional },
+  ...httpsRows,
   join: { value: '', about: 'start: use an empty data directory and wait for "offshore tracker add", "tracker replace" or "seeder replace"; old data is moved aside', parse: parseSwitch, need: withDefault('false') },
   json: { value: '', about: 'print one JSON object per line on standard output', parse: parseSwitch, need: withDefault('false') },
 } as const satisfies OptionTable;

@@ -32,6 +32,8 @@ export interface TrackerOptions extends Invited {
   readonly markerFile?: string;
   /** An empty folder without a secret must not create an open cluster. */
   readonly requiresSecret?: true;
+  /** A joining tracker asks the leader to add it, instead of waiting for `tracker add`. */
+  readonly requestsSeat?: true;
   readonly data: string;
 }
 
@@ -57,6 +59,8 @@ export interface GatewayOptions extends Invited {
   readonly certificate?: { readonly chain: string; readonly key: string };
   readonly accessLog?: string;
   readonly serve?: 'all' | 'links';
+  /** Replaces `advertise` as the base URL for links. */
+  readonly publicUrl?: string;
 }
 
 export interface S3Options extends GatewayOptions {
@@ -234,6 +238,7 @@ function readFront(role: 'gateway' | 's3', asked: Asked): ReadRole {
     ...(data === undefined ? {} : { data: ownFolder(role, data, asked) }),
     ...(chain === undefined || key === undefined ? {} : { certificate: { chain, key } }),
     ...(accessLog === undefined ? {} : { accessLog }),
+    ...('public-url' in values && typeof values['public-url'] === 'string' ? { publicUrl: values['public-url'] } : {}),
   };
   if (role === 'gateway') return { ok: true, value: { role, options: { ...options, ...(values.serve === undefined ? {} : { serve: values.serve }) } } };
   return { ok: true, value: { role, options: { ...options, data: options.data ?? '', ...(values.domain === undefined ? {} : { domain: values.domain }) } } };

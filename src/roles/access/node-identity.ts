@@ -2,7 +2,7 @@
 // and the marker file `closed`. With that marker, the node exits with a message rather than start without its key or
 // secret, so that a closed cluster never opens by accident.
 
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
@@ -134,6 +134,11 @@ export class NodeIdentity {
     return this.list.trust.nodes.some((node) => node.key === this.key && node.state !== 'removed' && node.url !== url);
   }
 
+  /** The SHA-256 of the certificate, as browsers show it. */
+  get fingerprint(): string {
+    return new X509Certificate(this.#certificate.pem).fingerprint256;
+  }
+
   get issuerSecretNumber(): number {
     return this.#certificate.number;
   }
@@ -220,7 +225,7 @@ function invitationFor({ directory, role, name, invitation: configured }: NodeId
   );
 }
 
-function readTrustFile(path: string): v.InferOutput<typeof trustFileSchema> | undefined {
+export function readTrustFile(path: string): v.InferOutput<typeof trustFileSchema> | undefined {
   const text = readPrivate(path);
   try {
     return text === undefined ? undefined : v.parse(trustFileSchema, JSON.parse(text));

@@ -4,12 +4,13 @@
 import { hostname } from 'node:os';
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { within } from '../../async/deadline.ts';
+import { sleep } from '../../async/sleep.ts';
 import { AssertionError, mustExist, unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { hintOf, isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { ProcessOptions, RoleOptions } from '../../config/core/role-options.ts';
-import { errorFields, openLog, type Logger } from '../../observe/log.ts';
+import { errorFields, type Logger, type LogSink, openLog } from '../../observe/log.ts';
 import { LogMemory } from '../../observe/log-memory.ts';
 import { openMetrics } from '../../observe/metrics.ts';
 import { withOnBusy } from '../../observe/on-busy.ts';
@@ -39,16 +40,27 @@ const exitInsisted = 143;
 
 type End = { readonly kind: 'signal'; readonly signal: string } | { readonly kind: 'failed'; readonly role: string; readonly error: unknown };
 
+/** A process that is a whole machine outlives its seeders, so that a failed disk takes nothing else down and can be reported. */
+export interface MachineHooks {
+  readonly onReady: () => Promise<void>;
+}
+
 /** Runs until it is over; resolves with the exit code. */
-export async function runDaemon(options: ProcessOptions): Promise<number> {
+export async function runDaemon(options: ProcessOptions, machine?: MachineHooks): Promise<number> {
   const delays = new TimerDelays(nodeClock);
   const { clock } = delays;
   const startMs = clock.monotonicMs();
   const node = [...new Set(options.roles.map(({ options: { id } }) => id))].join(',');
-  const stderr = stderrSink();
+  // The console shows the cluster's events from memory, so a machine records them even if it does not print them.
+  const isQuiet = machine !== undefined && (options.logLevel === 'warn' || options.logLevel === 'error');
+  const level = isQuiet ? 'info' : options.logLevel;
+  const printed = stderrSink();
+  const stderr: LogSink = (record) => {
+    if (!isQuiet || record.level === 'error' || record.level === options.logLevel) printed(record);
+  };
   // Each role answers for itself: administrators ask every one of them and put the answers together, and a gateway tells strangers nothing of the others.
   const memories = options.roles.map(() => new LogMemory());
-  const log = openLog({ node, level: options.logLevel }, { sink: memories[0]?.remembering(stderr) ?? stderr, clock });
+  const log = openLog({ node, level }, { sink: memories[0]?.remembering(stderr) ?? stderr, clock });
   // One that does not stop leaves the others time to do so.
   const lifecycle = new Lifecycle({ clock }, limits.roleStopMsMax / options.roles.length, limits.roleStopMsMax);
   const ended = new Promise<End>((resolve) => {
@@ -73,9 +85,9 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
     const { role, options: { id } } = mustExist(options.roles[at], 'one of the roles');
     const counted = withLastDay(await openMetrics(delays), clock);
     const metrics = role === 'tracker' ? withOnBusy(counted, clock, () => tuneCompiler('early')) : counted;
-    return { log: openLog({ node: id, level: options.logLevel }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program };
+    return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program };
   };
-  const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock })]);
+  const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock, machine })]);
   return finish(end, { lifecycle, log, clock, startMs });
 }
 
@@ -85,6 +97,7 @@ function hostNamesOf({ options }: RoleOptions): readonly string[] {
 }
 
 interface Running {
+  readonly machine: MachineHooks | undefined;
   /** For the role at this place of the list. */
   readonly depsOf: (at: number) => Promise<RoleDeps>;
   readonly lifecycle: Lifecycle;
@@ -92,22 +105,37 @@ interface Running {
 }
 
 /** Starts all roles, one after the other, and resolves only when one of them fails, at the start or later. */
-function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }: Running): Promise<End> {
+function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, machine }: Running): Promise<End> {
   return new Promise((fail) => {
+    const ready: Promise<unknown>[] = [];
+    let isStopping = false;
     const start = async (each: RoleOptions, at: number): Promise<'started' | 'failed'> => {
       const { role, options: { id } } = each;
       const deps = await depsOf(at);
-      try {
-        const running = lifecycle.own(id, await startRole(each, deps), async (it) => {
-          await within(new AbortController().signal, limits.drainMsMax, clock, (signal) => it.stop(signal));
-          deps.log.info('role.stopped', { role });
-        });
-        if (each.role === 'tracker') writeMarker(each.options);
-        void running.failed.then((error) => fail({ kind: 'failed', role, error }));
-        return 'started';
-      } catch (error) {
+      const report = (error: unknown): 'started' | 'failed' => {
+        if (machine !== undefined && role === 'seeder' && !(error instanceof AssertionError)) {
+          deps.log.error('role.failed', { role, ...errorFields(error), hint: hintOf(error) });
+          return 'started';
+        }
+        isStopping = true;
         fail({ kind: 'failed', role, error });
         return 'failed';
+      };
+      try {
+        const running = await startRole(each, deps);
+        let stopped: Promise<void> | undefined;
+        const stop = (): Promise<void> => (stopped ??= within(new AbortController().signal, limits.drainMsMax, clock, (signal) => running.stop(signal)).then(() => deps.log.info('role.stopped', { role })));
+        lifecycle.own(id, running, () => {
+          isStopping = true;
+          return stop();
+        });
+        if (each.role === 'tracker') writeMarker(each.options);
+        void running.failed.then((error) => (report(error) === 'started' ? stop().catch(() => undefined) : undefined));
+        // A new disk that replaces an old one waits for an administrator.
+        ready.push(role === 'seeder' && machine !== undefined ? Promise.race([running.ready, sleep(limits.requestTimeoutMs, clock, new AbortController().signal)]) : running.ready);
+        return 'started';
+      } catch (error) {
+        return report(error);
       }
     };
     void (async () => {
@@ -115,6 +143,8 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
       // Only now, so that code which runs once at the start is not optimized.
       tuneCompiler(tuningOf(roles.map(({ role }) => role)));
       boundYoungGeneration();
+      await Promise.all(ready);
+      if (!isStopping) await machine?.onReady();
     })();
   });
 }

@@ -14,28 +14,43 @@ import { ChangeFeed, type LiveSubscription } from '../../console/api/change-feed
 import { parsePointInTime } from '../../gateway/point-in-time.ts';
 import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
-import { type HttpRequest, readWholeBody } from '../../http/request.ts';
+import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
+import type { TrustedNode } from '../../model/access.ts';
+import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { generateAccessKey, hashOfSecret } from '../../security/key-pair.ts';
 import { headlineOf } from '../../shell/reports/health-text.ts';
 import type { RoleDeps } from '../role.ts';
+import type { AlarmMonitor } from './alarms/alarm-monitor.ts';
+import type { ConsoleLogins } from './console-logins.ts';
 import { securityHeaders, type UserRequests } from './user-requests.ts';
 import type { AuthenticatedUser } from './user-authenticator.ts';
+
+export interface ConsoleServiceDeps extends Pick<RoleDeps, 'clock' | 'metrics'> {
+  readonly name: string;
+  readonly users: UserRequests;
+  readonly logins: ConsoleLogins;
+  readonly nodes: () => readonly TrustedNode[];
+  /** Absent for a gateway without a key. */
+  readonly alarms: AlarmMonitor | undefined;
+}
 
 export class ConsoleService implements HttpService {
   readonly methods = ['GET', 'HEAD'];
   readonly bodyBufferBytes = limits.consoleBodyBytesMax;
   readonly #users: UserRequests;
   readonly #clock: Clock;
-  readonly #gatewayLoad: NonNullable<ConsoleCallContext['gatewayLoad']>;
+  readonly #logins: ConsoleLogins;
+  readonly #gateway: Pick<ConsoleCallContext, 'gatewayLoad' | 'alarms' | 's3Urls'>;
   readonly #changeFeed: ChangeFeed;
   readonly #requests = new FairPool({ resource: 'console requests', size: limits.consoleRequestsMax });
   readonly #subscribers = new FairPool({ resource: 'open console pages', size: limits.consoleFollowersMax });
   readonly #stopping = new AbortController();
 
-  constructor(deps: Pick<RoleDeps, 'clock' | 'metrics'> & { readonly name: string; readonly users: UserRequests }) {
-    const { users, clock, name, metrics } = deps;
-    this.#gatewayLoad = () => ({ name, minutes: metrics.lastDay?.() ?? [] });
+  constructor({ users, logins, alarms, nodes, clock, name, metrics }: ConsoleServiceDeps) {
+    const s3Urls = () => nodes().flatMap(({ role, state, url }) => (role === 's3' && state !== 'removed' ? [url] : []));
+    this.#gateway = { alarms, s3Urls, gatewayLoad: () => ({ name, minutes: metrics.lastDay?.() ?? [] }) };
+    this.#logins = logins;
     this.#users = users;
     this.#clock = clock;
     this.#changeFeed = new ChangeFeed({ clock, verdictOf: headlineOf });
@@ -47,7 +62,7 @@ export class ConsoleService implements HttpService {
   }
 
   async handle(exchange: HttpExchange): Promise<HttpReply> {
-    const { method, path, query, header, signal } = exchange.request;
+    const { method, path, query, signal } = exchange.request;
     const { authenticator } = this.#users;
     const isCall = path.startsWith('/api/');
     exchange.route = path === '/api/live' ? 'live' : 'console';
@@ -60,26 +75,28 @@ export class ConsoleService implements HttpService {
     await this.#users.mustServe(request);
     if (isCall) await authenticator.mustBeSameOrigin(request);
     await authenticator.mustBeSecure(route.security);
-    if (path === '/api/login') {
-      const code = Buffer.from(await readWholeBody(request, 256)).toString();
-      const key = await authenticator.logIn(
-        code,
-        { security: route.security, device: deviceOf(header('user-agent')) },
-        signal,
-      );
-      return this.#streamReply(exchange, noItems(), authenticator.cookie(key, route));
+    if (`${path}/`.startsWith('/api/login/')) {
+      const { item, key } = await this.#logins.handle(exchange, route);
+      return this.#streamReply(exchange, itemsOf(item), key && authenticator.cookie(key, route));
     }
     const key = authenticator.keyInCookie(request);
     const user = await this.#users.admit(exchange, key, path === '/api/live' ? this.#subscribers : this.#requests);
     if (path === '/api/logout') {
       if (key !== undefined) await user.files.access.removeKey(key.id, signal).finally(() => authenticator.evict(key));
-      return this.#streamReply(exchange, noItems(), authenticator.cookie(undefined, route));
+      return this.#streamReply(exchange, itemsOf(undefined), authenticator.cookie(undefined, route));
     }
     if (path === '/api/live') {
       const feedSignal = anySignal([signal, this.#stopping.signal]);
-      return this.#streamReply(exchange, this.#changeFeed.follow(user.files, parseSubscription(query), feedSignal));
+      return this.#streamReply(
+        exchange,
+        this.#changeFeed.follow(
+          user.files,
+          { ...parseSubscription(query), isOperator: user.me.rank !== 'user' },
+          feedSignal,
+        ),
+      );
     }
-    const context = { ...callContextOf(user, request), gatewayLoad: this.#gatewayLoad };
+    const context = { ...callContextOf(user, request), ...this.#gateway };
     if (!isCall) return serveFileContent(request, context);
     const items = await dispatchCall(request, context);
     if (typeof items === 'string') throw new OffshoreError(items === 'unknown' ? 'no-such-route' : 'permission-denied');
@@ -113,7 +130,7 @@ function serveAsset(request: HttpRequest): HttpReply {
 function callContextOf(
   { files, me }: AuthenticatedUser,
   { signal, atEnd, reserve }: HttpRequest,
-): Omit<ConsoleCallContext, 'gatewayLoad'> {
+): Omit<ConsoleCallContext, 'gatewayLoad' | 'alarms' | 's3Urls'> {
   return {
     files,
     me,
@@ -121,6 +138,7 @@ function callContextOf(
     reserve,
     operationId: randomBytes(16).toString('hex'),
     generateKey: () => ((pair) => ({ ...pair, hash: hashOfSecret(pair.secret) }))(generateAccessKey()),
+    authorityOf: (secret) => ClusterSecret.parse(1, secret)?.authority.key,
     filesAt: async (moment) => {
       if (moment === undefined) return files;
       const historicalFiles = await files.asOf(parsePointInTime(moment), signal);
@@ -130,7 +148,7 @@ function callContextOf(
   };
 }
 
-function parseSubscription(query: URLSearchParams): LiveSubscription {
+function parseSubscription(query: URLSearchParams): Omit<LiveSubscription, 'isOperator'> {
   return {
     folder: query.get('folder') ?? undefined,
     after: /^[1-9]\d{0,14}$/.test(query.get('after') ?? '') ? Number(query.get('after')) : undefined,
@@ -139,10 +157,6 @@ function parseSubscription(query: URLSearchParams): LiveSubscription {
   };
 }
 
-async function* noItems(): AsyncGenerator<never, void, undefined> {}
-
-/** The name of a browser's key in `key ls`. */
-function deviceOf(userAgent = ''): string {
-  const system = /iPhone|iPad|Android|Windows|Mac/.exec(userAgent)?.[0] ?? 'Linux';
-  return `${/Firefox|Chrome|Safari/.exec(userAgent)?.[0] ?? 'Browser'} on ${system}`;
+async function* itemsOf(item: unknown): AsyncGenerator<unknown, void, undefined> {
+  if (item !== undefined) yield item;
 }

@@ -24,12 +24,12 @@ export class Gateway {
   readonly app: Hono;
   /** Resolves with the reason when the process must end. */
   readonly failed: Promise<Error>;
-  readonly #options: Pick<GatewayOptions, 'id' | 'advertise' | 'trackers'>;
+  readonly #options: Pick<GatewayOptions, 'id' | 'advertise' | 'publicUrl' | 'trackers'>;
   readonly #deps: GatewayDeps;
   #contact: 'sought' | 'made' = 'sought';
   #fail: (error: Error) => void = () => undefined;
 
-  constructor(options: Pick<GatewayOptions, 'id' | 'advertise' | 'trackers'>, deps: GatewayDeps) {
+  constructor(options: Pick<GatewayOptions, 'id' | 'advertise' | 'publicUrl' | 'trackers'>, deps: GatewayDeps) {
     this.#options = options;
     this.#deps = deps;
     this.failed = new Promise((resolve) => {
@@ -54,7 +54,7 @@ export class Gateway {
     for (;;) {
       try {
         const known = (await settings.list(signal)).find(({ name }) => name === 'gateway');
-        if (known !== undefined && known.value === known.usual) await settings.change({ name: 'gateway', value: this.#options.advertise, mode: 'run' }, signal);
+        if (known !== undefined && known.value === known.usual) await settings.change({ name: 'gateway', value: this.#options.publicUrl ?? this.#options.advertise, mode: 'run' }, signal);
         this.#contact = 'made';
         return;
       } catch (error) {

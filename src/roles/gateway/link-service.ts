@@ -11,16 +11,21 @@ import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { pathOfNames } from '../../http/request.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
+import type { OpenedShare } from '../../model/share.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import { headerNames, protocolVersion } from '../../protocol/headers.ts';
+import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import { parseLinkToken } from '../../security/link-token.ts';
 import type { ClientPool } from '../access/client-pool.ts';
+import { unlockLink } from './link-password.ts';
 
 export interface LinkServiceDeps {
   /** Acts as the gateway itself. */
   readonly files: RemoteFiles;
   /** Absent for a gateway without a key. */
   readonly links?: Pick<ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>, 'acquire'> | undefined;
+  /** Verifies the passwords of links. */
+  readonly trackers?: TrackerClient;
   readonly log: Logger;
 }
 
@@ -47,15 +52,14 @@ export class LinkService implements HttpService {
     exchange.headers = commonHeaders;
     if (!linkMethods.includes(method)) throw new OffshoreError('method-not-allowed');
     if (place === undefined) throw new OffshoreError('not-found');
-    const share = await this.#deps.files.shares.open(token, signal).catch((error: unknown) => {
-      // Opening a link changes nothing, so no outcome is in doubt.
-      throw isOffshoreError(error, 'outcome-unknown') ? new OffshoreError('no-leader', {}, { cause: error }) : error;
-    });
+    const opened = await this.#open(exchange, token);
+    if (!('share' in opened)) return opened;
+    const { share, credential } = opened;
     // Trackers of an open cluster or an older release do not report who created the link.
     const owner = share.user ?? record.link ?? token;
     exchange.admit(this.#requests, owner, record.link ?? token);
     // Signed links are from an open cluster, where the gateway may read everything.
-    const pooled = record.link === undefined ? undefined : this.#deps.links?.acquire(token, owner);
+    const pooled = record.link === undefined ? undefined : this.#deps.links?.acquire(credential, owner);
     if (pooled !== undefined) request.atEnd(pooled.release);
     const files = pooled?.client.files ?? this.#deps.files;
     return answerShared(
@@ -69,6 +73,27 @@ export class LinkService implements HttpService {
   errorResponse(error: unknown, exchange: HttpExchange): HttpReply {
     exchange.logRefusal(error);
     return refuseShared(exchange.request, this.#report(error, exchange.request.signal));
+  }
+
+  /** Returns a response instead if the link requires a password. `credential`: the token that the trackers accept. */
+  async #open(
+    exchange: HttpExchange,
+    token: string,
+  ): Promise<{ readonly share: OpenedShare; readonly credential: string } | HttpReply> {
+    const open = async (credential: string) => ({
+      credential,
+      share: await this.#deps.files.shares.open(credential, exchange.request.signal).catch((error: unknown) => {
+        // Opening a link changes nothing, so no outcome is in doubt.
+        throw isOffshoreError(error, 'outcome-unknown') ? new OffshoreError('no-leader', {}, { cause: error }) : error;
+      }),
+    });
+    try {
+      return await open(token);
+    } catch (error) {
+      if (!isOffshoreError(error, 'password-required') || this.#deps.trackers === undefined) throw error;
+      const unlocked = await unlockLink(exchange, token, this.#deps.trackers);
+      return typeof unlocked === 'string' ? open(unlocked) : unlocked;
+    }
   }
 
   #report(error: unknown, signal: AbortSignal): OffshoreError {

@@ -56,6 +56,18 @@ export function publicRouteOf(
   return { security: isBehindTls ? 'tls' : 'plain', base };
 }
 
+/**
+ * The address by which guesses are throttled. Only a proxy on this machine is trusted to report it. One client can have
+ * a whole IPv6 network.
+ */
+export function clientAddressOf(header: HeaderGetter, peer: Pick<HttpPeer, 'address'>): string {
+  const forwarded = loopbackAddress.test(peer.address)
+    ? header('x-forwarded-for')?.split(',').at(-1)?.trim()
+    : undefined;
+  const address = (forwarded ?? peer.address).replace(/^::ffff:/, '').slice(0, 64);
+  return address.replace(/::.*/, '').split(':', 4).join(':') || address;
+}
+
 function withoutDefaultPort(host: string, scheme: string | undefined): string {
   return host.toLowerCase().replace(scheme === 'https' ? /:443$/ : /:80$/, '');
 }

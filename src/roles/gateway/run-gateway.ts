@@ -18,6 +18,8 @@ import { NodeAccess } from '../access/node-access.ts';
 import { NodeIdentity } from '../access/node-identity.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { AccessLog } from './access-log.ts';
+import { AlarmMonitor } from './alarms/alarm-monitor.ts';
+import { ConsoleLogins } from './console-logins.ts';
 import { Gateway } from './gateway.ts';
 import { ClientPool } from '../access/client-pool.ts';
 import { CustomCertificate } from './custom-certificate.ts';
@@ -61,9 +63,12 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
     },
   }), (each) => each.close());
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });
-  const authenticator = new UserAuthenticator({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, trackers: guests, clients });
+  const authenticator = new UserAuthenticator({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, clients });
+  const logins = new ConsoleLogins(options, { clock, files, identity, trackers: guests });
+  const nodes = () => identity?.list.trust.nodes ?? [];
+  const alarms = access && new AlarmMonitor({ data: options.data ?? '' }, { ...deps, files, send: access.dialer.send, nodes });
   const users = new UserRequests(options, { ...deps, authenticator });
-  const services = { links: new LinkService({ ...deps, files, links }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, name: options.id, users }) };
+  const services = { links: new LinkService({ ...deps, files, links, trackers: guests }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, name: options.id, users, logins, alarms, nodes }) };
   const first = pipelineListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });
   const tls = options.certificate === undefined ? identity?.serverTls : new CustomCertificate(options.certificate, { ...deps, identity });
   const server = lifecycle.own('http', await startHttpServer({ ...options.listen, ...pipelineServerOptions, app: gateway.app, first, tls }, { clock }), (each) => each.close());
@@ -72,6 +77,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const startMs = clock.monotonicMs();
   const stopping = lifecycle.own('announcement', new AbortController(), (each) => each.abort());
   const membership = access?.run({ incarnation: '', url: options.advertise });
+  membership?.joined.then(() => alarms?.run(stopping.signal), () => undefined).catch((error: Error) => gateway.fail(error));
   const ready = Promise.resolve(membership?.joined).then(() => gateway.begin(stopping.signal)).then(() => {
     if (!stopping.signal.aborted) log.info('role.ready', { role: 'gateway', ms: Math.round(clock.monotonicMs() - startMs) });
   }, () => undefined);

@@ -59,11 +59,14 @@ test('the form stores several files unchanged and reports the result for each', 
       body: formOf({ 'a.txt': 'other', new: 'n', '..': 'up' }),
       headers: html,
     });
-    assert.is(again.status, 409);
+    assert.is(again.status, 400);
     assert.match(
       await textOf(again),
-      /1 of 3 files uploaded.*a\.txt<\/bdi> could not be uploaded: A file with this name already exists.*\.\.<\/bdi> could not be uploaded: Invalid file name/s,
+      /2 of 3 files uploaded.*a \(2\)\.txt.*\.\.<\/bdi> could not be uploaded: Invalid file name/s,
     );
+    assert.is((await files.stat('/d/a (2).txt', 'never', signal)).bytes, 5);
+    const program = await fetch(url, { method: 'POST', body: formOf({ 'a.txt': 'other' }) });
+    assert.is(program.status, 409, 'a program is told that the name is taken');
     assert.is((await files.stat('/d/a.txt', 'never', signal)).bytes, 11, 'the existing file is unchanged');
   }));
 

@@ -12,11 +12,8 @@ import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange } from '../../http/service.ts';
 import { operators } from '../../model/access.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
-import { parseLoginCode } from '../../model/console.ts';
-import { addKeyAnswer, type LoginRequest } from '../../protocol/access-api.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
-import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import { generateAccessKey, hashOfSecret, parseBearer, toBearer } from '../../security/key-pair.ts';
+import { parseBearer, toBearer } from '../../security/key-pair.ts';
 import type { ClientPool } from '../access/client-pool.ts';
 import type { NodeIdentity } from '../access/node-identity.ts';
 import { isAllowedHost } from '../http/host-names.ts';
@@ -31,7 +28,6 @@ export interface UserAuthenticatorDeps extends Pick<RoleDeps, 'clock'> {
   readonly identity: NodeIdentity | undefined;
   /** Known once a tracker has responded to `files`. */
   readonly cluster: Pick<ClusterIdentity, 'cluster'>;
-  readonly trackers: TrackerClient;
   /** Keyed by the `Bearer` header of a key. Any other name yields a keyless client with its own connections. */
   readonly clients: ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>;
 }
@@ -79,7 +75,7 @@ export class UserAuthenticator {
   async mustBeSecure(security: ConnectionSecurity): Promise<void> {
     if (security !== 'plain' || !this.isClosed || (await this.#setting('console-http')) === 'on') return;
     const hint =
-      'Start the gateway with --certificate, or put it behind a TLS proxy. On a trusted network, root can allow plain HTTP: offshore config set console-http on';
+      'Use https:// in the address. For a trusted certificate, start the gateway with --certificate, or put it behind a TLS proxy. On a trusted network, root can allow plain HTTP: offshore config set console-http on';
     throw new OffshoreError(
       'permission-denied',
       { hint },
@@ -135,28 +131,6 @@ export class UserAuthenticator {
       }
     };
     return cached === undefined ? this.#logins.run(signal, admit) : admit();
-  }
-
-  /** Redeems a login code and returns the new key. Over plain HTTP the key expires after a day, and root is refused. */
-  async logIn(
-    code: string,
-    { security, device }: { readonly security: ConnectionSecurity; readonly device: string },
-    signal: AbortSignal,
-  ): Promise<KeyPair> {
-    const invitation = parseLoginCode(code);
-    if (invitation === undefined || !this.isClosed) throw new OffshoreError('invitation-refused');
-    if (security === 'plain' && invitation.name === 'root')
-      throw new OffshoreError('permission-denied', {}, { message: 'root cannot log in without HTTPS' });
-    const key = generateAccessKey();
-    const request: LoginRequest = {
-      user: invitation.name,
-      token: invitation.token,
-      key: { id: key.id, hash: hashOfSecret(key.secret) },
-      name: device,
-      browser: security === 'plain' ? 'day' : 'in-use',
-    };
-    await this.#deps.trackers.ask('login', request, addKeyAnswer, signal);
-    return key;
   }
 
   evict(key: KeyPair): void {

@@ -3,12 +3,14 @@
 import type { Context, Hono } from 'hono';
 import type { Clock } from '../../base/clock.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
+import { isFrontendRole } from '../../model/access.ts';
 import type { ProgramVersion } from '../../model/program-version.ts';
 import { reportHealth, type HealthCheck } from '../../observe/health.ts';
 import type { LogMemory } from '../../observe/log-memory.ts';
 import type { OpenMetrics } from '../../observe/metrics.ts';
 import { headerNames, protocolVersion } from '../../protocol/headers.ts';
 import { type LogsAnswer, logsQuery } from '../../protocol/log-api.ts';
+import { mountAlarmArbiter } from './alarm-arbiter.ts';
 import { answer, answerJson, mount, readQuery } from './exchange.ts';
 
 export interface NodeRoutesDeps {
@@ -29,6 +31,7 @@ export interface NodeRoutesDeps {
 export function mountNodeRoutes(app: Hono, deps: NodeRoutesDeps): void {
   const checks = [...deps.live, ...deps.ready];
   // Whoever asks this restarts what fails: a process that can answer needs none, and one that cannot go on ends by itself.
+  if (!isFrontendRole(deps.role)) mountAlarmArbiter(app, deps.clock);
   mount(app, 'healthz', (c) => health(c, [], deps));
   mount(app, 'readyz', (c) => health(c, checks, deps));
   mount(app, 'metrics', async (c) => {

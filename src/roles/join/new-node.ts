@@ -1,7 +1,6 @@
 // Derives a node's options from an invitation, for a machine that has only the program and that string. The invitation
 // is read from the environment or standard input, never from an option, because `ps` shows options.
 
-import { createSocket } from 'node:dgram';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { OffshoreError } from '../../base/errors.ts';
@@ -9,8 +8,14 @@ import { envName } from '../../config/core/option-table.ts';
 import type { Env } from '../../config/core/parse.ts';
 import { knownFlags, readRoleOptions, type ProcessOptions } from '../../config/core/role-options.ts';
 import type { NodeRole } from '../../model/access.ts';
-import { containsSecret, type Invitation, invitationString } from '../../model/access-strings.ts';
+import {
+  containsSecret,
+  type Invitation,
+  invitationString,
+  machineInvitationString,
+} from '../../model/access-strings.ts';
 import { parseNodeUrl } from '../../platform/http-send.ts';
+import { addressToward } from '../../platform/local-address.ts';
 import { ByteInput, StreamSource } from '../../shell/streams/input.ts';
 import { readPasted } from '../../shell/text/pasted-text.ts';
 import { isPortFree } from '../local-cluster/node-process.ts';
@@ -33,7 +38,13 @@ export async function planNewNode(userArguments: readonly string[]): Promise<New
       'The invitation cannot be passed as an argument, because ps would show it',
       'Run the command without it, and paste it at the prompt.',
     );
-  const invitation = invitationString.parse(await readInvitation());
+  const input = await readInvitation();
+  if (machineInvitationString.parse(input) !== undefined)
+    throw usageError(
+      'This invitation is for a whole machine',
+      'Use it with: offshore serve --join DIRECTORY, or: sudo offshore service add --join DIRECTORY',
+    );
+  const invitation = invitationString.parse(input);
   if (invitation === undefined)
     throw usageError(
       'The input must contain exactly one complete invitation',
@@ -82,7 +93,7 @@ export function ignoredVariables({ invitation: { role } }: NewNode, env: Env): r
     .map((flag) => `${envName(flag)} is ignored here; use --${flag}`);
 }
 
-async function readInvitation(): Promise<string> {
+export async function readInvitation(): Promise<string> {
   const fromEnvironment = process.env['OFFSHORE_INVITE'] ?? '';
   if (fromEnvironment !== '') return fromEnvironment;
   const source = new StreamSource(process.stdin);
@@ -92,27 +103,14 @@ async function readInvitation(): Promise<string> {
   return readPasted(input, 'Paste the invitation: ', new AbortController().signal).finally(() => source.close());
 }
 
-/**
- * The cluster can reach this machine at the local address that it uses to reach the tracker. Connecting a datagram
- * socket finds that address without sending anything.
- */
+/** The cluster can reach this machine at the local address that it uses to reach the tracker. */
 async function freeAddress(trackerUrl: string, firstPort: number): Promise<string> {
-  const tracker = parseNodeUrl(trackerUrl);
-  const socket = createSocket(tracker?.host.includes(':') === true ? 'udp6' : 'udp4');
-  const host = await new Promise<string>((onAddress, reject) => {
-    const fail = (): void =>
-      reject(
-        usageError(
-          `This machine cannot reach ${trackerUrl}`,
-          'Check the network, or set the address with --listen=ADDRESS:PORT',
-        ),
-      );
-    socket
-      .once('error', fail)
-      .connect(tracker?.port ?? 1, tracker?.host, (error?: Error) =>
-        error === undefined ? onAddress(socket.address().address) : fail(),
-      );
-  }).finally(() => socket.close());
+  const host = await addressToward(parseNodeUrl(trackerUrl)?.host ?? '');
+  if (host === undefined)
+    throw usageError(
+      `This machine cannot reach ${trackerUrl}`,
+      'Check the network, or set the address with --listen=ADDRESS:PORT',
+    );
   let port = firstPort;
   while (port < firstPort + portAttemptsMax && !(await isPortFree(port, host))) port += 1;
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;

@@ -1,4 +1,4 @@
-// The systemd unit for one node, with the same restrictions as the units in packaging/systemd.
+// The systemd unit for one node or one machine, with the same restrictions as the units in packaging/systemd.
 
 import { dirname } from 'node:path';
 import type { GatewayOptions, ProcessOptions } from '../../config/core/role-options.ts';
@@ -33,20 +33,43 @@ export function unitName({ invitation: { role, name } }: Pick<NewNode, 'invitati
   return `offshore-${name.startsWith(role) ? name : `${role}-${name}`}.service`;
 }
 
+export interface Service {
+  readonly name: string;
+  readonly description: string;
+  /** The arguments after the program name. */
+  readonly words: readonly string[];
+  /** The directories that it writes to. It also starts if the disk of an optional one is missing. */
+  readonly required: readonly string[];
+  readonly optional: readonly string[];
+  readonly hasLowPort: boolean;
+}
+
+export function serviceOf(node: NewNode): Service {
+  const { invitation, data, words, options } = node;
+  const { accessLog } = frontendOptionsOf(options);
+  return {
+    name: unitName(node),
+    description: `OFFSHORE ${invitation.role} ${invitation.name}`,
+    words,
+    required: [data, ...(accessLog === undefined ? [] : [dirname(accessLog)])],
+    optional: [],
+    hasLowPort: options.roles.some(({ options: { listen } }) => listen.port > 0 && listen.port < 1024),
+  };
+}
+
 /** `program`: the command and arguments that start this program. */
-export function unitText(
-  { invitation: { role, name }, data, words, options }: NewNode,
+export function serviceText(
+  { description, words, required, optional, hasLowPort }: Service,
   program: readonly string[],
 ): string {
-  const { accessLog } = frontendOptionsOf(options);
-  const writable = [data, ...(accessLog === undefined ? [] : [dirname(accessLog)])].map(quoted).join(' ');
-  const hasLowPort = options.roles.some(({ options: { listen } }) => listen.port > 0 && listen.port < 1024);
+  const writable = [...required, ...optional.map((path) => `-${path}`)].map(quoted).join(' ');
+  const wantedMounts = optional.length === 0 ? '' : `\nWantsMountsFor=${optional.map(quoted).join(' ')}`;
   const capabilities = hasLowPort ? 'CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE' : '';
   return `[Unit]
-Description=OFFSHORE ${role} ${name}
+Description=${description}
 Wants=network-online.target
 After=network-online.target
-RequiresMountsFor=${writable}
+RequiresMountsFor=${required.map(quoted).join(' ')}${wantedMounts}
 StartLimitIntervalSec=0
 
 [Service]

@@ -8,11 +8,11 @@ import type { NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
 import { processOf, readClusterFile, withClusterLock, writeClusterFile, type ClusterFile, type ClusterNode } from './cluster-file.ts';
-import { updateGatewaySetting } from './gateway-setting.ts';
+import { consoleUrlOf, updateGatewaySetting } from './gateway-setting.ts';
 import { isPortFree, logTail, putAside, signalProcess, startProcess, waitForEnd } from './node-process.ts';
 import { probeNode, type Readiness } from './probe-node.ts';
 import { whyEnded } from './node-end.ts';
-import { argumentsOf, planLaterNode, planNodes, settleShape, urlsOf, type ClusterShape, type PlannedNode, type StartMode } from './plan.ts';
+import { argumentsOf, type ClusterShape, gatewayUrlOf, httpsArgumentsOf, planLaterNode, type PlannedNode, planNodes, settleShape, type StartMode, urlsOf } from './plan.ts';
 import type { Send } from '../../protocol/send.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import type { ClusterSecret } from '../../security/cluster-secret.ts';
@@ -81,12 +81,15 @@ export class LocalCluster {
         const shape = await this.#withRoomForS3(wanted, { asked, secret }, existing?.nodes ?? []);
         planned = this.#plan(shape, asked);
         const nodes = this.#nodesOf(planned, existing?.nodes ?? [], how);
-        leftOut = await this.#endSurplus(existing?.nodes ?? [], nodes, signal);
+        const changesHttps = existing !== undefined && JSON.stringify([shape.domain, shape.certificate]) !== JSON.stringify([existing.domain, existing.certificate]);
+        if (changesHttps && existing.nodes.some((node) => isFrontendRole(node.role) && processOf(node) !== undefined)) throw new OffshoreError('bad-option', {}, { message: '--certificate and --domain cannot be changed while the cluster is running. First run: offshore cluster down' });
+        const ended = await this.#endSurplus(existing?.nodes ?? [], nodes, signal);
+        leftOut = existing?.nodes.filter(({ role, url }) => role === 'gateway' && (changesHttps || ended.includes(url))).flatMap((node) => [node.url, gatewayUrlOf(node, existing, 'keyless'), gatewayUrlOf(node, existing, 'with-keys')]) ?? [];
         return this.#startAll({ version: 1, dir: this.#dir, ...shape, trackerUrls: urlsOf(nodes), nodes }, nodes.map((node) => node.name), started, how, secret);
       });
       await this.#waitUntilReady(taking(file.nodes), timeoutMs, signal);
       await this.#giveRootOwnKey(file, signal);
-      const to = file.nodes.find(({ role }) => role === 'gateway')?.url;
+      const to = consoleUrlOf(file);
       if (leftOut.length > 0) await this.#asRoot(file, (trackers) => updateGatewaySetting({ from: leftOut, to }, trackers, signal));
       return { file: this.#mustRead(), started };
     } catch (error) {
@@ -279,7 +282,8 @@ export class LocalCluster {
     if (secret !== undefined) provisionCredentials(how.kind === 'restore' ? taking(file.nodes) : wanted, { nodes: taking(file.nodes), secret }, how.kind === 'restore' ? 'all' : 'keyless');
     this.#keepKey(file, secret, how);
     for (const node of wanted) {
-      const { pid, startTime } = await startProcess({ program: this.#deps.program, args: argumentsOf(node, file.nodes, how, secret === undefined ? 'keyless' : 'with-keys'), log: node.log });
+      const keys = secret === undefined ? 'keyless' : 'with-keys';
+      const { pid, startTime } = await startProcess({ program: this.#deps.program, args: [...argumentsOf(node, file.nodes, how, keys), ...httpsArgumentsOf(node, file, keys)], log: node.log });
       started.push(node.name);
       current = { ...current, nodes: current.nodes.map((each) => (each.name === node.name ? { ...each, pid, startTime } : each)) };
       writeClusterFile(current);

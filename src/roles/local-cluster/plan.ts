@@ -2,12 +2,14 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
-import { toBaseUrl } from '../../config/core/address.ts';
+import { publicUrlOf, toBaseUrl } from '../../config/core/address.ts';
 import { isFrontendRole } from '../../model/access.ts';
 
 export interface ClusterShape {
   /** Absent: 127.0.0.1. */
   readonly address?: string;
+  readonly domain?: string;
+  readonly certificate?: { readonly chain: string; readonly key: string };
   readonly basePort: number;
   readonly trackers: number;
   readonly seeders: number;
@@ -47,7 +49,7 @@ export function settleShape(existing: ClusterShape | undefined, asked: Partial<C
   if (shape.basePort + portOffsets.gateway + gateways > 65_535) throw refuse('--base-port', 'is too high: the ports of all nodes must be below 65536');
   if (existing === undefined) return shape;
   if (shape.basePort !== existing.basePort) throw refuse('--base-port', `is ${existing.basePort} for this cluster and cannot be changed; use another --dir`);
-  if ((shape.address ?? loopback) !== (existing.address ?? loopback)) throw refuse('--address', `is ${existing.address ?? loopback} for this cluster and cannot be changed; use another --dir`);
+  if ((shape.address ?? loopback) !== (existing.address ?? loopback)) throw refuse('--address', `is ${existing.address ?? loopback} for this cluster and cannot be changed; use another --dir, or "offshore serve", whose address can change`);
   if (shape.trackers !== existing.trackers) throw refuse('--trackers', `is ${existing.trackers} for this cluster and cannot be changed; use another --dir`);
   if (shape.seeders < existing.seeders) throw refuse('--seeders', `is ${existing.seeders} for this cluster and cannot be reduced`);
   return shape;
@@ -102,6 +104,21 @@ export function argumentsOf(node: PlannedNode, all: readonly PlannedNode[], how:
   const listed = joins ? trackers.filter((each) => each.fate !== 'gone' && each.name !== node.name) : trackers.filter((each) => each.fate !== 'later');
   return [...common, `--peers=${listed.map((each) => `${each.name}=${each.url}`).join(',')}`, ...(joins ? ['--join'] : []), ...(how.kind === 'restore' ? [`--restore=${how.file}`, ...(how.keys === 'root' ? ['--keys=root'] : [])] : []),
     ...(keys === 'keyless' ? [] : ['--chunks=local'])];
+}
+
+/** The base URL of a gateway for people. An open cluster has no certificate of its own. */
+export function gatewayUrlOf({ port }: PlannedNode, shape: ClusterShape, keys: 'with-keys' | 'keyless'): string {
+  const address = { host: shape.domain ?? shape.address ?? loopback, port };
+  return keys === 'keyless' && shape.certificate === undefined ? toBaseUrl(address) : publicUrlOf(address, shape);
+}
+
+export function httpsArgumentsOf(node: PlannedNode, shape: ClusterShape, keys: 'with-keys' | 'keyless'): string[] {
+  const { certificate, domain } = shape;
+  return [
+    ...(isFrontendRole(node.role) && certificate !== undefined ? [`--certificate=${certificate.chain}`, `--certificate-key=${certificate.key}`] : []),
+    ...(node.role === 's3' && domain !== undefined ? [`--domain=${domain}`] : []),
+    ...(node.role === 'gateway' && gatewayUrlOf(node, shape, keys) !== node.url ? [`--public-url=${gatewayUrlOf(node, shape, keys)}`] : []),
+  ];
 }
 
 /** Of the trackers that take part. */

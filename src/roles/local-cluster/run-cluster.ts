@@ -3,7 +3,7 @@
 
 import { resolve } from 'node:path';
 import { unreachable } from '../../base/assert.ts';
-import { isOffshoreError, messageOf } from '../../base/errors.ts';
+import { isOffshoreError, messageOf, OffshoreError } from '../../base/errors.ts';
 import { clusterTable } from '../../config/core/option-table.ts';
 import { readTable, splitArguments, switchesOf, unknownFlags, type OptionProblem, type ValuesOf } from '../../config/core/parse.ts';
 import { httpSend } from '../../platform/http-send.ts';
@@ -13,6 +13,7 @@ import { onStopSignals } from '../../platform/process-signals.ts';
 import { sleep } from '../../async/sleep.ts';
 import { limits } from '../../base/limits.ts';
 import { variableWarnings } from '../variable-warnings.ts';
+import { consoleUrlOf } from './gateway-setting.ts';
 import { LocalCluster, type BroughtUp, type NodeState } from './local-cluster.ts';
 import { ownProgram } from './node-process.ts';
 import type { ClusterShape } from './plan.ts';
@@ -106,7 +107,11 @@ async function runVerb(request: Request, cluster: LocalCluster, signal: AbortSig
 }
 
 async function up({ values, io }: Request, cluster: LocalCluster, signal: AbortSignal): Promise<number> {
+  const { certificate: chain, 'certificate-key': key, domain } = values;
+  if ((chain === undefined) !== (key === undefined)) throw new OffshoreError('bad-option', {}, { message: '--certificate and --certificate-key must be used together' });
   const asked: Partial<ClusterShape> = {
+    ...(chain === undefined || key === undefined ? {} : { certificate: { chain: resolve(chain), key: resolve(key) } }),
+    ...(domain === undefined ? {} : { domain }),
     ...(values['base-port'] === undefined ? {} : { basePort: values['base-port'] }),
     ...(values.address === undefined ? {} : { address: values.address }),
     ...(values.trackers === undefined ? {} : { trackers: values.trackers }),
@@ -142,7 +147,7 @@ function ended({ killed }: { readonly killed: readonly string[] }): number {
 function printUp({ file, started }: BroughtUp, values: Values, io: ClusterIo): void {
   const trackers = file.trackerUrls.join(',');
   const gateways = file.nodes.filter(({ role }) => role === 'gateway').map(({ url }) => url);
-  if (started.some((name) => name.startsWith('gateway'))) io.stderr.write(`The console is at ${gateways[0]}. The command "console" prints a link that logs you in.\n`);
+  if (started.some((name) => name.startsWith('gateway'))) io.stderr.write(`The console is at ${consoleUrlOf(file)}. The command "console" prints a link that logs you in.\n`);
   io.stdout.write(values.json ? `${JSON.stringify({ type: 'up', dir: file.dir, trackers: file.trackerUrls, gateways, s3: file.nodes.find(({ role }) => role === 's3')?.url, started })}\n` : `OFFSHORE_TRACKER=${trackers}\n`);
 }
 

@@ -31,7 +31,6 @@ import { mountRaftApi } from './api/raft.ts';
 import { mountSeederAdminApi } from './api/seeder-admin.ts';
 import { mountSeederApi } from './api/seeders.ts';
 import { mountSettingsApi } from './api/settings.ts';
-import { mountShareApi } from './api/shares.ts';
 import { mountStatusApi } from './api/status.ts';
 import { mountTrackerApi } from './api/trackers.ts';
 import { mountUploadCheckApi } from './api/upload-check.ts';
@@ -39,6 +38,7 @@ import { mountWatchApi } from './api/watch.ts';
 import { Bundler } from './duties/bundle.ts';
 import { Collector } from './duties/collect.ts';
 import { JobConverter } from './duties/convert.ts';
+import { UsageCounter } from './duties/count-usage.ts';
 import { Doubter } from './duties/doubt.ts';
 import { Drainer } from './duties/drain.ts';
 import { runDuty, type Duty } from './duties/duty.ts';
@@ -61,6 +61,7 @@ import { Replayer } from './journal/replayer.ts';
 import { StreamRecovery } from './journal/stream-recovery.ts';
 import { Witness } from './journal/witness.ts';
 import { LayoutMemo } from './layout-memo.ts';
+import { requestSeatUntilVoter } from './machines/seats.ts';
 import { Proposer } from './proposer.ts';
 import { raftObserver } from './raft-observer.ts';
 import { openBackup } from './restored-state.ts';
@@ -114,7 +115,7 @@ export interface RunningTracker {
   readonly ended: Promise<void>;
 }
 
-export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'chunks'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
+export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'chunks' | 'requestsSeat'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
   const { clock, log, metrics } = deps;
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((resolve) => {
@@ -128,6 +129,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const wakeUps = new WakeUps({ clock, state: () => stateOf(raft), ...(options.losesWakeUp === undefined ? {} : { isMissed: options.losesWakeUp }) });
   const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data }, {
     ...deps, sha256: (bytes) => deps.sha256([bytes]), states,
+    registeredUrl: (incarnation) => deps.identity?.node.list.trust.nodes.find((node) => node.role === 'tracker' && node.incarnation === incarnation)?.url || undefined,
     mayBeQuiet: () => raft.status().phase === 'running' && metaMachine(raft).level() >= 5,
     aroundChange: (propose, signal) => recovery.withAllInLog(propose, signal),
     observe: (event) => {
@@ -162,7 +164,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
-    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer,
+    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer, new UsageCounter({ raft, proposer }),
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -194,7 +196,6 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountDeletionApi(app, { raft, proposer, strays });
   mountCollectionApi(app, { raft, proposer, roster, bundler });
   mountSettingsApi(app, { raft, proposer, send: deps.send, clock });
-  mountShareApi(app, { raft, proposer, gate, clock, drawSecret: deps.drawSecret });
   mountSeederAdminApi(app, { raft, proposer, roster, layouts, clock });
   mountInventoryApi(app, { raft, roster, layouts });
   mountStatusApi(app, { raft, roster, layouts, health: new HealthMemo({ clock }), send: deps.send, clock });
@@ -207,6 +208,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     run: (signal) => {
       // A newcomer needs its row before the cluster lets it in.
       const kept = credentialManager.run(signal).catch(failAs);
+      if (options.requestsSeat) requestSeatUntilVoter({ raft, clock, identity: deps.identity, trackers: access.trackers }, signal).catch(failAs);
       const started = raft.start(signal);
       started.catch((error: unknown) => {
         if (!signal.aborted) failAs(error);

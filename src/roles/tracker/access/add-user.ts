@@ -1,20 +1,19 @@
 // Adds a user: chooses a uid that owns no files, or adopts the uid of an existing home directory, and creates the home.
 // It never changes a node that is already at /home/NAME.
 
-import type { Context } from 'hono';
 import { limits } from '../../../base/limits.ts';
-import { firstUid } from '../../../model/access.ts';
+import { firstUid, homesPath, type Requester } from '../../../model/access.ts';
 import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
 import type { UserChangeAnswer, UserChangeRequest } from '../../../protocol/access-api.ts';
+import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { accountsFact, userTable } from '../../../storage/meta/core/access/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
-import { frameOf } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
-import { proposeAccessChange, type AccessRouteDeps, mustActorOf, readRows } from './route-helpers.ts';
+import { type AccessRouteDeps, readRows } from './route-helpers.ts';
 import type { FileOwners } from './file-owners.ts';
 
 export interface AddUserDeps extends AccessRouteDeps {
@@ -25,10 +24,14 @@ export interface AddUserDeps extends AccessRouteDeps {
 
 type NewUser = Omit<Extract<UserChangeRequest, { readonly kind: 'add' }>, 'kind'>;
 
-const homesPath = '/home';
+/** Root, or the cluster itself. */
+interface Creator {
+  readonly by: Requester | undefined;
+  readonly name: string;
+}
 
 export async function addUser(
-  c: Context,
+  creator: Creator,
   user: NewUser,
   deps: AddUserDeps,
   signal: AbortSignal,
@@ -41,12 +44,13 @@ export async function addUser(
     free: freeIds(view, owners),
     canReserve: (view.get(foundedFact, 'only')?.level ?? 0) >= 5,
   }));
-  if (free !== undefined && canReserve)
-    await proposeAccessChange(c, deps, { kind: 'reserve-ids', freeFrom: free.from }, signal);
+  const propose = (change: AccessChange) =>
+    deps.proposer.one({ kind: 'access', change, ...(creator.by && { by: creator.by }) }, signal, 'frees');
+  if (free !== undefined && canReserve) await propose({ kind: 'reserve-ids', freeFrom: free.from });
   const uid = user.uid ?? adopted ?? (canReserve ? undefined : free?.first);
-  await proposeAccessChange(c, deps, { kind: 'add-user', ...user, ...(uid === undefined ? {} : { uid }) }, signal);
+  await propose({ ...user, kind: 'add-user', ...(uid === undefined ? {} : { uid }) });
   const assignedUid = await readRows(deps, signal, (view) => view.get(userTable, user.name)?.uid ?? 0);
-  await createHome(c, { path, uid: assignedUid }, deps, signal);
+  await createHome(creator, { path, uid: assignedUid }, deps, signal);
   if (adopted !== undefined)
     return {
       note: `${path} already exists. ${user.name} was given its owner's uid, ${adopted}, and now owns all files with that uid.`,
@@ -93,7 +97,7 @@ function directoryAt(rows: Rows, path: string): { readonly uid: number; readonly
 }
 
 async function createHome(
-  c: Context,
+  { by, name }: Creator,
   { path, uid }: { readonly path: string; readonly uid: number },
   deps: AddUserDeps,
   signal: AbortSignal,
@@ -103,11 +107,10 @@ async function createHome(
     { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist' },
     { kind: 'set-attributes', path, change: { uid, gid: uid }, follow: 'never' },
   ];
-  const { by } = frameOf(c).caller;
   const batch = {
     kind: 'batch',
     operation: deps.drawSecret().slice(0, 32) as OperationId,
-    user: mustActorOf(c).name,
+    user: name,
     operations: [{ kind: 'together', operations }],
   } as const;
   await deps.recalls.change(by === undefined ? batch : { ...batch, by }, signal, 'ordinary');

@@ -40,10 +40,9 @@ import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { validateInvitation, type AdmissionDeps, mustBeTls } from './admission.ts';
 import type { SecretManager } from './secret-manager.ts';
-import { proposeAccessChange, type AccessRouteDeps, nowOf, readRows, mustActorOf } from './route-helpers.ts';
+import { type AccessRouteDeps, mustHaveFullKey, nowOf, proposeAccessChange, readRows } from './route-helpers.ts';
 import type { SeederTrust } from './seeder-trust.ts';
 import { empty } from '../../../protocol/schema/values.ts';
-import { fixedExpiryOf } from '../../../storage/meta/core/access/users.ts';
 
 export interface NodesApiDeps extends AccessRouteDeps, AdmissionDeps {
   readonly secretManager: Pick<SecretManager, 'mustSecret' | 'reconcile'>;
@@ -58,18 +57,7 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
   );
   mount(app, 'inviteSelf', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
-    const { name, scopes } = mustActorOf(c);
-    const { by } = frameOf(c).caller;
-    // The resulting key would have more rights than this one.
-    if (
-      by?.kind !== 'key' ||
-      by.as !== undefined ||
-      scopes.length > 0 ||
-      fixedExpiryOf(metaMachine(deps.raft).rows.get(keyTable, by.id)) !== undefined
-    )
-      throw new OffshoreError('permission-denied', {
-        hint: 'This operation requires a key with no --path restriction and no expiry.',
-      });
+    const { name } = mustHaveFullKey(c, deps);
     return invite(c, { role: 'user', name, lastsMs: limits.loginCodeMs }, deps, signal);
   });
   mount(app, 'joinNode', (c, signal) => join(c, deps, signal));

@@ -8,6 +8,8 @@ import { limits } from '../../../base/limits.ts';
 import type { Actor, LeaderTime, Requester } from '../../../model/access.ts';
 import { UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
+import { keyTable } from '../../../storage/meta/core/access/records.ts';
+import { fixedExpiryOf } from '../../../storage/meta/core/access/users.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { frameOf } from '../../http/exchange.ts';
@@ -28,11 +30,7 @@ export async function proposeAccessChange(
   signal: AbortSignal,
 ): Promise<void> {
   const { by } = frameOf(c).caller;
-  await proposer.one(
-    { kind: 'access', ...(by === undefined ? {} : { by }), change: accessChange },
-    signal,
-    accessChange.kind === 'add-link' ? 'ordinary' : 'frees',
-  );
+  await proposer.one({ kind: 'access', ...(by === undefined ? {} : { by }), change: accessChange }, signal, 'frees');
 }
 
 /** Proposes the changes in one log entry. Throws if any of them is refused. */
@@ -44,7 +42,8 @@ export async function proposeAccessChanges(
   const commands = changes.map(
     (each, at) => ({ kind: 'access', ...(by === undefined || at > 0 ? {} : { by }), change: each }) as const,
   );
-  for (const result of (await proposer.propose(commands, signal, 'frees')).results)
+  const urgency = changes[0]?.kind === 'add-link' ? 'ordinary' : 'frees';
+  for (const result of (await proposer.propose(commands, signal, urgency)).results)
     if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
 }
 
@@ -92,6 +91,16 @@ export function mustActorOf(c: Context): Actor {
   if (actor === undefined)
     throw new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
   return actor;
+}
+
+/** For requests that lead to a new login, whose key would otherwise have more rights than the caller's. */
+export function mustHaveFullKey(c: Context, { raft }: Pick<AccessRouteDeps, 'raft'>): Actor {
+  const [actor, { by }] = [mustActorOf(c), frameOf(c).caller];
+  const isFull = by?.kind === 'key' && by.as === undefined && actor.scopes.length === 0;
+  if (isFull && fixedExpiryOf(metaMachine(raft).rows.get(keyTable, by.id)) === undefined) return actor;
+  throw new OffshoreError('permission-denied', {
+    hint: 'This operation requires a key with no --path restriction and no expiry.',
+  });
 }
 
 /** A seeder may act only on its own behalf. */

@@ -17,6 +17,7 @@ import { hashOfSecret } from '../../../security/key-pair.ts';
 import { linksToSweep } from '../../../storage/meta/access/lists.ts';
 import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/change.ts';
 import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
+import type { VaultName } from '../../../storage/meta/core/accounts/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import type { Duty } from '../duties/duty.ts';
 import type { Proposer } from '../proposer.ts';
@@ -24,11 +25,11 @@ import { metaMachine, readLocal } from '../tracker-raft.ts';
 import { levelOf, seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
 import { proposeAccessChanges } from './route-helpers.ts';
-import type { S3Secrets } from './s3-secrets.ts';
+import type { Vault } from './vault.ts';
 
 export interface SecretManagerDeps extends TrackerViewDeps {
   readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
-  readonly s3Secrets: S3Secrets;
+  readonly vault: Vault;
   readonly drawSecret: () => string;
   readonly identity: TrackerIdentity | undefined;
   readonly clock: Clock;
@@ -119,16 +120,22 @@ export class SecretManager implements Duty {
     });
   }
 
-  /** Encrypts the secret of an S3 key. The first call generates the encryption key. */
-  sealS3Secret(id: string, secret: string, signal: AbortSignal): Promise<string> {
-    const { s3Secrets, drawSecret } = this.#deps;
+  /** The change that stores a value in the vault, or removes it if it is undefined. */
+  async secretChange(name: VaultName, value: unknown, signal: AbortSignal): Promise<AccessChange> {
+    if (value === undefined) return { kind: 'set-secret', name };
+    return { kind: 'set-secret', name, sealed: await this.seal(name, JSON.stringify(value), signal) };
+  }
+
+  /** Encrypts a secret with the vault's key. The first call generates the encryption key. */
+  seal(id: string, secret: string, signal: AbortSignal): Promise<string> {
+    const { vault, drawSecret } = this.#deps;
     return this.#mutex.run(signal, async () => {
       const keyChange =
-        s3Secrets.sealed(this.#rows(), id, secret) === undefined
-          ? s3Secrets.wrapKey(this.#rows(), this.mustSecret(), drawSecret())
+        vault.seal(this.#rows(), id, secret) === undefined
+          ? vault.wrapKey(this.#rows(), this.mustSecret(), drawSecret())
           : undefined;
       if (keyChange !== undefined) await this.#propose(keyChange, signal);
-      const sealed = s3Secrets.sealed(this.#rows(), id, secret);
+      const sealed = vault.seal(this.#rows(), id, secret);
       if (sealed === undefined) throw new OffshoreError('starting', { reason: 'the secret has just changed' });
       return sealed;
     });
@@ -199,13 +206,13 @@ export class SecretManager implements Duty {
     return next;
   }
 
-  /** S3 keys survive the rotation only if the old secret endorses the new one. */
+  /** The vault survives the rotation only if the old secret endorses the new one. */
   async #commitRotation(
     next: ClusterSecret,
     { fact, by, ...rest }: SecretRotation & { readonly endorsement?: string },
     signal: AbortSignal,
   ): Promise<void> {
-    const { proposer, s3Secrets } = this.#deps;
+    const { proposer, vault } = this.#deps;
     const change: AccessChange = {
       kind: 'rotate',
       replaces: fact.authority.number,
@@ -213,7 +220,7 @@ export class SecretManager implements Duty {
       firstKey: firstKeyOf(next),
       ...rest,
     };
-    const resealedKey = rest.endorsement === undefined ? undefined : s3Secrets.wrapKey(this.#rows(), next);
+    const resealedKey = rest.endorsement === undefined ? undefined : vault.wrapKey(this.#rows(), next);
     await proposeAccessChanges(
       proposer,
       { by, changes: resealedKey === undefined ? [change] : [change, resealedKey] },

@@ -7,6 +7,14 @@ import type { TrackerOptions } from '../../../config/core/role-options.ts';
 import { ClusterIdentity } from '../../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../../rpc/tracker-client.ts';
 import type { RoleDeps } from '../../role.ts';
+import { mountAccountApi } from '../accounts/account-api.ts';
+import { mountAlarmApi } from '../accounts/alarm-api.ts';
+import { mountLinkSecretsApi } from '../accounts/link-secrets.ts';
+import { mountOpenIdApi } from '../accounts/openid-api.ts';
+import { PasswordChecker } from '../accounts/password-checker.ts';
+import { mountShareApi } from '../api/shares.ts';
+import { mountMachineInvitations } from '../machines/machine-invitations.ts';
+import { mountSeatApi } from '../machines/seats.ts';
 import type { Proposer } from '../proposer.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
@@ -21,6 +29,7 @@ import type { TrackerIdentity } from './tracker-identity.ts';
 import { mountS3Api } from '../s3/s3-api.ts';
 import { S3Secrets } from './s3-secrets.ts';
 import { SeederTrust } from './seeder-trust.ts';
+import { Vault } from './vault.ts';
 
 export interface TrackerAccessDeps extends RoleDeps {
   readonly raft: TrackerRaft;
@@ -35,6 +44,8 @@ export interface TrackerAccess {
   readonly gate: TrackerGate;
   readonly credentialManager: CredentialManager;
   readonly secretManager: SecretManager;
+  /** A client for the trackers that are known now. */
+  readonly trackers: () => TrackerClient;
   mount(app: Hono): void;
 }
 
@@ -52,7 +63,8 @@ export function createTrackerAccess(
       leader === undefined ? [...new Set([...members, ...options.peers].map(({ url }) => url))] : [leader.url],
     );
   };
-  const s3Secrets = new S3Secrets({ secrets: identity?.secrets });
+  const vault = new Vault({ secrets: identity?.secrets });
+  const s3Secrets = new S3Secrets({ vault });
   const gate: TrackerGate = new TrackerGate({
     ...deps,
     list,
@@ -60,20 +72,25 @@ export function createTrackerAccess(
     onUse: (credential) => credentialManager.recordUse(credential),
   });
   const credentialManager = new CredentialManager(options, { ...deps, fact: () => gate.fact(), trackers });
-  const secretManager = new SecretManager(
-    { chunks: options.chunks ?? 'tls', data: options.data },
-    { ...deps, s3Secrets },
-  );
+  const secretManager = new SecretManager({ chunks: options.chunks ?? 'tls', data: options.data }, { ...deps, vault });
   const owners = new FileOwners({
     read: (read) => readLocal(raft, (queries) => queries.pinned(read)),
     clock: deps.clock,
   });
   const seederTrust = new SeederTrust(deps);
   const mount = (app: Hono): void => {
-    mountUsersApi(app, { ...deps, secretManager, owners });
+    const accountDeps = { ...deps, secretManager, owners, vault, gate, passwords: new PasswordChecker(deps) };
+    mountUsersApi(app, accountDeps);
+    mountAccountApi(app, accountDeps);
+    mountMachineInvitations(app, accountDeps);
+    mountSeatApi(app, accountDeps);
+    mountOpenIdApi(app, accountDeps);
+    mountAlarmApi(app, accountDeps);
+    mountShareApi(app, accountDeps);
+    mountLinkSecretsApi(app, accountDeps);
     mountNodesApi(app, { ...deps, secretManager, list, seederTrust });
     mountS3Api(app, { ...deps, s3Secrets });
     mountSecretApi(app, { ...deps, secretManager, credentialManager, gate, clientOf, seederTrust });
   };
-  return { gate, credentialManager, secretManager, mount };
+  return { gate, credentialManager, secretManager, trackers, mount };
 }

@@ -1,10 +1,11 @@
 // Routes for users, their keys and the audit log. Changes go through the leader.
 
 import type { Context, Hono } from 'hono';
+import { unreachable } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { timeAfter, type Scope } from '../../../model/access.ts';
-import { isUnrestrictedRoot } from '../../../model/permission.ts';
+import { type Actor, type Scope, timeAfter } from '../../../model/access.ts';
+import { isOperator, isUnrestrictedRoot } from '../../../model/permission.ts';
 import {
   type AddKeyAnswer,
   addKeyRequest,
@@ -17,8 +18,9 @@ import {
   noteUseRequest,
   type RemoveKeyAnswer,
   removeKeyRequest,
-  type UsersAnswer,
   userChangeRequest,
+  type UserChangeRequest,
+  type UsersAnswer,
 } from '../../../protocol/access-api.ts';
 import { listAuditRecords, keysOfUser, scopesWithPaths } from '../../../storage/meta/access/lists.ts';
 import {
@@ -28,6 +30,9 @@ import {
   userTable,
   s3SecretTable,
 } from '../../../storage/meta/core/access/records.ts';
+import { countedUser, usageOf } from '../../../storage/meta/core/accounts/owned-bytes.ts';
+import { profileTable } from '../../../storage/meta/core/accounts/records.ts';
+import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
@@ -48,17 +53,21 @@ import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import type { Proposer } from '../proposer.ts';
 import { ensureBucketsDirectory } from '../s3/s3-api.ts';
 import type { SecretManager } from './secret-manager.ts';
+import type { Vault } from './vault.ts';
 
 export interface UsersApiDeps extends AddUserDeps, AdmissionDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
   readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
-  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'sealS3Secret' | 'onKeyRemoved'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'seal' | 'onKeyRemoved'>;
   readonly drawSecret: () => string;
+  readonly vault: Vault;
 }
 
 export function mountUsersApi(app: Hono, deps: UsersApiDeps): void {
   mount(app, 'me', async (c, signal) => answerJson(c, await readRows(deps, signal, (view) => describeCaller(c, view))));
-  mount(app, 'users', async (c, signal) => answerJson(c, await readRows(deps, signal, listUsers)));
+  mount(app, 'users', async (c, signal) =>
+    answerJson(c, await readRows(deps, signal, (view) => listUsers(view, frameOf(c).caller.actor, deps.vault))),
+  );
   mount(app, 'changeUser', (c, signal) => changeUser(c, deps, signal));
   mount(app, 'keys', (c, signal) => listUserKeys(c, deps, signal));
   mount(app, 'addKey', (c, signal) => addKey(c, deps, signal));
@@ -101,7 +110,7 @@ function describeCaller(c: Context, view: PinnedView): MeAnswer {
   };
 }
 
-function listUsers(view: PinnedView): UsersAnswer {
+function listUsers(view: PinnedView, reader: Actor | undefined, vault: Vault): UsersAnswer {
   const { users: all = [], groups = [] } = view.get(accountsFact, 'only') ?? {};
   const groupNames = new Map(groups.map(({ id, name }) => [id, name]));
   return {
@@ -116,6 +125,7 @@ function listUsers(view: PinnedView): UsersAnswer {
               groups: user.groups.map((gid) => groupNames.get(gid) ?? String(gid)),
               state: user.state,
               keys: user.keys.length,
+              ...describeProfile(view, { name, uid: user.uid, reader }, vault),
             },
           ];
     }),
@@ -123,19 +133,55 @@ function listUsers(view: PinnedView): UsersAnswer {
   };
 }
 
+function describeProfile(
+  rows: Rows,
+  { name, uid, reader }: { readonly name: string; readonly uid: number; readonly reader: Actor | undefined },
+  vault: Vault,
+): Partial<UsersAnswer['users'][number]> {
+  const { displayName, quotaBytes, purge, identity } = rows.get(profileTable, name) ?? {};
+  const named = displayName === undefined ? {} : { displayName };
+  if (reader === undefined || (reader.uid !== uid && !isOperator(reader))) return named;
+  const counted = countedUser(rows, uid);
+  return {
+    ...named,
+    ...(counted !== undefined && counted.next === undefined && { usedBytes: usageOf(rows, uid).files }),
+    ...(quotaBytes !== undefined && { quotaBytes }),
+    ...(purge !== undefined && { mayPurge: true }),
+    ...(vault.read(rows, `password ${name}`) !== undefined && { hasPassword: true }),
+    ...(identity !== undefined && { issuer: identity.issuer }),
+  };
+}
+
 /** Names are stored in lower case, however they were typed. */
 async function changeUser(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
-  const request = await readJson(c, userChangeRequest, limits.jsonBodyBytesMax, signal);
-  const name = request.name.toLowerCase();
-  if (request.kind === 'state')
-    await proposeAccessChange(c, deps, { kind: 'change-user', name, state: request.state }, signal);
-  else {
-    const { kind, ...rest } = request;
-    const user = { ...rest, name, groups: request.groups.map((group) => group.toLowerCase()) };
-    if (kind === 'add') return answerJson(c, await addUser(c, user, deps, signal));
-    await proposeAccessChange(c, deps, { kind: 'change-user', ...user }, signal);
-  }
+  const typed = await readJson(c, userChangeRequest, limits.jsonBodyBytesMax, signal);
+  const groups = 'groups' in typed && { groups: typed.groups.map((group) => group.toLowerCase()) };
+  const request = { ...typed, name: typed.name.toLowerCase(), ...groups };
+  if (request.kind === 'add')
+    return answerJson(c, await addUser({ by: frameOf(c).caller.by, name: mustActorOf(c).name }, request, deps, signal));
+  for (const change of changesFor(request)) await proposeAccessChange(c, deps, change, signal);
+  if (request.kind === 'remove') deps.secretManager.onKeyRemoved();
   return answerJson(c, {});
+}
+
+function changesFor(request: Exclude<UserChangeRequest, { readonly kind: 'add' }>): readonly AccessChange[] {
+  const { name } = request;
+  switch (request.kind) {
+    case 'state':
+    case 'groups':
+      return [{ ...request, kind: 'change-user' }];
+    case 'profile':
+      return [{ ...request, kind: 'set-profile' }];
+    case 'reset':
+      return [
+        { kind: 'set-secret', name: `password ${name}` },
+        { kind: 'set-identity', name, groups: [] },
+      ];
+    case 'remove':
+      return [{ kind: 'remove-user', name }];
+    default:
+      return unreachable(request);
+  }
 }
 
 async function removeKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
@@ -218,7 +264,7 @@ async function addKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): Prom
     changes.push({
       kind: 'keep-s3-secret',
       key: key.key,
-      sealed: await deps.secretManager.sealS3Secret(key.key.id, s3Secret, signal),
+      sealed: await deps.secretManager.seal(key.key.id, s3Secret, signal),
     });
   }
   await proposeAccessChanges(deps.proposer, { by: frameOf(c).caller.by, changes }, signal);

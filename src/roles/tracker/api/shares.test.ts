@@ -16,7 +16,7 @@ import { never } from '../../../../test/support/seeder-world.ts';
 import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { createApi } from '../../http/api.ts';
 import { TrackerGate } from '../access/tracker-gate.ts';
-import { mountShareApi } from './shares.ts';
+import { mountShareApi, type ShareApiDeps } from './shares.ts';
 
 const share = { kind: 'read', path: '/f' } as const;
 
@@ -30,7 +30,7 @@ async function desk(level?: number) {
     return secrets.at(-1) ?? '';
   };
   const gate = new TrackerGate({ raft: world.raft, list: undefined, s3Secrets: { keyOf: () => undefined }, clock: world.clock, onUse: () => undefined });
-  mountShareApi(app, { gate, raft: world.raft, proposer: world.proposer, clock: world.clock, drawSecret });
+  mountShareApi(app, { gate, raft: world.raft, proposer: world.proposer, clock: world.clock, drawSecret } as unknown as ShareApiDeps);
   network.connect('http://t1', app);
   const texts: string[] = [];
   const post = async (path: string, body: object): Promise<unknown> => {
@@ -81,7 +81,7 @@ test('no answer has the key, and where links lead is a setting', async () => {
   await world.proposer.one({ kind: 'set-config', setting: { name: 'gateway', value: 'https://files.example.org' } }, never);
   const made = await post('/v1/shares', { share, lastsMs: hour });
   assert.is(matchesSchema(made, makeShareAnswer) && made.gateway, 'https://files.example.org');
-  for (const bad of [{ share, lastsMs: 31 * 24 * hour }, { share: { kind: 'rule', path: '/' }, lastsMs: 1 }, {}]) assert.is(await post('/v1/shares', bad), 'bad-request');
+  for (const bad of [{ share, lastsMs: 36_600 * 24 * hour }, { share: { kind: 'rule', path: '/' }, lastsMs: 1 }, {}]) assert.is(await post('/v1/shares', bad), 'bad-request');
 });
 
 for (const level of [4, 5]) {

@@ -40,7 +40,7 @@ export function mountUploadCheckApi(app: Hono, { raft, recalls, roster }: Upload
       const result = await queries.pinned(async (view, dryRun) => {
         const [outcome] = await dryRun(batch, Math.max(0, Math.floor(wallMs())) as WallMillis);
         if (outcome === undefined) throw new OffshoreError('permission-denied', { path: target.path });
-        const quota = outcome.ok ? tightestQuota(view, target.path) : undefined;
+        const quota = outcome.ok ? tightestQuota(view, target.path, caller.actor?.uid ?? 0) : undefined;
         return { outcome, ...(quota === undefined ? {} : { quota }) };
       });
       const roomBytes = await capacityFor(storageClass, queries, roster);

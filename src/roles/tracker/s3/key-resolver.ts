@@ -14,6 +14,7 @@ import {
   pathIn,
   locateObject,
 } from '../../../s3/core/keys.ts';
+import { withPassage } from '../../../storage/meta/access/passages.ts';
 import { PermissionChecker } from '../../../storage/meta/core/access/permission-checker.ts';
 import { describe } from '../../../storage/meta/core/namespace/describe.ts';
 import { foundedFact, settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
@@ -89,8 +90,12 @@ export class KeyResolver {
     const directories = way.filter(({ kind }) => kind === 'directory');
     const storageClass = directories.findLast((each) => each.storageClass !== undefined)?.storageClass ?? bucketClass;
     const bucketOnly = { bucket, storageClass, isOpen: false, way: [], olderWay: [], older: [] };
-    if (permissions === undefined || !isOpen || !directories.every((each) => permissions.has(each, 'x')))
-      return bucketOnly;
+    if (permissions === undefined || !isOpen) return bucketOnly;
+    const isReachable =
+      permissions.grants === undefined
+        ? directories.every((each) => permissions.has(each, 'x'))
+        : key === undefined || permissions.canTraverse((directories.at(-1) ?? bucket).ino);
+    if (!isReachable) return bucketOnly;
     const { versioning, lifecycle } = bucketRecordOf(bucket);
     const location = key === undefined || lifecycle === undefined ? undefined : locateObject(key, way);
     const versionsPathNames =
@@ -103,7 +108,12 @@ export class KeyResolver {
     const versionsDirectory = olderWay[versionsPathNames.length - 1];
     const ids = [version, versioning?.status === 'Suspended' ? 'null' : undefined].filter((id) => id !== undefined);
     const older =
-      versionsDirectory?.kind === 'directory' ? await selectOlderVersions(view, versionsDirectory, ids) : [];
+      versionsDirectory?.kind === 'directory'
+        ? (await selectOlderVersions(view, versionsDirectory, ids)).map((entry) => ({
+            ...entry,
+            node: this.#withGrant(entry.node),
+          }))
+        : [];
     const resolved = { bucket, storageClass, isOpen: true, way, olderWay, older };
     return location?.node === undefined
       ? resolved
@@ -117,16 +127,23 @@ export class KeyResolver {
     if (node?.kind !== 'file' || permissions?.has(node, 'r') !== true) return undefined;
     const { ino } = node;
     const parent = (way[way.indexOf(node) - 1] ?? bucket).ino;
-    if (!permissions.grants({ parent, name: names.at(-1) ?? '', ino }, 'read')) return undefined;
+    if (!permissions.allows({ parent, name: names.at(-1) ?? '', ino }, 'read')) return undefined;
     return manifest(this.#view, { kind: 'ino', ino }, { fromPage: 0, pages: 1 });
   }
 
   async #loadBucket(name: string): Promise<CachedBucket> {
-    const node = mustBucket(this.#view, name);
-    const isOpen = this.#permissions?.canReach(node.ino) === true && this.#permissions.has(node, 'x');
+    const [stored, permissions] = [mustBucket(this.#view, name), this.#permissions];
+    const node =
+      permissions === undefined ? stored : withPassage(permissions, permissions.withGrant(stored.ino, stored));
+    const isOpen =
+      permissions?.canReach(node.ino) === true && (node.grant === 'traverse' || permissions.has(node, 'x'));
     const bucket = { node, storageClass: await policy(this.#view, pathIn(name)), isOpen };
     this.#buckets.set(name, bucket);
     return bucket;
+  }
+
+  #withGrant(node: NodeInfo): NodeInfo {
+    return this.#permissions?.withGrant(node.ino, node) ?? node;
   }
 
   #nodesOnPath(bucket: NodeInfo, names: readonly string[]): readonly NodeInfo[] {
@@ -135,7 +152,7 @@ export class KeyResolver {
       const parent = nodes.at(-1) ?? bucket;
       const found = parent.kind === 'directory' ? this.#view.get(direntTable, { parent: parent.ino, name }) : undefined;
       if (found === undefined) break;
-      const node = this.#nodes.get(found.ino) ?? describe(this.#view, found.ino);
+      const node = this.#nodes.get(found.ino) ?? this.#withGrant(describe(this.#view, found.ino));
       this.#nodes.set(found.ino, node);
       nodes.push(node);
     }

@@ -2,6 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
+import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Actor } from '../../../model/access.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
@@ -31,6 +32,7 @@ import { mustSupportPolicy } from '../../../storage/meta/core/bucket-policy/deni
 import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { rootIno } from '../../../storage/meta/core/namespace/resolve.ts';
 import type { PathLookup } from '../../../storage/meta/core/leases/tree-footprint.ts';
+import { directoriesOn } from '../../../storage/meta/core/s3/hidden-rights.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answer, answerJson, frameOf, jsonAnswer, mount, readJson, readQuery } from '../../http/exchange.ts';
 import { type AccessRouteDeps, nowOf, readRows } from '../access/route-helpers.ts';
@@ -132,8 +134,27 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
 function pageOf(view: PinnedView, query: S3KeysQuery, actor: Actor | undefined): Promise<S3KeysAnswer> {
   const bucket = mustBucket(view, query.bucket);
   const permissions = actor && new PermissionChecker(view, actor);
-  if (permissions?.canList(bucket.ino) !== true) throw denied(pathIn(query.bucket));
-  return listKeys(view, bucket, query, (directory) => permissions.has(directory, 'rx'));
+  if (permissions === undefined) throw denied(pathIn(query.bucket));
+  const passed = passedToPrefix(view, permissions, bucket.ino, query.prefix);
+  if (passed.size === 0 && !permissions.canList(bucket.ino)) throw denied(pathIn(query.bucket));
+  const mayList = (directory: NodeInfo): boolean =>
+    passed.has(directory.ino) || permissions.has(permissions.withGrant(directory.ino, directory), 'rx');
+  return listKeys(view, bucket, query, mayList);
+}
+
+/** The directories above a shared directory that contains the prefix. A listing only descends through them. */
+function passedToPrefix(
+  view: PinnedView,
+  permissions: PermissionChecker,
+  bucket: Ino,
+  prefix: string,
+): ReadonlySet<Ino> {
+  const directories =
+    permissions.grants === undefined ? [] : directoriesOn(view, bucket, prefix.split('/').slice(0, -1));
+  const at = directories.findLastIndex(
+    (ino) => permissions.grants?.isGranted(ino) === true && permissions.canList(ino),
+  );
+  return new Set(at < 0 ? [] : [bucket, ...directories.slice(0, at)]);
 }
 
 function bucketLookupOf({ bucket }: S3KeysQuery): PathLookup {

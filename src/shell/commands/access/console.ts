@@ -1,7 +1,8 @@
 // console: prints the URL of the web console, with a code that logs in one browser.
 
-import { OffshoreError } from '../../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { invitationString } from '../../../model/access-strings.ts';
+import { isLocalUrl } from '../../../model/access.ts';
 import { toLoginCode } from '../../../model/console.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
@@ -37,19 +38,26 @@ export class Console extends AccessCommand {
           ? 'Open this link in a browser. It can be used once and expires in 5 minutes.'
           : 'This cluster is open, so its gateway serves the console only if started with --serve all.',
       );
+    if (!this.json && isLocalUrl(url))
+      await this.note('It works on this machine only. For other devices, see: offshore serve --help');
     return exitStatus.ok;
   }
 }
 
 /** Returns undefined if the cluster has no known gateway. The code is in the URL fragment, which no server logs. */
 export async function consoleUrl(
-  files: Pick<RemoteFiles, 'settings'>,
+  files: Pick<RemoteFiles, 'settings' | 'accounts'>,
   invitation: string | undefined,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const gateway = (await files.settings.list(signal)).find(({ name }) => name === 'gateway');
   const parsed = invitationString.parse(invitation ?? '');
-  return gateway === undefined || gateway.value === gateway.usual
-    ? undefined
-    : `${gateway.value}/${parsed === undefined ? '' : `#${toLoginCode(parsed)}`}`;
+  if (gateway === undefined || gateway.value === gateway.usual) return undefined;
+  // Older trackers lack the route.
+  const available =
+    parsed &&
+    (await files.accounts
+      .gatewayUrl(signal)
+      .catch((error: unknown) => (isOffshoreError(error, 'no-such-route') ? undefined : Promise.reject(error))));
+  return `${available ?? gateway.value}/${parsed === undefined ? '' : `#${toLoginCode(parsed)}`}`;
 }

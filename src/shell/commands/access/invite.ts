@@ -13,10 +13,11 @@ export class Invite extends AccessCommand {
   static readonly help = {
     category: 'Access',
     description: 'Create, list and revoke invitations for nodes and users',
-    details: `invite ROLE NAME    invite a seeder, tracker, gateway or s3 node; valid for one hour
-invite user NAME    let an existing user log in on another machine; valid for one day
-invite [ls]         list pending invitations
-invite remove NAME  revoke the invitations for NAME
+    details: `invite machine NAME  invite a whole machine, which runs \`offshore serve --join\`; valid for one hour, and listed as its gateway
+invite ROLE NAME     invite a seeder, tracker, gateway or s3 node; valid for one hour
+invite user NAME     let an existing user log in on another machine; valid for one day
+invite [ls]          list pending invitations
+invite remove NAME   revoke the invitations for NAME
 An invitation can be used once. To accept it, run \`offshore join\` on the new node, or \`offshore service add\` to install the node as a systemd service. Users run \`offshore login\`. Only root can manage invitations.`,
     examples: [
       ['invite a new seeder', 'invite seeder attic'],
@@ -29,7 +30,7 @@ An invitation can be used once. To accept it, run \`offshore join\` on the new n
   execute(): Promise<number> {
     return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
-      ...inviteeRoles.map((role) => ({
+      ...([...inviteeRoles, 'machine'] as const).map((role) => ({
         form: `${role} NAME`,
         run: (name: string) => this.#invite(role, mustNodeName(name)),
       })),
@@ -46,15 +47,18 @@ An invitation can be used once. To accept it, run \`offshore join\` on the new n
     ]);
   }
 
-  async #invite(role: InviteeRole, name: string): Promise<void> {
+  async #invite(role: InviteeRole | 'machine', name: string): Promise<void> {
     const defaultMs = role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault;
     const lastsMs =
       this.validFor === undefined ? defaultMs : this.mustDuration('--for', this.validFor, limits.invitationMsMax);
-    const { invitation, endsMs } = await (await this.access()).invite({ role, name, lastsMs }, this.signal);
+    const { access, accounts } = await this.remote();
+    const { invitation, endsMs } = await (role === 'machine'
+      ? accounts.inviteMachine({ name, lastsMs }, this.signal)
+      : access.invite({ role, name, lastsMs }, this.signal));
     if (this.json) return this.jsonLine({ type: 'invitation', role, name, invitation, endsMs });
     await this.line(invitation);
     await this.note(
-      `This invitation can be used once and expires at ${this.timeText(endsMs)}. On the other machine, run: offshore ${role === 'user' ? 'login' : 'join'}`,
+      `This invitation can be used once and expires at ${this.timeText(endsMs)}. On the other machine, run: offshore ${role === 'user' ? 'login' : role === 'machine' ? 'serve --join DIRECTORY' : 'join'}`,
     );
   }
 

@@ -1,9 +1,12 @@
 // user: manages the cluster's users and their groups.
 
 import { limits } from '../../../base/limits.ts';
-import { userNamePattern, userNameRule } from '../../../model/access.ts';
+import { parseBytes } from '../../../base/units.ts';
+import { type FileDisposal, removeUserAndFiles } from '../../../client/admin/remove-user.ts';
+import { isLocalUrl, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
+import { formatSize } from '../../core/format.ts';
 import { Option } from '../../framework/base-command.ts';
-import { UsageProblem } from '../../failure.ts';
+import { exitStatus, UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
 import { consoleUrl } from './console.ts';
 
@@ -11,25 +14,47 @@ export class User extends AccessCommand {
   static override readonly names = ['user', 'users'];
   static readonly help = {
     category: 'Access',
-    description: 'List, add and disable users, and set their groups',
+    description: 'List, add, disable and remove users, and set their groups and quotas',
     details: `user [ls]               list all users
 user add NAME           create a user with the home directory /home/NAME, and print a single-use invitation that is valid for one day
 user groups NAME [A,B]  set a user's groups, creating any that do not exist
 user off NAME           disable a user, including all of their keys and links
 user on NAME            enable the user again
-Only root can change users. A new user is never assigned a uid that already owns files, unless that uid owns a restored /home/NAME.
+user set NAME           set a user's display name, quota, or permission to purge the trash
+user usage              show the space that each user's files take; other users than operators see only their own
+user reset NAME         remove a user's password and OpenID connection
+user remove NAME        remove a user with their keys, links and grants; requires --files or --transfer-to
+Only root can change users, except for their own display name. A new user is never assigned a uid that already owns files, unless that uid owns a restored /home/NAME.
 Members of the group operators can restart and drain nodes, run jobs and change settings, except for settings that can expose or destroy data (see docs/security.md).`,
     examples: [
       ['add a user in the group staff', 'user add alice --group staff'],
       ['match her uid on other machines', 'user add alice --uid 1001'],
       ['block access after a laptop is stolen', 'user off alice'],
+      ['limit her files to 200 GiB', 'user set alice --quota 200G'],
+      ['remove her, and give her files to bob', 'user remove alice --transfer-to bob'],
     ],
   } as const;
 
   groups = Option.Array('-g,--group', [], { description: 'add: put the user in this group; can be repeated' });
   uid = Option.String('--uid', { description: 'add: numeric user ID (default: an unused ID, 20000 or above)' });
 
+  displayName = Option.String('--display-name', { description: 'set: the name that the console shows' });
+  quota = Option.String('--quota', { description: 'set: the most space that all files of the user may take, or none' });
+  purge = Option.String('--purge', { description: 'set: whether `trash purge` is allowed or denied (the default)' });
+  files = Option.String('--files', {
+    description: 'remove: keep the home directory, or move it to the trash (keep, trash)',
+  });
+  transferTo = Option.String('--transfer-to', {
+    description: "remove: give all files to this user, and move the home directory into that user's home",
+  });
+  yes = Option.Boolean('-y,--yes', false, { description: 'remove: do not ask for confirmation (required in scripts)' });
+
   execute(): Promise<number> {
+    const [subcommand] = this.words;
+    if (subcommand !== 'set' && (this.displayName ?? this.quota ?? this.purge) !== undefined)
+      throw new UsageProblem('--display-name, --quota and --purge apply only to user set');
+    if (subcommand !== 'remove' && subcommand !== 'rm' && (this.files ?? this.transferTo) !== undefined)
+      throw new UsageProblem('--files and --transfer-to apply only to user remove');
     if (this.words[0] !== 'add' && (this.groups.length > 0 || this.uid !== undefined))
       throw new UsageProblem('--group and --uid apply only to user add. To change groups: user groups NAME A,B');
     return this.runSubcommand([
@@ -41,6 +66,10 @@ Members of the group operators can restart and drain nodes, run jobs and change 
       },
       { form: 'off NAME', run: (name) => this.#setState(mustName(name), 'off') },
       { form: 'on NAME', run: (name) => this.#setState(mustName(name), 'on') },
+      { form: 'set NAME', run: (name) => this.#setProfile(mustName(name)) },
+      { form: 'usage', run: () => this.#showUsage() },
+      { form: 'reset NAME', run: (name) => this.#reset(mustName(name)) },
+      { form: 'remove NAME', run: (name) => this.#remove(mustName(name)) },
     ]);
   }
 
@@ -73,7 +102,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     if (home.note !== undefined) await this.note(home.note);
     await this.line(invitation);
     await this.note(`${name} can use this invitation once, until ${this.timeText(endsMs)}, by running: offshore login`);
-    if (url !== undefined) await this.note(`Or in a browser: ${url}`);
+    if (url !== undefined) await this.note(`Or in a browser${isLocalUrl(url) ? ', on this machine only' : ''}: ${url}`);
   }
 
   async #setGroups(name: string, groups: readonly string[]): Promise<void> {
@@ -82,6 +111,76 @@ Members of the group operators can restart and drain nodes, run jobs and change 
       { type: 'user', name, groups },
       groups.length === 0 ? `${name} has no supplementary groups` : `${name} is now a member of ${groups.join(', ')}`,
     );
+  }
+
+  async #setProfile(name: string): Promise<void> {
+    const { quota } = this;
+    const purge = (['allowed', 'denied'] as const).find((word) => word === this.purge);
+    if (purge !== this.purge) throw new UsageProblem('--purge must be allowed or denied');
+    const displayName = this.displayName === undefined ? undefined : this.literal(this.displayName).trim();
+    if ((displayName ?? quota ?? purge) === undefined)
+      throw new UsageProblem('user set requires --display-name, --quota or --purge');
+    const quotaBytes = quota === undefined || quota === 'none' ? 0 : parseBytes(quota) || undefined;
+    if (quotaBytes === undefined) throw new UsageProblem('--quota must be a size above zero, such as 200G, or none');
+    const profile = {
+      ...(displayName !== undefined && { displayName }),
+      ...(quota !== undefined && { quotaBytes }),
+      ...(purge !== undefined && { purge }),
+    } as const;
+    const { access, accounts } = await this.remote();
+    const isOwnName =
+      displayName !== undefined && (quota ?? purge) === undefined && (await access.me(this.signal))?.name === name;
+    if (isOwnName) await accounts.changeAccount({ kind: 'name', displayName }, this.signal);
+    else await access.changeUser({ kind: 'profile', name, ...profile }, this.signal);
+    await this.reportSuccess({ type: 'user', name, ...profile }, `Updated ${name}`);
+  }
+
+  async #showUsage(): Promise<void> {
+    const { access, accounts } = await this.remote();
+    const me = await access.me(this.signal);
+    const seesAll = me === undefined || me.uid === 0 || me.groups.includes(operators.gid);
+    if (seesAll) await accounts.countUsage(this.signal);
+    for (;;) {
+      const users = (await access.users(this.signal)).users.filter(
+        ({ uid }) => uid !== 0 && (seesAll || uid === me?.uid),
+      );
+      const size = (bytes: number | undefined): string => (bytes === undefined ? '-' : formatSize(bytes, 'binary'));
+      if (!seesAll || users.every(({ usedBytes }) => usedBytes !== undefined))
+        return this.table('user', users, ['NAME', 'USED', 'QUOTA', 'DISPLAY NAME'], (user) => [
+          user.name,
+          size(user.usedBytes),
+          size(user.quotaBytes),
+          user.displayName ?? '',
+        ]);
+      await this.session.sleep(200, this.signal);
+      await accounts.countUsage(this.signal);
+    }
+  }
+
+  async #reset(name: string): Promise<void> {
+    await (await this.access()).changeUser({ kind: 'reset', name }, this.signal);
+    await this.reportSuccess(
+      { type: 'user', name },
+      `${name} has no password and no OpenID connection now. To let them log in: invite user ${name}`,
+    );
+  }
+
+  async #remove(name: string): Promise<number> {
+    const { files, transferTo } = this;
+    let disposal: FileDisposal | undefined;
+    if (transferTo === undefined && (files === 'keep' || files === 'trash')) disposal = { kind: files };
+    if (transferTo !== undefined && files === undefined) disposal = { kind: 'transfer', to: mustName(transferTo) };
+    if (disposal === undefined)
+      throw new UsageProblem('user remove requires one of --files keep, --files trash and --transfer-to USER');
+    if (!(await this.isConfirmed(`Remove ${name}, with all of their keys and links?`, this.yes)))
+      return exitStatus.failed;
+    await removeUserAndFiles(
+      await this.remote(),
+      { name, disposal },
+      { signal: this.signal, operationId: this.run.operationId },
+    );
+    await this.reportSuccess({ type: 'user-removed', name }, `Removed ${name}`);
+    return exitStatus.ok;
   }
 
   async #setState(name: string, state: 'on' | 'off'): Promise<void> {

@@ -2,7 +2,7 @@
 
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { second } from '../../../base/limits.ts';
-import { historyBytes } from '../../../client/admin/usable-space.ts';
+import { hasNamesOnOneDisk, historyBytes } from '../../../client/admin/usable-space.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { wrapWords } from '../../../base/wrap-words.ts';
 import { fitTable } from '../../core/fit-table.ts';
@@ -53,6 +53,8 @@ Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer 
     const [headline = '', ...more] = wrapWords(`${word}: ${text}`, { width });
     await this.line(`${this.paint(word, alarm === 'none' ? 'green' : alarm === 'look' ? 'yellow' : 'red')}${headline.slice(word.length)}`);
     for (const line of more) await this.line(line);
+    if (status.seeders.length === 1) await tell('ONE COPY: there is only one disk, and all files are lost if it fails. Add a machine, or keep a backup');
+    else if (hasNamesOnOneDisk(status)) await tell(`ONE COPY of the names: all files are lost if the disk of tracker ${status.trackers[0]?.name} fails. Add machines, or run: tracker backup FILE`);
     if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
     const repair = repairLine(status.repair);
     if (repair !== undefined) await tell(repair);

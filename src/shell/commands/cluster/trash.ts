@@ -24,6 +24,7 @@ export class Trash extends CollectionCommand {
     description: 'List, restore or permanently delete removed files',
     details: `trash [ls]                         list removed files and directories
 trash restore PATH|INDEX [TARGET]  restore the entry last removed from PATH, or the entry at INDEX
+trash purge PATH|INDEX             permanently delete one entry; a user needs root's permission (user set --purge)
 trash empty                        permanently delete the trash and all history (root only)
 PATH can also be inside a removed directory.
 \`trash empty\` also deletes older versions of existing files, even in directories configured with \`retention set\`. The space is freed after collect-grace, or immediately by \`gc run --now\`.`,
@@ -35,7 +36,7 @@ PATH can also be inside a removed directory.
     ],
   } as const;
 
-  words = Option.Rest({ name: 'ls|restore|empty …' });
+  words = Option.Rest({ name: 'ls|restore|purge|empty …' });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be deleted without deleting anything' });
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
   detach = Option.Boolean('-d,--detach,--no-wait', false, { description: 'Do not wait for completion' });
@@ -45,7 +46,22 @@ PATH can also be inside a removed directory.
     if ((verb === undefined || verb === 'ls') && rest.length === 0) return this.#list();
     if (verb === 'restore' && (rest.length === 1 || rest.length === 2)) return this.#restore(rest);
     if (verb === 'empty' && rest.length === 0) return this.#empty();
-    throw new UsageProblem('expected ls, restore PATH [TARGET] or empty');
+    if (verb === 'purge' && rest[0] !== undefined && rest.length === 1) return this.#purge(rest[0]);
+    throw new UsageProblem('expected ls, restore PATH [TARGET], purge PATH or empty');
+  }
+
+  async #purge(what: string): Promise<number> {
+    const remote = await this.remote();
+    const { node, inside } = await this.#find(remote, what);
+    if (inside !== undefined) throw new UsageProblem(`${inside.path} was removed with ${node.path}, which can only be purged as a whole`);
+    if (!this.dryRun && !this.yes) {
+      if (!this.session.options.stdin.isTerminal) throw new UsageProblem('trash purge requires --yes in a script');
+      if (!(await this.confirm(`Permanently delete ${this.safe(node.path)}? (y/N)`))) return exitStatus.failed;
+    }
+    if (!this.dryRun) for (const { ino } of (await removedPartsOf(node, remote.history, this.signal)).toReversed()) await remote.accounts.purge(ino, this.signal);
+    if (this.json) await this.jsonLine({ type: 'purge', dryRun: this.dryRun, path: node.path, ino: node.ino });
+    else await this.note(`${this.dryRun ? 'Would permanently delete' : 'Permanently deleted'} ${node.path}`);
+    return exitStatus.ok;
   }
 
   async #list(): Promise<number> {

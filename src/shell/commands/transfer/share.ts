@@ -5,6 +5,7 @@ import { baseName } from '../../../base/fs-path.ts';
 import { limits } from '../../../base/limits.ts';
 import { exactMillis } from '../../../base/units.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
+import { isLocalUrl } from '../../../model/access.ts';
 import type { Share } from '../../../model/share.ts';
 import { shareUrl } from '../../../protocol/share-api.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
@@ -31,7 +32,8 @@ Links require a gateway (offshore --role=gateway).`,
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  expires = Option.String('--expires', { description: `Lifetime of the link, such as 10m or 2d (default: ${exactMillis(limits.shareMsDefault)}; maximum: ${exactMillis(limits.shareMsMax)})` });
+  expires = Option.String('--expires', { description: `Lifetime of the link, such as 10m or 2d (default: ${exactMillis(limits.shareMsDefault)})` });
+  password = Option.Boolean('--password', false, { description: 'Protect the link with a password, which is read from standard input' });
   method = Option.String('--method', 'GET', { description: 'GET for downloads (default), or PUT for uploads' });
   pin = Option.Boolean('--pin', false, { description: 'Invalidate the link when the file changes (GET only)' });
   revokeAll = Option.Boolean('--revoke-all', false, { description: 'Revoke all links of all users' });
@@ -52,16 +54,19 @@ Links require a gateway (offshore --role=gateway).`,
     const method = this.method.toUpperCase();
     if (method !== 'GET' && method !== 'PUT') throw new UsageProblem('--method must be GET or PUT');
     if (this.pin && method === 'PUT') throw new UsageProblem('--pin cannot be used with --method PUT. An upload link never overwrites a version that is newer than the link');
+    const stdin = this.run.stdin.isTerminal ? this.session.options.stdin : this.run.stdin;
+    const password = this.password ? await stdin.nextLine({ prompt: 'Password for the link: ', signal: this.signal }) ?? '' : undefined;
+    if (password !== undefined && password.length < limits.passwordLengthMin) throw new UsageProblem(`the password must have at least ${limits.passwordLengthMin} characters`);
     return this.each(await this.remoteOperands(this.operands), 'cannot share', async ({ path }) => {
       const { shares } = await this.remote();
       const { share, name } = method === 'GET' ? await this.#toRead(path) : await this.#toWrite(path);
-      const { gateway, token, id, endsMs } = await shares.make(share, lastsMs, this.signal);
+      const { gateway, token, id, endsMs } = await shares.make(share, lastsMs, this.signal, password);
       if (gateway === undefined) throw new OffshoreError('no-gateway');
       const url = shareUrl({ gateway, token }, name);
       if (this.json) await this.jsonLine({ type: 'share', path, method, url, id, ends: new Date(endsMs).toISOString() });
       else await this.line(url);
       // Beside the link, which is the output alone.
-      if (!this.json) await this.note(`The link is valid until ${this.timeText(endsMs)}`);
+      if (!this.json) await this.note(`The link is valid until ${this.timeText(endsMs)}${isLocalUrl(url) ? ', and works on this machine only' : ''}`);
     });
   }
 

@@ -1,0 +1,136 @@
+// Routes for logging in through an OpenID provider. The leader talks to the provider itself, so a gateway never learns
+// the client secret and cannot vouch for a user.
+
+import type { Context, Hono } from 'hono';
+import { Mutex } from '../../../async/mutex.ts';
+import { Semaphore } from '../../../async/semaphore.ts';
+import { OffshoreError } from '../../../base/errors.ts';
+import { limits } from '../../../base/limits.ts';
+import { LruCache } from '../../../base/lru-cache.ts';
+import { hasExpired, type LeaderTime, timeAfter } from '../../../model/access.ts';
+import type { OpenIdFlow } from '../../../platform/outbound/openid-client.ts';
+import {
+  beginOpenIdRequest,
+  finishOpenIdRequest,
+  openIdConfiguration,
+  type OpenIdSettings,
+} from '../../../protocol/account-api.ts';
+import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
+import { mustHaveFullKey, nowOf, proposeAccessChange, readRows } from '../access/route-helpers.ts';
+import { mustLead } from '../must-lead.ts';
+import { metaMachine } from '../tracker-raft.ts';
+import type { AccountApiDeps } from './account-api.ts';
+import { provisionUser } from './provision-user.ts';
+
+/** `connects`: the key of the user who is connecting the provider's account to their own. */
+type PendingLogin = OpenIdFlow & { readonly ends: LeaderTime; readonly connects: string | undefined };
+
+type OpenIdClient = typeof import('../../../platform/outbound/openid-client.ts');
+
+const flowName = 'openid flow';
+
+export function mountOpenIdApi(app: Hono, deps: AccountApiDeps): void {
+  const logins = new OpenIdLogins(deps);
+  mount(app, 'openId', async (c, signal) => {
+    const settings = await logins.settings(signal);
+    return answerJson(c, { settings: settings && { ...settings, clientSecret: undefined } });
+  });
+  mount(app, 'setOpenId', (c, signal) => logins.configure(c, signal));
+  mount(app, 'beginOpenId', (c, signal) => logins.begin(c, signal));
+  mount(app, 'finishOpenId', (c, signal) => logins.finish(c, signal));
+}
+
+class OpenIdLogins {
+  readonly #deps: AccountApiDeps;
+  readonly #requests = new Semaphore({ permits: limits.openIdRequestsMax, waitersMax: limits.openIdRequestsMax });
+  readonly #provisioning = new Mutex({ waitersMax: limits.changeWaitersMax });
+  /** A provider must refuse a code that was used, but not all do. */
+  readonly #usedStates = new LruCache<string, true>(limits.openIdLoginsMax);
+
+  constructor(deps: AccountApiDeps) {
+    this.#deps = deps;
+  }
+
+  settings(signal: AbortSignal): Promise<OpenIdSettings | undefined> {
+    return readRows(this.#deps, signal, (view) => this.#deps.vault.read<OpenIdSettings>(view, 'openid'));
+  }
+
+  async configure(c: Context, signal: AbortSignal): Promise<Response> {
+    const { settings } = await readJson(c, openIdConfiguration, limits.jsonBodyBytesMax, signal);
+    mustLead(this.#deps.raft);
+    const old = await this.settings(signal);
+    if (settings !== undefined) await this.#withProvider(signal, (client) => client.discover(settings, signal));
+    const isSameClient = settings?.issuer === old?.issuer && settings?.clientId === old?.clientId;
+    const complete = settings && { clientSecret: isSameClient ? old?.clientSecret : undefined, ...settings };
+    await proposeAccessChange(
+      c,
+      this.#deps,
+      await this.#deps.secretManager.secretChange('openid', complete, signal),
+      signal,
+    );
+    return answerJson(c, {});
+  }
+
+  async begin(c: Context, signal: AbortSignal): Promise<Response> {
+    const { redirectUri } = await readJson(c, beginOpenIdRequest, limits.jsonBodyBytesMax, signal);
+    const { drawSecret, secretManager } = this.#deps;
+    const settings = await this.#mustSettings(signal);
+    const connects = frameOf(c).caller.by?.id;
+    if (connects !== undefined) mustHaveFullKey(c, this.#deps);
+    const ends = timeAfter(nowOf(this.#deps), limits.openIdLoginMs);
+    const flow: PendingLogin = {
+      redirectUri,
+      state: drawSecret(),
+      nonce: drawSecret(),
+      verifier: drawSecret(),
+      ends,
+      connects,
+    };
+    const url = await this.#withProvider(signal, (client) => client.authorizationUrl(settings, flow, signal));
+    return answerJson(c, { url, flow: await secretManager.seal(flowName, JSON.stringify(flow), signal) });
+  }
+
+  async finish(c: Context, signal: AbortSignal): Promise<Response> {
+    const deps = this.#deps;
+    const { flow: sealed, query, ...key } = await readJson(c, finishOpenIdRequest, limits.jsonBodyBytesMax, signal);
+    const settings = await this.#mustSettings(signal);
+    const json = deps.vault.unseal(metaMachine(deps.raft).rows, flowName, sealed);
+    const flow = json === undefined ? undefined : (JSON.parse(json) as PendingLogin);
+    if (flow === undefined || hasExpired(flow.ends, nowOf(deps)) || this.#usedStates.get(flow.state))
+      throw new OffshoreError('openid-failed', {
+        hint: 'This login is invalid, already used or expired. Start again.',
+      });
+    this.#usedStates.set(flow.state, true);
+    const claims = await this.#withProvider(signal, (client) =>
+      client.redeemCode(settings, { ...flow, query }, signal),
+    );
+    const { user, identity } = await this.#provisioning.run(signal, () =>
+      provisionUser({ claims, settings, connects: flow.connects }, deps, signal),
+    );
+    if (flow.connects !== undefined) return answerJson(c, { outcome: 'connected' });
+    await proposeAccessChange(
+      c,
+      deps,
+      { kind: 'log-in', admission: { kind: 'identity', identity }, user, ...key },
+      signal,
+    );
+    deps.log.info('access.login', { user, key: key.key.id, address: identity.issuer });
+    return answerJson(c, { outcome: 'logged-in' });
+  }
+
+  async #mustSettings(signal: AbortSignal): Promise<OpenIdSettings> {
+    mustLead(this.#deps.raft);
+    const settings = await this.settings(signal);
+    if (settings === undefined) throw new OffshoreError('openid-failed', { hint: 'Root has not set up a provider.' });
+    return settings;
+  }
+
+  #withProvider<Result>(signal: AbortSignal, request: (client: OpenIdClient) => Promise<Result>): Promise<Result> {
+    return this.#requests.run(signal, async () => {
+      const client = await import('../../../platform/outbound/openid-client.ts');
+      return request(client).catch((cause: unknown) => {
+        throw new OffshoreError('openid-failed', { hint: `Reason: ${client.describeFailure(cause)}.` }, { cause });
+      });
+    });
+  }
+}

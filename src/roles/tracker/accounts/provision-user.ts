@@ -1,0 +1,84 @@
+// Finds or creates the user for an account of the OpenID provider. Only the issuer and the subject identify the
+// account: at many providers, people can choose their own name and mail address.
+
+import * as v from 'valibot';
+import { OffshoreError } from '../../../base/errors.ts';
+import { limits } from '../../../base/limits.ts';
+import { homesPath, suggestUserName, userNamePattern } from '../../../model/access.ts';
+import type { OpenIdClaims } from '../../../platform/outbound/openid-client.ts';
+import { displayName } from '../../../protocol/access-api.ts';
+import type { OpenIdSettings } from '../../../protocol/account-api.ts';
+import { printable } from '../../../protocol/schema/values.ts';
+import { mustActor } from '../../../storage/meta/core/access/actor.ts';
+import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
+import { accountsFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import { userWithIdentity } from '../../../storage/meta/core/accounts/lookup.ts';
+import { type ExternalIdentity, profileTable } from '../../../storage/meta/core/accounts/records.ts';
+import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
+import { addUser } from '../access/add-user.ts';
+import { nowOf, proposeAccessChanges, readRows } from '../access/route-helpers.ts';
+import type { AccountApiDeps } from './account-api.ts';
+
+interface ProviderLogin {
+  readonly claims: OpenIdClaims;
+  readonly settings: OpenIdSettings;
+  /** The key of the user to connect the account to. */
+  readonly connects: string | undefined;
+}
+
+export async function provisionUser(
+  { claims, settings, connects }: ProviderLogin,
+  deps: AccountApiDeps,
+  signal: AbortSignal,
+): Promise<{ readonly user: string; readonly identity: ExternalIdentity }> {
+  const identity = { issuer: claims.iss, subject: claims.sub };
+  if (!v.is(printable(255), identity.subject))
+    throw new OffshoreError('openid-failed', { hint: 'The provider sent an invalid subject.' });
+  const known = await readRows(deps, signal, (view) => {
+    if (connects !== undefined) return mustActor(view, { kind: 'key', id: connects }, nowOf(deps)).name;
+    const name = userWithIdentity(view, identity);
+    if (name !== undefined && view.get(userTable, name)?.state !== 'on')
+      throw new OffshoreError('openid-failed', { hint: 'Your user is disabled.' });
+    return name;
+  });
+  if (known === undefined && !settings.createsUsers)
+    throw new OffshoreError('openid-failed', {
+      hint: `This ${settings.label} account is not connected to a user. Log in with an invitation first, and connect it under Account.`,
+    });
+  const user = known ?? (await createUser(claims, deps, signal));
+  const claimed = settings.groupsClaim === undefined ? [] : [claims[settings.groupsClaim]].flat();
+  const changes: AccessChange[] = [{ kind: 'set-identity', name: user, identity, groups: groupNamesOf(claimed) }];
+  if (known === undefined && v.is(displayName, claims['name']))
+    changes.push({ kind: 'set-profile', name: user, displayName: claims['name'] });
+  await proposeAccessChanges(deps.proposer, { by: undefined, changes }, signal);
+  return { user, identity };
+}
+
+/** Names are not adapted beyond their case and Keycloak's leading slash, because two groups must not become one. */
+function groupNamesOf(claimed: readonly unknown[]): readonly string[] {
+  return claimed
+    .flatMap((group) =>
+      typeof group === 'string' && /^\/?[\w-]+$/.test(group) ? [group.replace('/', '').toLowerCase()] : [],
+    )
+    .filter((name) => userNamePattern.test(name))
+    .slice(0, limits.groupsPerUserMax);
+}
+
+/** A name that is or was in use gets a number, so that the new user inherits no home and no bucket policy. */
+async function createUser(claims: OpenIdClaims, deps: AccountApiDeps, signal: AbortSignal): Promise<string> {
+  const wanted = [claims['preferred_username'], claims['name']].find((each) => typeof each === 'string') ?? '';
+  const stem = suggestUserName(wanted.replace(/@.*/s, '')).slice(0, 26) || 'user';
+  const name = await readRows(deps, signal, (view) => {
+    const groups = new Set(view.get(accountsFact, 'only')?.groups.map((group) => group.name));
+    const isTaken = (each: string): boolean =>
+      groups.has(each) ||
+      ['anyone', 'cluster'].includes(each) ||
+      view.get(profileTable, each) !== undefined ||
+      lookUp(view, { path: `${homesPath}/${each}`, follow: 'never' })?.kind === 'entry';
+    let candidate = stem;
+    for (let number = 2; isTaken(candidate); number += 1) candidate = `${stem}${number}`;
+    return candidate;
+  });
+  await addUser({ by: { kind: 's3', id: '', as: 'upkeep' }, name: 'cluster' }, { name, groups: [] }, deps, signal);
+  return name;
+}
