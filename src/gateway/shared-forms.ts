@@ -6,7 +6,9 @@ import { baseName, joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
+import { statIfThere } from '../client/stat-if-there.ts';
 import type { HttpReply } from '../http/reply.ts';
+import type { FileContent, Outcome } from '../model/operation.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
 import { checkedBody } from '../http/body-checksums.ts';
 import type { HeaderGetter } from '../http/conditions.ts';
@@ -37,7 +39,7 @@ export async function showForm(
 ): Promise<HttpReply> {
   mustBeFormUrl(request, share);
   if (share.kind === 'write') await mustBeOpen(share, ownTarget(share), files, signal);
-  return page(200, uploadPage({ accepts: acceptedBy(share), results: undefined }));
+  return formPage(200, uploadPage({ accepts: acceptedBy(share), owner: share.displayName, results: undefined }));
 }
 
 /** Stores the files of the form in order, each atomically. If the connection breaks, the completed files are kept. */
@@ -60,13 +62,23 @@ export async function handleFormPost(
   const results: FormFileResult[] = [];
   for await (const { fileName, content } of readForm(request.header('content-type'), request.body)) {
     if (fileName === undefined || fileName === '') continue;
-    results.push(await store(fileName, content, { share, previousResults: results, deps }, signal));
+    results.push(
+      await store(
+        fileName,
+        content,
+        { share, previousResults: results, keepsBoth: share.kind === 'add' && prefersPages(request), deps },
+        signal,
+      ),
+    );
     if (results.length > limits.gatewayFormFilesMax) break;
   }
   const refusal = results.find((each) => each.kind === 'refused');
   const status = refusal?.error.row.status ?? (results.length === 0 ? 400 : 201);
   if (prefersPages(request))
-    return page(status, uploadPage({ accepts: acceptedBy(share), results: results.map(lineOf) }));
+    return formPage(
+      status,
+      uploadPage({ accepts: acceptedBy(share), owner: share.displayName, results: results.map(lineOf) }),
+    );
   const body = encodeUtf8(`${JSON.stringify({ files: results.map(recordOf) })}\n`);
   return {
     status,
@@ -78,13 +90,15 @@ export async function handleFormPost(
 interface FormContext {
   readonly share: UploadShare;
   readonly previousResults: readonly FormFileResult[];
+  /** A person's file gets a numbered name if its own is taken. A program gets an error, which it can act on. */
+  readonly keepsBoth: boolean;
   readonly deps: FormDeps;
 }
 
 async function store(
   fileName: string,
   content: AsyncIterable<Uint8Array>,
-  { share, previousResults, deps: { files, reportError } }: FormContext,
+  { share, previousResults, keepsBoth, deps: { files, reportError } }: FormContext,
   signal: AbortSignal,
 ): Promise<FormFileResult> {
   try {
@@ -97,6 +111,7 @@ async function store(
         },
       );
     const target = targetOf(share, fileName, previousResults);
+    if (keepsBoth) return await storeUnderFreeName(target.path, content, files, signal);
     await mustBeOpen(share, target, files, signal);
     const { bytes, contentId } = await publish(share, target, { stream: content }, files, signal);
     return { name: baseName(target.path), kind: 'stored', bytes, contentId };
@@ -105,6 +120,36 @@ async function store(
     if (signal.aborted || isOffshoreError(error, 'aborted') || isOffshoreError(error, 'bad-request')) throw error;
     return { name: fileName, kind: 'refused', error: toldToStranger(reportError(error)) };
   }
+}
+
+/** The name is chosen when the file is published, so concurrent uploads of one name all succeed. */
+async function storeUnderFreeName(
+  wanted: string,
+  stream: AsyncIterable<Uint8Array>,
+  files: RemoteFiles,
+  signal: AbortSignal,
+): Promise<FormFileResult> {
+  let path = wanted;
+  const publish = async (content: FileContent): Promise<Outcome> => {
+    for (let number = 2; ; number += 1) {
+      const operation = {
+        kind: 'publish',
+        path,
+        content,
+        attributes: {},
+        parents: 'must-exist',
+        expect: { kind: 'absent' },
+      } as const;
+      const isTaken =
+        number <= limits.uploadRenamesMax && (await statIfThere(files, path, 'never', signal)) !== undefined;
+      const [outcome] = isTaken ? [] : await files.run([operation], { signal });
+      if (outcome !== undefined && (outcome.ok || outcome.code !== 'exists' || number > limits.uploadRenamesMax))
+        return outcome;
+      path = wanted.replace(/(?<!\/)(\.[^./]{1,8})?$/, ` (${number})$1`);
+    }
+  };
+  const { bytes, contentId } = await files.upload({ kind: 'stream', stream }, wanted, { signal, publish });
+  return { name: baseName(path), kind: 'stored', bytes, contentId };
 }
 
 /** A single-file link fixes the file's name, so the name that the client sent is ignored. */
@@ -120,7 +165,7 @@ function targetOf(share: UploadShare, fileName: string, previousResults: readonl
 
 function acceptedBy(share: UploadShare): AcceptedUploads {
   return share.kind === 'add'
-    ? { kind: 'many' }
+    ? { kind: 'many', folder: baseName(share.path) || '/' }
     : { kind: 'one', name: baseName(share.path), replaces: share.replaces !== undefined };
 }
 
@@ -161,7 +206,7 @@ function mustBeSameOrigin(header: HeaderGetter): void {
     );
 }
 
-function page(status: number, html: string): HttpReply {
+export function formPage(status: number, html: string): HttpReply {
   const body = encodeUtf8(html);
   return { status, headers: { ...pageHeaders, [headerNames.contentLength]: String(body.length) }, body: [body] };
 }

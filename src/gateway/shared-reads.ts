@@ -1,32 +1,44 @@
 // Downloads by a link: a file, or a directory as a list whose links lead on. Whoever has the link sees the shared path and what is below it, and
 // learns nothing of anything else.
 
+import { hash } from 'node:crypto';
 import { OffshoreError } from '../base/errors.ts';
 import { baseName, joinPath } from '../base/fs-path.ts';
+import { limits } from '../base/limits.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import type { Share } from '../model/share.ts';
+import type { OpenedShare } from '../model/share.ts';
 import { headerNames } from '../protocol/headers.ts';
 import { evaluatePreconditions } from '../http/conditions.ts';
 import { type NamesInUrl, referenceTo } from '../http/core/names-in-url.ts';
 import { download, batchText } from '../http/download.ts';
 import type { HttpReply } from '../http/reply.ts';
-import { listingEnd, listingHead, listingRow } from './core/page.ts';
+import { viewerScript } from './core/guest-viewer.ts';
+import { listingEnd, listingHead, type ListingRow, listingRow } from './core/page.ts';
 import { mustMean, prefersPages, type SharedRequest } from './shared-request.ts';
+import { thumbnailReply } from './thumbnails.ts';
 import { zipOf } from './zip.ts';
 import { isOsMetadataFile } from '../model/console.ts';
 
 const plainType = 'text/plain; charset=utf-8';
+const galleryPolicy = `default-src 'none'; img-src 'self'; style-src 'unsafe-inline'; script-src 'sha256-${hash('sha256', viewerScript, 'base64')}'; base-uri 'none'`;
 
-export async function readShared(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
+interface ListedFolder {
+  readonly path: string;
+  readonly node: NodeInfo;
+  readonly owner: string | undefined;
+}
+
+export async function readShared(request: SharedRequest, share: Extract<OpenedShare, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
   const found = await find(share.path, request.place, files, signal);
   if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { directory: found.path, names: [], title: baseName(found.path) || 'files' }, request);
-  if (found.node.kind === 'directory') return request.place.means === 'directory' ? list(request, found.path, files, signal) : toFolder(request);
+  if (found.node.kind === 'directory') return request.place.means === 'directory' ? list(request, { ...found, owner: share.displayName }, files, signal) : toFolder(request);
   const file = await files.open(found.path, signal);
   // What was looked at may have made room for a link that leads elsewhere.
   if (file.node.ino !== found.node.ino) throw new OffshoreError('changed');
   if (share.contentId !== undefined && file.node.contentId !== share.contentId) throw new OffshoreError('link-over', {}, { message: 'This file has changed since the link was created' });
-  return download(request, found.path, file);
+  const thumbnail = request.query.has('thumbnail') ? await thumbnailReply(request, { picture: file, path: found.path }, files) : undefined;
+  return thumbnail ?? download(request, found.path, file);
 }
 
 /**
@@ -53,19 +65,28 @@ function toFolder({ token, place: { names } }: SharedRequest): HttpReply {
 }
 
 /** For programs: a relative reference a line, to be put behind the URL. */
-function list(request: SharedRequest, path: string, files: RemoteFiles, signal: AbortSignal): HttpReply {
+function list(request: SharedRequest, folder: ListedFolder, files: RemoteFiles, signal: AbortSignal): HttpReply {
   // A list has no tag, so nobody can know its version.
   if (evaluatePreconditions(request.header, 'read', {}, request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
   const asPage = prefersPages(request);
-  return { status: 200, headers: { [headerNames.contentType]: asPage ? 'text/html; charset=utf-8' : plainType, vary: 'accept' }, body: batchText(asPage ? pageOf(path, files, signal) : linesOf(path, files, signal)) };
+  const headers = asPage ? { [headerNames.contentType]: 'text/html; charset=utf-8', 'content-security-policy': galleryPolicy } : { [headerNames.contentType]: plainType };
+  return { status: 200, headers: { ...headers, vary: 'accept' }, body: batchText(asPage ? pageOf(request, folder, files) : linesOf(folder.path, files, signal)) };
 }
 
 async function* linesOf(path: string, files: RemoteFiles, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
   for await (const { name, node } of files.list(path, signal)) if (node.kind !== 'symlink') yield `${encodeURIComponent(name)}${node.kind === 'directory' ? '/' : ''}\n`;
 }
 
-async function* pageOf(path: string, files: RemoteFiles, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
-  yield listingHead(path === '/' ? path : baseName(path));
-  for await (const entry of files.list(path, signal)) if (entry.node.kind !== 'symlink' && !isOsMetadataFile(entry.name)) yield listingRow(entry);
+async function* pageOf({ place, signal }: SharedRequest, { path, node, owner }: ListedFolder, files: RemoteFiles): AsyncGenerator<string, void, undefined> {
+  yield listingHead({ title: path === '/' ? path : baseName(path), owner, hasParent: place.names.length > 0 });
+  const buffered: ListingRow[] = [];
+  const isSorted = (node.children ?? 0) <= limits.guestSortedEntriesMax;
+  for await (const { name, node: { kind, bytes } } of files.list(path, signal)) {
+    if (kind === 'symlink' || isOsMetadataFile(name)) continue;
+    if (isSorted && buffered.length < limits.guestSortedEntriesMax) buffered.push({ name, kind, bytes });
+    else yield listingRow({ name, kind, bytes });
+  }
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  for (const row of buffered.sort((left, right) => compare(left.kind, right.kind) || compare(left.name, right.name))) yield listingRow(row);
   yield listingEnd;
 }

@@ -8,7 +8,7 @@ import type { RemoteFiles } from '../client/remote-files.ts';
 import { statIfThere } from '../client/stat-if-there.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { Expect } from '../model/operation.ts';
-import type { Share } from '../model/share.ts';
+import type { OpenedShare, Share } from '../model/share.ts';
 import { representationOf } from '../http/download.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
@@ -17,7 +17,7 @@ import { evaluatePreconditions } from '../http/conditions.ts';
 import { checkUploadHeaders } from '../http/upload-headers.ts';
 import { mustMean, type SharedRequest } from './shared-request.ts';
 
-export type UploadShare = Exclude<Share, { kind: 'read' }>;
+export type UploadShare = Exclude<OpenedShare, { kind: 'read' }>;
 export type Target = { readonly path: string; readonly expect: Expect };
 /** With `bytes`, an upload that does not fit is refused before it is sent. */
 type Content = { readonly stream: AsyncIterable<Uint8Array>; readonly bytes?: number | undefined };

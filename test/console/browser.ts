@@ -15,7 +15,8 @@ export const phone = { viewport: { width: 320, height: 640 }, hasTouch: true, is
 /** Resolves to the loopback address, but unlike localhost is not a secure context. */
 export const lanHost = 'nas.test';
 
-export function launch(): Promise<Browser> {
+/** The browser can reach no other addresses than `network`. */
+export function launch(network = '127.0.0.*'): Promise<Browser> {
   const args = [
     // Without these four, Chromium emulates a GPU in another process, and draws every step of a scroll.
     '--disable-gpu',
@@ -26,7 +27,7 @@ export function launch(): Promise<Browser> {
     '--js-flags=--always-sparkplug --no-turbofan --min-semi-space-size=16 --single-threaded-gc',
     '--disable-quic',
     '--no-proxy-server',
-    `--host-resolver-rules=MAP ${lanHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
+    `--host-resolver-rules=MAP ${lanHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE ${network}`,
   ];
   return chromium.launch({ executablePath: executablePath ?? '', args });
 }
@@ -90,6 +91,18 @@ export class BrowserTab {
 
   button(name: string | RegExp, within: Locator | Page = this.page): Locator {
     return within.getByRole('button', { name, exact: true });
+  }
+
+  /** Opens a menu by its button, and chooses an entry. */
+  async choose(menu: string | RegExp, entry: string): Promise<void> {
+    await this.button(menu).first().click();
+    await this.page.getByRole('menuitem', { name: entry, exact: true }).click();
+  }
+
+  /** Fills the fields with these labels, in the dialog if there is one. */
+  async fill(values: Readonly<Record<string, string>>): Promise<void> {
+    for (const [label, value] of Object.entries(values))
+      await this.page.getByLabel(label, { exact: true }).last().fill(value);
   }
 
   row(text: string | RegExp): Locator {

@@ -6,6 +6,7 @@ import type { Browser } from 'playwright-core';
 import { rootOf } from '../access/shell-user.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { fillDirectory, nameOf } from '../large-directory/one-directory.ts';
+import { ServedCluster } from '../serve/served-cluster.ts';
 import { text, toldOptions, whole } from '../support/told-options.ts';
 import { launch, phone, BrowserTab } from './browser.ts';
 import { createSampleData } from './sample.ts';
@@ -25,13 +26,13 @@ const options = toldOptions(
     entries: whole(1_000_000, 'large: number of entries in the folder', 20_000),
   },
 );
-const manualScreenshots = ['photos', 'past', 'machines', 'link-phone'];
+const manualScreenshots = ['photos', 'share', 'past', 'machines', 'setup', 'link-phone'];
 const printLine = (line: string): void => void process.stdout.write(`${line}\n`);
 const median = (values: number[]): number =>
   Math.round(values.sort((one, other) => one - other)[values.length >> 1] ?? 0);
 
-async function screenshots(cluster: LiveCluster, browser: Browser): Promise<boolean> {
-  const { links } = await createSampleData(cluster, browser);
+async function screenshots(cluster: ServedCluster, browser: Browser): Promise<void> {
+  const { anna, links } = await createSampleData(cluster, browser);
   const directory = options.all || 'docs/images';
   mkdirSync(directory, { recursive: true });
   await cluster.must(['secret', 'check'], { stdin: (await cluster.must(['secret', 'show'])).stdout });
@@ -39,13 +40,14 @@ async function screenshots(cluster: LiveCluster, browser: Browser): Promise<bool
   const variants = {
     '': { viewport: { width: 1100, height: 680 } },
     '-phone': { ...phone, viewport: { width: 360, height: 680 } },
-    '-dark': { colorScheme: 'dark' },
+    '-dark': { colorScheme: 'dark', viewport: { width: 1100, height: 680 } },
   } as const;
   for (const [suffix, variant] of Object.entries(variants)) {
-    const tab = await BrowserTab.open(browser, cluster.url('gateway-1'), variant);
-    for (const view of [...publicViews(links), undefined, ...views]) {
-      if (view === undefined) await tab.logIn(rootOf(cluster));
-      if (view === undefined || (options.all === '' && !manualScreenshots.includes(view.name + suffix))) continue;
+    const tab = await BrowserTab.open(browser, cluster.gatewayUrl(), variant);
+    for (const view of [...publicViews(links), ...views]) {
+      if (view === views[0]) await tab.logIn(anna);
+      if (view === views.find(({ isForRoot }) => isForRoot)) await tab.logIn(rootOf(cluster));
+      if (options.all === '' && !manualScreenshots.includes(view.name + suffix)) continue;
       await openView(tab, view);
       await tab.page.waitForTimeout(view.name === 'photos' ? 3000 : 300);
       await tab.page.screenshot({ path: `${directory}/${view.name}${suffix}.png` });
@@ -53,7 +55,6 @@ async function screenshots(cluster: LiveCluster, browser: Browser): Promise<bool
     await tab.close();
   }
   printLine(`screenshots saved in ${directory}`);
-  return true;
 }
 
 /**
@@ -112,11 +113,11 @@ async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   );
   const rows = Math.min(options.entries, 200_000) - 100;
   await timed(`scrolled to row ${rows}`, async () => {
-    const scroll = `scrollTo(0, ${rows} * 36), document.getElementById('row-${rows}') !== null`;
+    const scroll = `scrollTo(0, ${rows} * 48), document.getElementById('row-${rows}') !== null`;
     while (!(await page.evaluate(scroll))) await page.waitForTimeout(50);
   });
   await timed('back to the middle', () =>
-    page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => tab.waitForText(nameOf(rows / 2))),
+    page.evaluate(`scrollTo(0, ${rows / 2} * 48)`).then(() => tab.waitForText(nameOf(rows / 2))),
   );
   const last = nameOf(options.entries - 1);
   await timed('prefix search for the last name', () =>
@@ -133,10 +134,12 @@ let failed = 0;
 const browser = await launch();
 try {
   for (const name of options.names) {
-    const clusterOptions = name === 'screenshots' ? { capacity: '20G' } : { trackers: 1, seeders: 1 };
-    if (
-      !(await withCluster({ ...clusterOptions, gateways: 1 }, (cluster) =>
-        ({ screenshots, paint, large })[name](cluster, browser),
+    if (name === 'screenshots') {
+      const cluster = await ServedCluster.up(['attic', 'office', 'cellar'], ['--capacity=20G']);
+      await screenshots(cluster, browser).finally(() => cluster.down());
+    } else if (
+      !(await withCluster({ trackers: 1, seeders: 1, gateways: 1 }, (cluster) =>
+        ({ paint, large })[name](cluster, browser),
       ))
     )
       failed += 1;

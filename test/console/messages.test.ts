@@ -61,7 +61,7 @@ test.before(async () => {
   proxy = await startProxy(cluster.url('gateway-1'));
   origin = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   await cluster.must(['config', 'set', 'gateway', origin + base]);
-  anna = await ShellUser.add(cluster, 'anna');
+  anna = await ShellUser.add(cluster, 'anna', '--group', 'operators');
   // The gateway reloads its settings only every few seconds.
   while (!(await new DavUser(origin).request('GET', `${base}/`)).text.includes(`${base}/assets/`)) await pause(250);
 });
@@ -116,8 +116,8 @@ function declareBrowserTests(): void {
     await tab.button('Create link').click();
     assert.match(await page.locator('dialog pre').innerText(), `${origin}${base}/shared/`);
     await clickInDialog('Close');
-    await tab.button('anna').click();
-    await clickLink('Connect an app');
+    await clickLink('Back to the folder');
+    await tab.choose('Account of anna', 'Connect an app');
     await tab.button('Create key').click();
     await tab.waitForText(`${origin}${base}/dav/home/anna`);
   });
@@ -169,7 +169,7 @@ function declareBrowserTests(): void {
     await tab.drop(cluster.path('new'));
     const fresh = await noticeWith(/uploaded/i);
     await page.unroute('**/api/room');
-    assert.is(resumed, 'Uploaded 1 file to “anna”.');
+    assert.is(resumed, 'Uploaded 1 file to “My files”.');
     assert.match(fresh, 'Not enough space');
   });
 
@@ -190,22 +190,22 @@ function declareBrowserTests(): void {
   test('shortening the retention of history warns about what would be deleted', async () => {
     await openLoginLink((await cluster.must(['console'])).stdout.trim());
     await tab.button('Log in as root').click();
-    await clickLink('Cluster');
     await clickLink('Settings');
+    await tab.page.getByText('Advanced').click();
     await tab.button('Change history-age').click();
     await tab.page.getByLabel(/Default:/).fill('0');
-    await clickInDialog('Continue');
+    await clickInDialog('Save');
     await tab.waitForText(/This deletes .*removed file.* permanently/);
     await clickInDialog('Cancel');
   });
 
   test('a user whose invitation fails is reported as added, without a login link', async () => {
     const { page } = tab;
-    await clickLink('Users and keys');
+    await clickLink('People');
     await page.route('**/api/invite', (route) => route.abort(), { times: 1 });
-    await tab.button('Add user').click();
-    await page.getByLabel('Name', { exact: true }).fill('carl');
-    await clickInDialog('Add user');
+    await tab.button('Invite a person').click();
+    await tab.fill({ 'Full name': 'Carl' });
+    await clickInDialog('Invite');
     await tab.waitForText('The gateway is not responding');
     assert.is(await page.getByRole('dialog').count(), 0, 'the form must not offer to add the user again');
     assert.match(await noticeWith('carl'), 'carl was added, but has no login link yet');
@@ -214,9 +214,7 @@ function declareBrowserTests(): void {
 
   test('a seeder change that has no effect is not reported as done', async () => {
     await clickLink('Machines');
-    await tab.button('Change seeder-1').click();
-    await tab.page.getByRole('combobox').selectOption({ label: 'Start maintenance (temporary downtime)' });
-    await clickInDialog('Continue');
+    await tab.choose('More actions for seeder-1', 'Start maintenance');
     await tab.waitForText('No data will be moved.');
     // Another administrator makes the same change first.
     await cluster.must(['seeder', 'maintenance', '--yes', 'seeder-1', 'on']);

@@ -33,12 +33,10 @@ function declareBrowserTests(): void {
     const tab = await open();
     const { page } = tab;
     const allViolations: string[] = [];
-    for (const view of [...publicViews(links), undefined, ...views]) {
+    for (const view of [...publicViews(links), ...views]) {
       await page.setViewportSize({ width: 1200, height: 760 });
-      if (view === undefined) {
-        await tab.logIn(rootOf(cluster));
-        continue;
-      }
+      if (view === views[0]) await tab.logIn(anna);
+      if (view === views.find(({ isForRoot }) => isForRoot)) await tab.logIn(rootOf(cluster));
       // Each page load compiles axe-core again. The missing file needs one, because it covers a failed prefetch.
       await openView(tab, view, views.includes(view) && view.name !== 'missing' ? 'router' : 'page load');
       for (const variant of ['dark', 'light', 'narrow'] as const) {
@@ -114,24 +112,23 @@ function declareBrowserTests(): void {
     await follow('Letter.txt');
     await press('Restore');
     await tab.waitForText('Restored “Letter.txt”.');
+    await follow('Back to the folder');
     await follow('Activity');
     await press('Undo', tab.row('copied or restored'));
     await tab.waitForText('Undone.');
     await tab.pressKeys('/');
     await page.keyboard.press('Control+a');
     await enter('photos');
-    await follow('Search all files');
     await follow('Photos');
     await listingHasFocus();
     await press('Time machine');
-    await tab.waitForText(/After anna deleted/);
+    await tab.waitForText(/After Anna Berg deleted/);
     await tab.tabTo(page.getByRole('slider'));
     await tab.pressKeys('ArrowLeft');
     await press('Restore this folder');
     await page.getByRole('slider').waitFor({ state: 'detached' });
     await listingHasFocus();
     await tab.waitForText('20 items');
-    await follow('Cluster');
     await follow('Machines');
     await tab.tabTo(page.getByRole('checkbox', { name: 'seeder-2' }));
     await tab.pressKeys('Space');
@@ -143,45 +140,45 @@ function declareBrowserTests(): void {
     );
   });
 
-  test('root can add a user, change a setting and put a seeder into maintenance', async () => {
+  test('root can add and remove a user, change a setting and put a seeder into maintenance', async () => {
     const tab = await (await open()).logIn(rootOf(cluster));
     const { page } = tab;
     const clickInDialog = (name: string): Promise<void> => tab.button(name, page.getByRole('dialog')).click();
     await page.goto('/cluster/people');
-    await tab.button('Add user').click();
-    await page.getByLabel('Name', { exact: true }).fill('Ben Smith');
-    await clickInDialog('Add user');
-    await page.getByRole('alert').getByText('The name must be 1 to 32 characters').waitFor();
-    await page.getByLabel('Name', { exact: true }).fill('Ben');
-    await clickInDialog('Add user');
-    const ben = await open();
-    await ben.page.goto(await page.locator('dialog pre').first().innerText());
-    await ben.button('Log in as ben').click();
-    await ben.waitForText('Nothing here yet');
+    await tab.button('Invite a person').click();
+    await tab.fill({ 'Full name': 'Dan Smith', Username: 'Dan Smith' });
+    await clickInDialog('Invite');
+    await page.getByRole('alert').getByText('The username must be 1 to 32 characters').waitFor();
+    await tab.fill({ Username: '' });
+    await clickInDialog('Invite');
+    const dan = await open();
+    await dan.page.goto(await page.locator('dialog pre').first().innerText());
+    await dan.button('Log in as dan').click();
+    await dan.waitForText('Nothing here yet');
     await clickInDialog('Close');
     // Open the dialog first, because the page disables the button once it detects the lockout.
-    await ben.button('New folder').click();
-    await tab.button('Disable', tab.row('ben')).click();
-    await tab.waitForText('(disabled)');
-    await ben.page.keyboard.type('late\n');
-    await ben.waitForText('You have been logged out');
-    await ben.close();
+    await dan.button('New folder').click();
+    await tab.choose('More actions for dan', 'Disable');
+    await tab.waitForText('dan, disabled');
+    await dan.page.keyboard.type('late\n');
+    await dan.waitForText('You have been logged out');
+    await dan.close();
+    await tab.choose('More actions for dan', 'Remove');
+    await page.getByLabel('Their own folder').selectOption({ label: 'Give all files to Ben Berg' });
+    await clickInDialog('Remove');
+    await tab.waitForText('Removed Dan Smith.');
     await page.goto('/cluster/settings');
-    await tab.button('Change history-age').click();
-    await page.getByLabel(/Default:/).fill('14d');
-    await clickInDialog('Continue');
-    await clickInDialog('Set history-age');
+    await tab.fill({ 'Keep deleted files for, in days': '14' });
+    await tab.pressKeys('Enter');
     await tab.waitForText('history-age is now 14d.');
     await page.goto('/cluster/machines');
-    await tab.button('Change seeder-3').click();
-    await clickInDialog('Continue');
+    await tab.choose('More actions for seeder-3', 'Start maintenance');
     await clickInDialog('Start maintenance');
     await page.getByRole('link', { name: 'Overview' }).click();
     await tab.waitForText('seeder-3 is in maintenance');
     await page.getByRole('link', { name: 'View machines' }).click();
     await tab.waitForText(/, in maintenance/);
-    await tab.button('Change seeder-3').click();
-    await clickInDialog('Continue');
+    await tab.choose('More actions for seeder-3', 'Return to service');
     await clickInDialog('Return seeder-3 to service');
     await page.getByText(/, in maintenance/).waitFor({ state: 'detached' });
     await tab.close();
@@ -191,7 +188,7 @@ function declareBrowserTests(): void {
     const folder = `/home/anna/${hostileName}`;
     writeDatedFile(cluster.path('hostile'), `${hostileName} [x](javascript:alert(1)) ![x](//example.org/x.png)`, 0);
     const output = await anna.script(
-      `mkdir '${folder}'; cd '${folder}'; put hostile '${hostileName}.md'; put hostile '"${hostileName}.jpg'; put hostile '${hostileName}'; rm '${hostileName}'; share .; key add '${hostileName}'`,
+      `mkdir '${folder}'; cd '${folder}'; put hostile '${hostileName}.md'; put hostile '"${hostileName}.jpg'; put hostile '${hostileName}'; rm '${hostileName}'; share .; grant view . ben; key add '${hostileName}'`,
     );
     const tab = await (await open()).logIn(anna);
     const url = `/home/anna/${encodeURIComponent(hostileName)}`;
@@ -203,7 +200,8 @@ function declareBrowserTests(): void {
       `/activity${url}`,
       '/trash',
       '/links',
-      '/connect',
+      '/shared',
+      '/account',
       '/cluster/audit',
       /^http\S+/m.exec(output)?.[0] ?? '',
     ];
@@ -219,7 +217,7 @@ function declareBrowserTests(): void {
     await tab.close();
   });
 
-  test('scripts and styles stay within their budgets: 60 KB for files, 35 KB for the cluster, 15 KB for Markdown', async () => {
+  test('scripts and styles stay within their budgets: 90 KB for files, 52 KB for the cluster, 15 KB for Markdown', async () => {
     const tab = await open();
     const sizes = new Map<string, number>();
     tab.page.on(
@@ -240,14 +238,14 @@ function declareBrowserTests(): void {
       return [...sizes].reduce((sum, [url, bytes]) => sum + (before.has(url) ? 0 : bytes), 0);
     };
     const [files, clusterPages, markdown] = [
-      await additionalBytes('folder', 'search', 'activity', 'trash', 'links', 'connect'),
+      await additionalBytes('folder', 'search', 'activity', 'trash', 'links', 'connect', 'shared', 'account'),
       await additionalBytes('overview'),
       await additionalBytes('markdown'),
     ];
     await tab.close();
     process.stdout.write(`bytes: files ${files}, cluster ${clusterPages}, Markdown ${markdown}\n`);
     assert.equal(
-      [files, clusterPages, markdown].map((bytes, at) => bytes > 1000 && bytes <= ([60_000, 35_000, 15_000][at] ?? 0)),
+      [files, clusterPages, markdown].map((bytes, at) => bytes > 1000 && bytes <= ([90_000, 52_000, 15_000][at] ?? 0)),
       [true, true, true],
     );
   });

@@ -4,8 +4,7 @@
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { ShellUser } from '../access/shell-user.ts';
-import type { LiveCluster } from '../cluster/live-cluster.ts';
+import { rootOf, type ShellHost, ShellUser } from '../access/shell-user.ts';
 
 export const hostileName = '<img src=x onerror=alert(1)>';
 const dayMs = 86_400_000;
@@ -64,13 +63,23 @@ For **two weeks** by the sea. <script>alert(1)</script>
 | Monday | Ferry |
 `;
 
-/** Creates the user anna and her files. Returns her, and the URLs of her download link and upload link. */
+/** Creates a family and its files. Returns anna, and the URLs of her links: to download, to upload, and with a password. */
 export async function createSampleData(
-  cluster: LiveCluster,
+  cluster: ShellHost,
   browser: Browser,
   photoWidth = 1200,
 ): Promise<{ readonly anna: ShellUser; readonly links: readonly string[] }> {
   const anna = await ShellUser.add(cluster, 'anna', '--group', 'operators');
+  const ben = await ShellUser.add(cluster, 'ben', '--group', 'family');
+  await rootOf(cluster).script(`user add clara --group family
+user set anna --display-name 'Anna Berg'
+user set ben --display-name 'Ben Berg' --quota 5GB
+user set clara --display-name 'Clara Berg'
+user usage`);
+  writeDatedFile(cluster.path('sample/Recipes/Apple cake.txt'), Buffer.alloc(900_000, 'Apples. '), 3);
+  await ben.script(
+    `cd /home/ben; put -r -p sample/Recipes .; mkdir 'Garden plans'; grant edit Recipes anna; grant view 'Garden plans' anna`,
+  );
   await paintPhotos(browser, cluster.path('sample/Photos'), 20, photoWidth);
   writeDatedFile(cluster.path('sample/Documents/Letter.txt'), 'Dear neighbours,\n', 4);
   writeDatedFile(cluster.path('sample/Documents/Packing list.md'), notes, 1);
@@ -81,10 +90,13 @@ export async function createSampleData(
   const output = await anna.script(`cd /home/anna
     put -r -p sample/Photos sample/Documents .
     mkdir Inbox
+grant edit Photos family
+grant view Documents/Taxes ben
     put -f -p Letter.txt Documents/Letter.txt
     rm 'Documents/Old draft.txt'
     rm Photos/IMG_2059.jpg Photos/IMG_2060.jpg
     share Photos
-    share --method PUT Inbox`);
+    share --method PUT Inbox
+echo 'open sesame' | share --password --expires 30d Documents/Letter.txt`);
   return { anna, links: output.match(/^http\S+/gm) ?? [] };
 }

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ShellUser } from '../access/shell-user.ts';
+import { rootOf, ShellUser } from '../access/shell-user.ts';
 import { LiveCluster, scaledBytes, writeRandomFile } from '../cluster/live-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { lanHost, launch, phone, BrowserTab, missingBrowser } from './browser.ts';
@@ -73,7 +73,7 @@ function declareBrowserTests(): void {
     await tab.page.goto(home);
     await interruptUpload('/api/files', 1, () => tab.drop(cluster.path('Trips')), /(?<!\d)(?:10|200) of 210 files/);
     await tab.drop(cluster.path('Trips'));
-    await tab.waitForText(/Uploaded (?:10|200) files to “anna”\. Skipped (?:10|200) existing files\./);
+    await tab.waitForText(/Uploaded (?:10|200) files to “My files”\. Skipped (?:10|200) existing files\./);
     await anna.must(['get', '-r', '/home/anna/Trips', 'back']);
     execFileSync('diff', ['-r', cluster.path('Trips'), cluster.path('back')]);
   });
@@ -103,7 +103,7 @@ function declareBrowserTests(): void {
     await remove();
     await tab.page.getByRole('link', { name: 'Trash' }).click();
     await tab.button('Restore', tab.row('Trips')).click();
-    await tab.waitForText('Restored “Trips” to “anna”.');
+    await tab.waitForText('Restored “Trips” to “My files”.');
     assert.is(await countFiles(), '210\n');
   });
 
@@ -166,6 +166,7 @@ function declareBrowserTests(): void {
     await lanTab.drop(cluster.path('letter.txt'));
     await lanTab.waitForText('waiting for you to log in');
     await lanTab.button('Log in again').click();
+    await lanTab.page.getByText('Log in with a link').click();
     await lanTab.page.getByLabel('Login link').fill((await anna.must(['console'])).stdout);
     // The upload finds the conflict before the login dialog closes, which must not dismiss the prompt.
     const conflict = lanTab.page.waitForResponse((response) => response.url().endsWith('/existing') && response.ok());
@@ -173,7 +174,7 @@ function declareBrowserTests(): void {
       await conflict;
       await route.continue();
     });
-    await lanTab.button('Log in').click();
+    await lanTab.button('Use link').click();
     await lanTab.button('Keep both').click();
     await lanTab.waitForText('Uploaded 1 file');
     await lanTab.close();
@@ -196,15 +197,19 @@ function declareBrowserTests(): void {
     assert.is(await anna.script('cat /home/anna/letter.txt'), 'a fourth one');
   });
 
-  test('the banner identifies a killed seeder and suggests a fix', async () => {
+  test('the banner names a killed seeder to operators, and tells users only when storage is offline', async () => {
     await tab.page.goto(home);
-    await tab.waitForText('All files are safe, even if 2 disks fail.');
+    const operator = await (await BrowserTab.open(browser, tab.base)).logIn(rootOf(cluster));
+    await operator.waitForText('All files are safe, even if 2 disks fail.');
     process.kill(cluster.pid('seeder-2') ?? Number.NaN, 'SIGKILL');
     const killedMs = performance.now();
-    await tab.waitForText('seeder-2 is not responding. Start it.');
+    await operator.waitForText('seeder-2 is not responding. Start it.');
+    assert.is(await tab.page.locator('.status-bar').innerText(), '');
     process.stdout.write(`the banner changed after ${((performance.now() - killedMs) / 1000).toFixed(1)} s\n`);
     await cluster.cluster('kill', 'tracker-1');
-    await tab.waitForText(/Files are unavailable.*No data has been lost/);
+    await operator.waitForText(/Files are unavailable.*No data has been lost/);
+    await operator.close();
+    await tab.waitForText('Storage is offline. Nothing is lost');
     await tab.row('Trips').waitFor();
     await tab.close();
   });

@@ -8,6 +8,8 @@ export interface ConsoleView {
   readonly path: string;
   /** The view has loaded once this text is visible. */
   readonly text: string | RegExp;
+  /** The other views are anna's, who is an operator. */
+  readonly isForRoot?: true;
   readonly steps?: (tab: BrowserTab) => Promise<unknown>;
 }
 
@@ -25,6 +27,9 @@ export const views: readonly ConsoleView[] = [
     text: '1 selected',
     steps: ({ page }) => page.getByLabel('Select Letter.txt').check(),
   },
+  { name: 'home', path: '/browse/home/anna', text: 'Rename', steps: (tab) => tab.button('Actions for Photos').click() },
+  { name: 'shared', path: '/shared', text: 'Shared by me' },
+  { name: 'read-only', path: '/browse/home/ben/Garden plans', text: 'Read only' },
   {
     name: 'photos',
     path: '/browse/home/anna/Photos',
@@ -40,10 +45,10 @@ export const views: readonly ConsoleView[] = [
     name: 'past',
     path: `${documents}?time`,
     text: 'removed since',
-    steps: (tab) => tab.waitForText(/After anna deleted/).then(() => tab.button('‹ Earlier').click()),
+    steps: (tab) => tab.waitForText(/After Anna Berg deleted/).then(() => tab.button('‹ Earlier').click()),
   },
   { name: 'move', path: documents, text: 'Up to', steps: (tab) => selectAndClick(tab, 'Letter.txt', 'Move or copy…') },
-  { name: 'share', path: documents, text: 'Link expires in', steps: (tab) => selectAndClick(tab, 'Taxes', 'Share') },
+  { name: 'share', path: documents, text: 'Owner', steps: (tab) => selectAndClick(tab, 'Taxes', 'Share') },
   { name: 'search', path: '/search/?words=t', text: /results found\./ },
   { name: 'activity', path: '/activity/home/anna', text: /created the folder/ },
   { name: 'trash', path: '/trash', text: 'Old draft.txt' },
@@ -57,52 +62,71 @@ export const views: readonly ConsoleView[] = [
   {
     name: 'device',
     path: '/trash',
-    text: 'Scan the code',
-    steps: (tab) =>
-      tab
-        .button('root')
-        .click()
-        .then(() => tab.button('Add a device').click()),
+    text: 'Open this link',
+    steps: (tab) => tab.choose('Account of anna', 'Add a device'),
   },
-  { name: 'overview', path: '/cluster/', text: /used by .* available\./ },
+  { name: 'account', path: '/account', text: 'This browser' },
+  { name: 'overview', path: '/cluster/', text: /of 5(?:\.0)? GB/ },
   {
     name: 'machines',
     path: '/cluster/machines',
-    text: 'Without seeder-1',
-    steps: (tab) =>
-      tab
-        .button('Change seeder-1')
-        .waitFor()
-        .then(() => tab.page.getByRole('checkbox', { name: 'seeder-1' }).check()),
+    text: /Without \w/,
+    steps: ({ page }) => page.locator('.part:has(button) input').first().check(),
   },
   {
     name: 'disk',
     path: '/cluster/machines',
-    text: 'What do you want to do?',
-    steps: (tab) => tab.button('Change seeder-1').click(),
-  },
-  {
-    name: 'add',
-    path: '/cluster/add',
-    text: 'Waiting for attic',
+    text: 'install the new disk',
     steps: (tab) =>
-      tab.page
-        .getByLabel('Node name')
-        .fill('attic')
-        .then(() => tab.button('Create invitation').click()),
+      tab
+        .button(/^Replace disk/)
+        .first()
+        .click(),
   },
-  { name: 'events', path: '/cluster/events', text: /^tracker-\d$/ },
+  { name: 'events', path: '/cluster/events', text: 'A user logged in.' },
   { name: 'load', path: '/cluster/load', text: 'Data written' },
-  { name: 'people', path: '/cluster/people', text: '(this browser)' },
   { name: 'audit', path: '/cluster/audit', text: /invite|key add/ },
-  { name: 'settings', path: '/cluster/settings', text: 'thumbnails' },
+  ...(
+    [
+      { name: 'setup', path: '/cluster/setup', text: 'Log in on your phone' },
+      {
+        name: 'add',
+        path: '/cluster/add',
+        text: 'Waiting for garage',
+        steps: (tab) => tab.fill({ 'Machine name': 'garage' }).then(() => tab.button('Create invitation').click()),
+      },
+      { name: 'people', path: '/cluster/people', text: 'Clara Berg' },
+      { name: 'person', path: '/cluster/people', text: 'Quota in GB', steps: (tab) => tab.button('Edit ben').click() },
+      {
+        name: 'remove-person',
+        path: '/cluster/people',
+        text: 'stop working',
+        steps: (tab) => tab.choose('More actions for ben', 'Remove'),
+      },
+      { name: 'alarms', path: '/cluster/alarms', text: 'Webhook URL' },
+      { name: 'settings', path: '/cluster/settings', text: 'Single sign-on' },
+      {
+        name: 'provider',
+        path: '/cluster/settings',
+        text: 'Issuer URL',
+        steps: (tab) => tab.button('Set up a provider').click(),
+      },
+    ] satisfies ConsoleView[]
+  ).map((view) => ({ ...view, isForRoot: true as const })),
 ];
 
-/** The views that require no login: the login page, a download link and an upload link. */
-export function publicViews([photos = '', inbox = '']: readonly string[]): readonly ConsoleView[] {
+/** The views that require no login: the login page and the pages of links. */
+export function publicViews([photos = '', inbox = '', locked = '']: readonly string[]): readonly ConsoleView[] {
   return [
     { name: 'login', path: '/', text: 'Log in with a link' },
     { name: 'link', path: photos, text: 'Download all as a zip' },
+    {
+      name: 'link-viewer',
+      path: photos,
+      text: 'IMG_2042.jpg',
+      steps: ({ page }) => page.getByAltText('IMG_2042.jpg').click(),
+    },
+    { name: 'link-password', path: locked, text: 'requires a password' },
     { name: 'link-form', path: inbox, text: 'Upload files' },
   ];
 }

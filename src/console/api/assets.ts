@@ -13,6 +13,7 @@ const contentTypes: Readonly<Record<string, string>> = {
   js: 'text/javascript; charset=utf-8',
   css: 'text/css; charset=utf-8',
   svg: 'image/svg+xml',
+  webmanifest: 'application/manifest+json',
 };
 
 /** Allows only our own scripts, and no conversion of strings to HTML: attackers choose file names. */
@@ -24,6 +25,7 @@ const contentSecurityPolicy = [
   "media-src 'self' blob:",
   "connect-src 'self'",
   "frame-src 'self'",
+  "manifest-src 'self'",
   "base-uri 'none'",
   "form-action 'none'",
   "frame-ancestors 'none'",
@@ -35,7 +37,7 @@ let embeddedAssets: Map<string, string> | undefined;
 const encodedCache = new Map<string, Buffer>();
 
 export function isPagePath(path: string): boolean {
-  return /^\/(?:$|(?:browse|search|activity|trash|links|connect|cluster)(?:\/|$))/.test(path);
+  return /^\/(?:$|(?:browse|shared|search|activity|trash|links|connect|account|openid|cluster)(?:\/|$))/.test(path);
 }
 
 /** Undefined if the path is not an asset of the console. */

@@ -9,6 +9,7 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import type { MinuteMetrics } from '../../observe/last-day.ts';
+import type { AlarmTestResult } from '../../protocol/alarm-api.ts';
 
 export interface CurrentUser {
   readonly name: string;
@@ -20,6 +21,12 @@ export interface CurrentUser {
   readonly key: string | undefined;
 }
 
+/** What the login page offers. `fingerprint`: set while the browser sees the cluster's own certificate. */
+export interface LoginOptions {
+  readonly provider: string | undefined;
+  readonly fingerprint: string | undefined;
+}
+
 export interface ConsoleCallContext {
   readonly files: RemoteFiles;
   readonly me: CurrentUser;
@@ -28,6 +35,14 @@ export interface ConsoleCallContext {
   readonly reserve: (bytes: number) => void;
   /** The name of this gateway, and its requests of the last day. */
   readonly gatewayLoad: () => { readonly name: string; readonly minutes: readonly MinuteMetrics[] };
+  /** The URLs of the cluster's S3 roles. */
+  readonly s3Urls: () => readonly string[];
+  /** This gateway's alarms. Absent in an open cluster. */
+  readonly alarms:
+    | { wake(): void; sendTest(user: string, signal: AbortSignal): Promise<readonly AlarmTestResult[]> }
+    | undefined;
+  /** The public key that a copy of a cluster secret stands for. */
+  readonly authorityOf: (secret: string) => string | undefined;
   /** Identifies this call's changes in the log. */
   readonly operationId: string;
   readonly generateKey: () => KeyPair & { readonly hash: string };
@@ -70,7 +85,8 @@ export function parseParams<Schema extends v.GenericSchema>(schema: Schema, valu
 }
 
 /** Our own problem texts continue a sentence ("must be …"). Valibot's defaults and decoder errors do not. */
-export function invalidFieldText(field: string, problem: string): string {
+export function invalidFieldText(key: string, problem: string): string {
+  const field = key.replace(/(?<=.)(?:Ms|Bytes)$/, '').replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   return /^(?:must|cannot|is|does) /.test(problem)
     ? `The ${field} ${problem}`
     : `The ${field} is not valid: ${problem}`;

@@ -9,7 +9,13 @@ import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
-import { type StatusBanner, statusBannerOf, type HealthVerdict } from './status-banner.ts';
+import {
+  type HealthVerdict,
+  type StatusBanner,
+  statusBannerOf,
+  unreachableBanner,
+  userBannerOf,
+} from './status-banner.ts';
 
 /** `changed`: the folder must be listed again. A line with none of these keeps proxies from closing the connection. */
 export interface LiveUpdate {
@@ -23,14 +29,11 @@ export interface LiveSubscription {
   readonly folder: string | undefined;
   readonly after: number | undefined;
   readonly withStatus: boolean;
+  /** Other users get a banner without the names of nodes. */
+  readonly isOperator: boolean;
   /** Limits the duration, for a proxy that buffers responses until they are complete. */
   readonly durationMs: number;
 }
-
-const unreachableBanner: StatusBanner = {
-  alarm: 'act',
-  text: 'Files are unavailable because the trackers are not responding. No data has been lost. Start the trackers.',
-};
 
 export class ChangeFeed {
   readonly #deps: { readonly clock: Clock; readonly verdictOf: (status: ClusterStatus) => HealthVerdict };
@@ -42,7 +45,7 @@ export class ChangeFeed {
 
   async *follow(
     files: RemoteFiles,
-    { folder, after, withStatus, durationMs }: LiveSubscription,
+    { folder, after, withStatus, isOperator, durationMs }: LiveSubscription,
     requestSignal: AbortSignal,
   ): AsyncGenerator<LiveUpdate, void, undefined> {
     const { clock } = this.#deps;
@@ -71,7 +74,11 @@ export class ChangeFeed {
         clock.monotonicMs() < deadlineMs && pending.hasWatchFailed === undefined;
       ) {
         const state = await this.#pollStatus(files);
-        const update = { ...state, status: withStatus ? state.status : undefined };
+        const sentence =
+          isOperator || state.sentence === undefined
+            ? state.sentence
+            : userBannerOf(state.status && this.#deps.verdictOf(state.status));
+        const update = { ...(sentence && { sentence }), status: withStatus ? state.status : undefined };
         const text = JSON.stringify(update);
         const { update: folderUpdate } = pending;
         pending.update = undefined;

@@ -1,91 +1,41 @@
-// The API calls for users, keys and links, and for the cluster's operators.
+// The API calls for the cluster's operators.
 
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
-import { baseName } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import { historyBytes, spaceAt } from '../../client/admin/usable-space.ts';
-import { nodeRoles, rights } from '../../model/access.ts';
-import { invitationString } from '../../model/access-strings.ts';
-import { toLoginCode } from '../../model/console.ts';
-import { userChangeRequest } from '../../protocol/access-api.ts';
+import { alarmSettings } from '../../protocol/alarm-api.ts';
 import { steerJobRequest } from '../../protocol/job-api.ts';
 import { seederChangeRequest } from '../../protocol/seeder-admin-api.ts';
 import { settingChangeRequest } from '../../protocol/settings-api.ts';
-import { shareUrl } from '../../protocol/share-api.ts';
-import { count, takeFirst, streamingCall, unaryCall, path, text } from './call.ts';
+import { streamingCall, takeFirst, text, unaryCall } from './call.ts';
 import { events } from '../../observe/catalogue.ts';
 import { suggestedFixFor } from '../core/suggested-fixes.ts';
-import { statIfThere } from '../../client/stat-if-there.ts';
 
 const nodes = v.pipe(v.array(text), v.maxLength(limits.nodesMax));
 
 export const clusterCalls = {
-  me: unaryCall('user', {}, async (_, { me }) => me),
-  /** The folder that the console opens first. */
-  home: unaryCall('user', {}, async (_, { me, files, signal }) => {
-    const home = `/home/${me.name}`;
-    return me.uid !== 0 && (await statIfThere(files, home, 'final-symlink', signal)) !== undefined ? home : '/';
+  secret: unaryCall('root', {}, (_, { files, signal }) => files.access.secret(signal)),
+  checkSecret: unaryCall('root', { secret: text }, async ({ secret }, { files, signal, authorityOf }) => {
+    const key = authorityOf(secret);
+    if (key === undefined)
+      throw new OffshoreError('bad-request', {}, { message: 'This file does not contain a cluster secret' });
+    await files.access.checkSecret(key, signal);
   }),
 
-  /** The returned `path` is the link's URL path on a gateway. */
-  share: unaryCall(
-    'user',
-    { path, kind: v.picklist(['read', 'add']), lastsMs: count },
-    async (params, { files, signal }) => {
-      const node = await files.stat(params.path, 'final-symlink', signal);
-      const { token, endsMs, gateway } = await files.shares.make(
-        { kind: params.kind, path: params.path },
-        params.lastsMs,
-        signal,
-      );
-      return {
-        gateway,
-        path: shareUrl({ gateway: '', token }, node.kind === 'directory' ? '' : baseName(params.path)),
-        endsMs,
-      };
-    },
-  ),
-  links: streamingCall('user', {}, (_, { files, signal }) => files.access.links(signal)),
-  endLink: unaryCall('user', { id: text }, ({ id }, { files, signal }) => files.access.removeLink(id, signal)),
-  endAllLinks: unaryCall('root', {}, (_, { files, signal }) => files.shares.revokeAll(signal)),
+  alarms: unaryCall('root', {}, (_, { files, signal }) => files.accounts.alarms(signal)),
+  setAlarms: unaryCall('root', alarmSettings.entries, async (settings, { files, signal, alarms }) => {
+    await files.accounts.setAlarms(settings, signal);
+    alarms?.wake();
+  }),
+  testAlarms: unaryCall('root', {}, async (_, { files, me, signal, alarms }) => {
+    // The gateway sends with its own key, so the trackers must confirm that the caller is still root.
+    await files.accounts.alarms(signal);
+    return (await alarms?.sendTest(me.name, signal)) ?? [];
+  }),
 
-  keys: unaryCall('user', { user: v.optional(text) }, ({ user }, { files, signal }) => files.access.keys(user, signal)),
-  addKey: unaryCall(
-    'user',
-    { name: text, path, mayWrite: v.boolean(), s3: v.boolean() },
-    async (params, { files, signal, generateKey }) => {
-      const { id, secret, hash } = generateKey();
-      const scopes = [{ path: params.path, rights: params.mayWrite ? rights : (['read', 'list'] as const) }];
-      const { endsMs } = await files.access.addKey(
-        { key: { id, hash }, name: params.name, use: 'files', scopes, ...(params.s3 ? { s3Secret: secret } : {}) },
-        signal,
-      );
-      return { id, secret, endsMs };
-    },
-  ),
-  endKey: unaryCall('user', { id: text }, ({ id }, { files, signal }) => files.access.removeKey(id, signal)),
-  addDevice: unaryCall('user', {}, async (_, { files, signal }) =>
-    withLoginCode(await files.access.inviteSelf(signal)),
-  ),
-
-  users: unaryCall('operator', {}, (_, { files, signal }) => files.access.users(signal)),
-  changeUser: unaryCall('root', { change: userChangeRequest }, ({ change }, { files, signal }) =>
-    files.access.changeUser(change, signal),
-  ),
-  invite: unaryCall(
-    'root',
-    { role: v.picklist(['user', ...nodeRoles]), name: text },
-    async (params, { files, signal }) =>
-      withLoginCode(
-        await files.access.invite(
-          {
-            ...params,
-            lastsMs: params.role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault,
-          },
-          signal,
-        ),
-      ),
+  inviteMachine: unaryCall('root', { name: text }, (params, { files, signal }) =>
+    files.accounts.inviteMachine({ ...params, lastsMs: limits.nodeInvitationMsDefault }, signal),
   ),
   nodes: unaryCall('operator', {}, (_, { files, signal }) => files.access.nodes(signal)),
   deeds: streamingCall('operator', {}, (_, { files, signal }) =>
@@ -143,16 +93,6 @@ export const clusterCalls = {
     files.settings.change(request, signal),
   ),
 };
-
-function withLoginCode({ invitation, endsMs }: { readonly invitation: string; readonly endsMs: number }): {
-  readonly invitation: string;
-  readonly code: string;
-  readonly endsMs: number;
-} {
-  const parsed = invitationString.parse(invitation);
-  if (parsed === undefined) throw new OffshoreError('bad-answer');
-  return { invitation, code: toLoginCode(parsed), endsMs };
-}
 
 function describeEvent(event: string): string {
   return Object.entries(events).find(([name]) => name === event)?.[1].about ?? '';

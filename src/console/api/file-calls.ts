@@ -4,7 +4,6 @@ import * as v from 'valibot';
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { baseName, joinPath } from '../../base/fs-path.ts';
-import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { spaceAt } from '../../client/admin/usable-space.ts';
 import { removedPartsOf, removedTrees } from '../../client/history/removed-trees.ts';
@@ -42,6 +41,9 @@ export interface FolderEntry {
   readonly content?: string | undefined;
   readonly mayWrite: boolean;
   readonly isOwn: boolean;
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
 }
 
 /** `done`: the number of paths that the operation changed. `problem`: the reason for the first failure. */
@@ -116,15 +118,21 @@ export const fileCalls = {
     },
   ),
 
-  makeFolder: unaryCall('user', { folder: path, name }, (params, context) =>
+  /** A team folder is closed to everyone who has no grant. */
+  makeFolder: unaryCall('user', { folder: path, name, isTeamFolder: v.optional(v.boolean()) }, (params, context) =>
     applyOperations(context, [
       {
         kind: 'make-directory',
         path: joinPath(params.folder, params.name),
-        mode: 0o755,
-        inherit: 'group',
+        ...(params.isTeamFolder ? { mode: 0o700 } : { mode: 0o755, inherit: 'group' }),
         parents: 'must-exist',
       },
+    ]),
+  ),
+  /** Closes a folder to everyone but its owner and its grantees. */
+  restrict: unaryCall('user', { path }, (params, context) =>
+    applyOperations(context, [
+      { kind: 'set-attributes', path: params.path, change: { mode: 0o700 }, follow: 'final-symlink' },
     ]),
   ),
   rename: unaryCall('user', { folder: path, from: name, name }, (params, context) =>
@@ -252,40 +260,53 @@ export const fileCalls = {
     takeFirst(removedTrees(files.history.removed(signal)), limits.consoleRowsMax, (node) => isVisible(node.path)),
   ),
 
-  putBack: unaryCall('user', { ino: count, to: path }, async (params, context) => {
-    const {
-      files: { history },
-      signal,
-    } = context;
-    for await (const node of history.removed(signal)) {
-      if (node.ino !== (params.ino as Ino)) continue;
-      const parts = (await removedPartsOf(node, history, signal)).map(
-        ({ ino, relativePath }) => ({ kind: 'attach', ino, path: params.to + relativePath, replace: 'never' }) as const,
-      );
-      const folder: GroupedOperation = {
-        kind: 'make-directory',
-        path: params.to.slice(0, Math.max(1, params.to.lastIndexOf('/'))),
-        mode: 0o755,
-        inherit: 'group',
-        parents: 'make',
-      };
-      if ((await statIfThere(context.files, params.to, 'never', signal)) !== undefined)
-        throw new OffshoreError('exists');
-      // The folder is created in the same transaction as the entries that are restored into it.
-      const size = limits.togetherOperationsMax - 1;
-      const first = await applyOperations(context, [
-        { kind: 'together', operations: [folder, ...parts.slice(0, size)] },
-      ]);
-      if (parts.length <= size) return first;
-      const [failure] = await runAndCollectFailures(context, parts.slice(size));
-      return { ...first, problem: failure && problemText(failure) };
-    }
-    throw new OffshoreError('pruned');
+  /** `operation` lets the page restore several entries and undo them together. */
+  putBack: unaryCall('user', { ino: count, to: path, operation: v.optional(hexId) }, async (params, callContext) => {
+    const context = { ...callContext, operationId: params.operation ?? callContext.operationId };
+    const parts = (await trashedParts(context, params.ino)).map(
+      ({ ino, relativePath }) => ({ kind: 'attach', ino, path: params.to + relativePath, replace: 'never' }) as const,
+    );
+    const folder: GroupedOperation = {
+      kind: 'make-directory',
+      path: params.to.slice(0, Math.max(1, params.to.lastIndexOf('/'))),
+      mode: 0o755,
+      inherit: 'group',
+      parents: 'make',
+    };
+    if ((await statIfThere(context.files, params.to, 'never', context.signal)) !== undefined)
+      throw new OffshoreError('exists');
+    // The folder is created in the same transaction as the entries that are restored into it.
+    const size = limits.togetherOperationsMax - 1;
+    const first = await applyOperations(context, [{ kind: 'together', operations: [folder, ...parts.slice(0, size)] }]);
+    if (parts.length <= size) return first;
+    const [failure] = await runAndCollectFailures(context, parts.slice(size));
+    return { ...first, problem: failure && problemText(failure) };
+  }),
+
+  purge: unaryCall('user', { ino: count }, async (params, context) => {
+    for (const { ino } of (await trashedParts(context, params.ino)).toReversed())
+      await context.files.accounts.purge(ino, context.signal);
+  }),
+
+  /** The owners and modes of the folders from the root to `path`, from which the page derives who can see it. */
+  ancestors: unaryCall('user', { path }, (params, { files, me, signal }) => {
+    const parts = params.path === '/' ? [''] : params.path.split('/');
+    const lookUp = async (at: number) =>
+      toEntry(parts[at] ?? '', await files.stat(parts.slice(0, at + 1).join('/') || '/', 'final-symlink', signal), me);
+    return mapLimit(parts.keys(), limits.s3LookupConcurrency, lookUp, signal);
   }),
 };
 
+async function trashedParts(
+  { files: { history }, signal }: ConsoleCallContext,
+  ino: number,
+): ReturnType<typeof removedPartsOf> {
+  for await (const node of history.removed(signal)) if (node.ino === ino) return removedPartsOf(node, history, signal);
+  throw new OffshoreError('pruned');
+}
+
 export function toEntry(entryName: string, node: NodeInfo, me: CurrentUser): FolderEntry {
-  const { kind, mtimeMs, children, contentId: content } = node;
+  const { kind, mtimeMs, children, uid, gid, mode, contentId: content } = node;
   return {
     name: entryName,
     kind,
@@ -294,7 +315,10 @@ export function toEntry(entryName: string, node: NodeInfo, me: CurrentUser): Fol
     children,
     content,
     mayWrite: permits(me, node, 'w'),
-    isOwn: node.uid === me.uid,
+    isOwn: uid === me.uid,
+    uid,
+    gid,
+    mode,
   };
 }
 

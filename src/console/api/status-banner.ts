@@ -1,6 +1,7 @@
 // The status banner at the top of every page: whether the data is safe, and what to do. It is derived from the
 // verdict of `status`, so the two never disagree.
 
+import { hasNamesOnOneDisk } from '../../client/admin/usable-space.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
 import { countText, durationText, listText, sizeText } from '../../base/human-format.ts';
 
@@ -11,14 +12,66 @@ export interface HealthVerdict {
   readonly text: string;
 }
 
-export type StatusBanner = Pick<HealthVerdict, 'alarm' | 'text'>;
+/** `isSingleCopy`: nothing has failed, but the failure of one disk would lose files. */
+export type StatusBanner = Pick<HealthVerdict, 'alarm' | 'text'> & { readonly isSingleCopy?: true };
+
+export const unreachableBanner: StatusBanner = {
+  alarm: 'act',
+  text: 'Files are unavailable because the trackers are not responding. No data has been lost. Start the trackers.',
+};
 
 export function statusBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {
+  const isSmall = isHealthySmallCluster(status, verdict);
+  if (hasNamesOnOneDisk(status) && (verdict.alarm === 'none' || isSmall))
+    return {
+      alarm: 'none',
+      text: 'Files have several copies, but their names are only on the first disk.',
+      isSingleCopy: true,
+    };
+  if (isSmall && status.seeders.length === 1)
+    return { alarm: 'none', text: 'Every file has only one copy, because there is one disk.', isSingleCopy: true };
+  if (isSmall) return { alarm: 'none', text: 'Every file has two copies, because there are two disks.' };
   const { alarm, text } = mainBanner(status, verdict);
   // The verdict may mention this in addition to a more or less severe condition.
   if (!verdict.text.includes('cannot be stored') || text.includes('cannot be stored')) return { alarm, text };
   const subject = verdict.text.includes('New files cannot be stored') ? 'New files' : 'In some folders, new files';
   return { alarm, text: `${text} ${subject} cannot be stored.` };
+}
+
+/** Users see only trouble that affects their work. `verdict` is undefined if no tracker responds. */
+export function userBannerOf(verdict: HealthVerdict | undefined): StatusBanner {
+  const texts: Readonly<Record<string, string>> = {
+    'NO LEADER': 'Storage is offline. Nothing is lost.',
+    'NOT ALL READABLE': 'Some files are not available right now. Nothing is lost.',
+    'DATA LOST': 'Some files are damaged. Contact your administrator.',
+    FULL: 'Storage is full. Delete files, or contact your administrator.',
+  };
+  const text = texts[verdict?.word ?? 'NO LEADER'];
+  if (text !== undefined) return { alarm: 'act', text };
+  const isReadOnly = verdict?.alarm === 'act' || verdict?.text.includes('cannot be stored');
+  return isReadOnly
+    ? { alarm: 'act', text: 'New files cannot be stored right now. Nothing is lost.' }
+    : { alarm: 'none', text: 'All files are available.' };
+}
+
+/** Whether all nodes work, and files lack copies only because the cluster has just one or two disks. */
+export function isHealthySmallCluster(
+  { seeders, trackers, classes }: ClusterStatus,
+  { alarm, text }: HealthVerdict,
+): boolean {
+  return (
+    alarm !== 'act' &&
+    !text.includes('cannot be stored') &&
+    (seeders.length === 1 || seeders.length === 2) &&
+    seeders.every(({ state, condition, wiped }) => state === 'up' && condition !== 'closed' && wiped !== true) &&
+    trackers.every(({ role }) => role !== 'unreachable') &&
+    classes.every(({ survival }) =>
+      survival.every(
+        ({ state, losses, bytes }) =>
+          bytes === 0 || state === 'unknown' || (state === 'readable' && losses >= seeders.length - 1),
+      ),
+    )
+  );
 }
 
 function mainBanner(status: ClusterStatus, { alarm, word, text }: HealthVerdict): StatusBanner {
@@ -40,8 +93,8 @@ function mainBanner(status: ClusterStatus, { alarm, word, text }: HealthVerdict)
     advise([...seeders, ...trackers], 'is not responding. Start it', 'are not responding. Start them') +
     advise(
       wipedSeeders,
-      'has an empty disk. Replace it on the Cluster page',
-      'have empty disks. Replace them on the Cluster page',
+      'has an empty disk. Choose Replace disk on the Machines page',
+      'have empty disks. Choose Replace disk on the Machines page',
     ) +
     advise(failing, 'cannot write. Check its disk', 'cannot write. Check their disks');
   const { remainingMs } = status.repair;

@@ -13,9 +13,9 @@ import type { TreeFile } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import { mustBeDone } from '../../client/wire/session.ts';
 import { inMemory, joinedSource } from '../../client/write/joined-source.ts';
+import { isJpeg } from '../../gateway/core/camera-thumbnail.ts';
 import { piecesPath, thumbnailsPath } from '../../model/console.ts';
 import type { FileContent, Outcome } from '../../model/operation.ts';
-import { isJpeg } from '../core/camera-thumbnail.ts';
 import { type ConsoleCall, type ConsoleCallContext, count, hexId, parseParams, unaryCall, path } from './call.ts';
 
 const fileHeader = v.object({ path, bytes: count, mtimeMs: v.pipe(v.number(), v.safeInteger()) });

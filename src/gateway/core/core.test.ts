@@ -5,7 +5,6 @@ import * as assert from 'uvu/assert';
 import { disposition, mediaTypeOf } from '../../http/core/media-type.ts';
 import { readNames, referenceTo } from '../../http/core/names-in-url.ts';
 import { errorPage, listingRow } from './page.ts';
-import type { DirectoryEntry } from '../../model/node-info.ts';
 
 test('names are decoded once, and none leads up or down by itself', () => {
   assert.equal(readNames('/a%20b/%C3%BC'), { names: ['a b', 'ü'], means: 'anything' });
@@ -28,7 +27,7 @@ test('a name reaches the other side whole, whatever is in it', () => {
 });
 
 test('no name can become a part of a page', () => {
-  const entry = { name: '"><script>x</script>', node: { kind: 'file', bytes: 3 } } as unknown as DirectoryEntry;
+  const entry = { name: '"><script>x</script>', kind: 'file', bytes: 3 } as const;
   for (const page of [listingRow(entry), errorPage({ message: '<script>', hint: '<b>' })]) assert.not.match(page, /<script|<b>/);
 });
 

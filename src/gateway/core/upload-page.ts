@@ -5,26 +5,30 @@ import { escapeHtml, pageHead, pageTop } from './page.ts';
 
 /** The uploads that a link still accepts: one file with a fixed name, or any number of new files. */
 export type AcceptedUploads =
-  { readonly kind: 'one'; readonly name: string; readonly replaces: boolean } | { readonly kind: 'many' };
+  | { readonly kind: 'one'; readonly name: string; readonly replaces: boolean }
+  | { readonly kind: 'many'; readonly folder: string };
 
 export type UploadResultLine =
   | { readonly kind: 'stored'; readonly name: string; readonly bytes: number }
   | { readonly kind: 'refused'; readonly name: string; readonly reason: string };
 
 const style =
-  '<style>input{border:2px dashed var(--edge);box-sizing:border-box;font:inherit;margin-top:8px;padding:3rem 1rem;width:100%}</style>';
+  '<style>input{padding:2.5rem 1rem;text-align-last:center;border:2px dashed var(--edge);border-radius:12px;background:var(--page)}::file-selector-button{display:block;margin:0 auto 12px;padding:8px 14px;border:1px solid var(--edge);border-radius:8px;background:var(--card);color:inherit;font:inherit}</style>';
 
 /** `results` is undefined before the form is submitted, and empty if it was submitted without a file. */
 export function uploadPage(page: {
   readonly accepts: AcceptedUploads;
+  readonly owner: string | undefined;
   readonly results: readonly UploadResultLine[] | undefined;
 }): string {
-  const { accepts, results } = page;
+  const { accepts, owner, results } = page;
+  const folder = accepts.kind === 'many' ? ` in the folder <b><bdi>${escapeHtml(accepts.folder)}</bdi></b>` : '';
+  const receiver = `<p>${owner === undefined ? 'The owner' : `<b><bdi>${escapeHtml(owner)}</bdi></b>`} receives your upload${folder}.</p>`;
   const isUsedUp = accepts.kind === 'one' && results?.some(({ kind }) => kind === 'stored') === true;
   const title = results === undefined ? `Upload ${accepts.kind === 'one' ? 'a file' : 'files'}` : resultTitle(results);
   const list =
     results === undefined || results.length === 0 ? '' : `<ul>\n${results.map(renderResult).join('')}</ul>\n`;
-  return `${pageHead}${style}${pageTop(title)}\n${list}${isUsedUp ? '' : renderForm(accepts)}`;
+  return `${pageHead}${style}${pageTop(title)}${receiver}\n${list}${isUsedUp ? '' : renderForm(accepts)}`;
 }
 
 function resultTitle(results: readonly UploadResultLine[]): string {
@@ -44,7 +48,7 @@ function renderResult(result: UploadResultLine): string {
 function renderForm(accepts: AcceptedUploads): string {
   const [label, multiple, note] =
     accepts.kind === 'many'
-      ? ['Choose files, or drop them here:', ' multiple', 'Existing files will not be overwritten.']
+      ? ['Choose files, or drop them here:', ' multiple', 'If a name is taken, both files are kept.']
       : [
           'Choose a file, or drop it here:',
           '',

@@ -1,103 +1,101 @@
-// Adds a machine: creates an invitation, shows the command to run there, and waits for the node to join.
+// Adds a machine: creates an invitation, shows the command to run there, and waits for the machine to join.
 
 import { useState } from 'preact/hooks';
-import { sizeText } from '../../../base/human-format.ts';
+import { shellWord } from '../../../base/shell-word.ts';
+import { isLocalUrl } from '../../../model/access.ts';
 import { CopyText } from '../parts/copy-text.tsx';
-import { Select, Field, Form } from '../parts/dialog.tsx';
-import { Page } from '../parts/page.tsx';
+import { Form } from '../parts/dialog.tsx';
+import { Field, type FieldReader, invalidInput, Select } from '../parts/fields.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Card, Page } from '../parts/page.tsx';
 import { clockText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
-import { currentUser } from '../state/session.ts';
+import { status } from '../state/change-feed.ts';
+import { href, route } from '../state/router.ts';
 import { useQuery } from '../state/use-query.ts';
-import { shellWord } from '../../../base/shell-word.ts';
+import { machineNameOf } from './machine-list.ts';
 
-interface MachineInvitation {
-  readonly role: 'seeder' | 'tracker' | 'gateway' | 's3';
+interface InvitedMachine {
   readonly name: string;
-  readonly folder: string;
-  readonly invitation: string;
+  readonly command: string;
   readonly endsMs: number;
+  /** The keys of the nodes that had joined before. */
+  readonly knownKeys: readonly string[];
 }
 
 export function AddMachine() {
-  const [invited, setInvited] = useState<MachineInvitation | undefined>(undefined);
-  const invite = async (field: (name: string) => string): Promise<void> => {
-    const [role, name] = [field('role') as MachineInvitation['role'], field('name')];
-    setInvited({ role, name, folder: field('folder'), ...(await call('invite', { role, name })) });
+  const [invited, setInvited] = useState<InvitedMachine | undefined>(undefined);
+  const replaced = route.value.query.get('name') ?? undefined;
+  const invite = async (field: FieldReader): Promise<void> => {
+    const name = field('name').trim().toLowerCase();
+    const folders = field('folders')
+      .split(',')
+      .map((folder) => folder.trim())
+      .filter(Boolean);
+    if (folders.length === 0 || !folders.every((folder) => folder.startsWith('/')))
+      throw invalidInput('Each folder must begin with a slash, such as /srv/offshore');
+    if (status.value?.trackers.some((tracker) => tracker.name === name && tracker.role !== 'unreachable'))
+      throw invalidInput(`A machine named ${name} is already running. Choose another name`);
+    const [{ invitation, endsMs }, nodes] = await Promise.all([call('inviteMachine', { name }), call('nodes', {})]);
+    const command = `echo ${invitation} | ${field('start')} --join ${folders.map(shellWord).join(' ')}`;
+    setInvited({ name, command, endsMs, knownKeys: nodes.map(({ key }) => key) });
   };
-  if (currentUser.value?.key === undefined)
-    return (
-      <Page title="Add a machine">
-        <p>
-          This cluster is open, so machines can join without an invitation. Run <code>offshore --role=seeder</code> on
-          the new machine, with the addresses of the trackers.
-        </p>
-      </Page>
-    );
-  if (currentUser.value.rank !== 'root')
-    return (
-      <Page title="Add a machine">
-        <p>Only root can add machines.</p>
-      </Page>
-    );
   return (
     <Page
-      title="Add a machine"
-      description="Disks store file contents. Trackers store metadata; three or five are recommended. Gateways serve this console."
+      title={replaced === undefined ? 'Add a machine' : `Replace ${replaced}`}
+      description="It brings its disks and its own console. Files are copied to it automatically."
     >
-      <Form isInline submitLabel="Create invitation" onSubmit={invite}>
-        <div class="buttons filters">
-          <Select
-            label="Role"
-            name="role"
-            options={[
-              ['seeder', 'Disk (seeder)'],
-              ['tracker', 'Tracker'],
-              ['gateway', 'Gateway'],
-              ['s3', 'S3 server'],
-            ]}
-          />
-          <Field label="Node name" name="name" />
-          <Field label="Data folder on the new machine" name="folder" value="/srv/offshore" />
-        </div>
-      </Form>
+      {status.value?.trackers.every(({ url }) => isLocalUrl(url)) && (
+        <p class="callout is-look">
+          <Icon name="warning" />
+          <span>
+            Other machines cannot reach this cluster at 127.0.0.1. Start <code>offshore serve</code> with{' '}
+            <code>--address</code> and this machine’s network address.
+          </span>
+        </p>
+      )}
+      <Card title="1. Describe the machine">
+        <Form isInline submitLabel="Create invitation" onSubmit={invite}>
+          <div class="fields">
+            <Field label="Machine name" name="name" value={replaced} placeholder="attic" />
+            <Field label="Folders, one per disk, with commas" name="folders" value="/srv/offshore" />
+            <Select
+              label="Run it"
+              name="start"
+              options={[
+                ['sudo offshore service add', 'As a service'],
+                ['offshore serve', 'In a terminal'],
+              ]}
+            />
+          </div>
+        </Form>
+      </Card>
       {invited !== undefined && (
-        <ol class="steps">
-          <li>
-            Copy the <code>offshore</code> executable to the new machine, and run this command there.
-            <CopyText label="Command" text={`sudo offshore service add --data ${shellWord(invited.folder)}`} />
-          </li>
-          <li>
-            Paste the invitation when prompted. It can be used once, and expires at {clockText(invited.endsMs)}.
-            <CopyText label="Invitation" text={invited.invitation} />
-          </li>
-          <li>
-            <span role="status">
-              <JoinStatus {...invited} />
-            </span>
-          </li>
-        </ol>
+        <Card
+          title={`2. Run this on ${invited.name}`}
+          description={`Install OFFSHORE there first. The command works once, until ${clockText(invited.endsMs)}.`}
+        >
+          <CopyText label="Command" text={invited.command} />
+          <p role="status">
+            <JoinStatus {...invited} />
+          </p>
+        </Card>
       )}
     </Page>
   );
 }
 
-function JoinStatus({ role, name }: MachineInvitation) {
-  const hasJoined =
-    useQuery('nodes', {}, 2000).item?.some((node) => node.name === name && node.state !== 'removed') === true;
-  const seeder = useQuery('seeders', hasJoined && role === 'seeder' ? {} : undefined, 2000).item?.find(
-    (each) => each.name === name,
+function JoinStatus({ name, knownKeys }: InvitedMachine) {
+  const hasJoined = useQuery('nodes', {}, 2000).item?.some(
+    (node) => machineNameOf(node.name) === name && !knownKeys.includes(node.key),
   );
-  if (!hasJoined) return <>Waiting for {name}…</>;
-  const nextStep =
-    role === 'tracker'
-      ? 'To make it a voting member, run “offshore tracker add”.'
-      : seeder?.wantedBytes
-        ? `It stores ${sizeText(seeder.usedBytes ?? 0)}, with ${sizeText(seeder.wantedBytes)} left to copy.`
-        : '';
+  if (!hasJoined) return <span class="pill">Waiting for {name}…</span>;
   return (
     <>
-      <strong class="success">{name} has joined.</strong> {nextStep}
+      <strong class="success">{name} has joined.</strong>{' '}
+      <a class="inline" href={href('cluster', '/machines')}>
+        View machines
+      </a>
     </>
   );
 }

@@ -1,45 +1,86 @@
 // `/cluster/…`: the pages for operators.
 
-import { Page } from '../parts/page.tsx';
+import type { FunctionComponent } from 'preact';
+import { Empty, Page } from '../parts/page.tsx';
+import { managePages, sectionOf } from '../parts/sidebar.tsx';
 import { href, route } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { AddMachine } from './add-machine.tsx';
+import { Alarms } from './alarms.tsx';
 import { AuditLog, Events } from './events.tsx';
 import { Load } from './load.tsx';
 import { Machines } from './machines.tsx';
 import { Overview } from './overview.tsx';
-import { Users } from './users.tsx';
+import { People } from './people.tsx';
 import { Settings } from './settings.tsx';
+import { Setup } from './setup.tsx';
 
-const pages = [
-  { path: '/', text: 'Overview', Component: Overview },
-  { path: '/machines', text: 'Machines', Component: Machines },
-  { path: '/add', text: 'Add a machine', Component: AddMachine },
-  { path: '/events', text: 'Events', Component: Events },
-  { path: '/load', text: 'Load', Component: Load },
-  { path: '/people', text: 'Users and keys', Component: Users },
-  { path: '/audit', text: 'Audit log', Component: AuditLog },
-  { path: '/settings', text: 'Settings', Component: Settings },
+const pages: Readonly<Record<string, FunctionComponent>> = {
+  '/setup': Setup,
+  '/machines': Machines,
+  '/add': AddMachine,
+  '/people': People,
+  '/alarms': Alarms,
+  '/events': Events,
+  '/load': Load,
+  '/audit': AuditLog,
+  '/settings': Settings,
+};
+const rootPages: Readonly<Record<string, string>> = { '/setup': 'Setup', '/add': 'Add a machine', '/alarms': 'Alarms' };
+const monitoringPages = [
+  ['/events', 'Events'],
+  ['/load', 'Load'],
+  ['/audit', 'Audit log'],
 ] as const;
 
 export function Cluster() {
-  if (currentUser.value?.rank === 'user')
+  const { path } = route.value;
+  const user = currentUser.value;
+  if (user?.rank === 'user')
     return (
-      <Page title="Cluster">
-        <p class="empty">You must be in the “operators” group to view these pages.</p>
+      <Page title="Manage">
+        <Empty icon="lock">You must be in the “operators” group to view these pages.</Empty>
       </Page>
     );
-  const page = pages.find(({ path }) => path === route.value.path) ?? pages[0];
+  const Content = pages[path] ?? Overview;
+  const deniedTitle = user?.rank === 'root' && user.key !== undefined ? undefined : rootPages[path];
   return (
     <>
-      <nav class="tabs" aria-label="Cluster">
-        {pages.map(({ path, text }) => (
-          <a key={path} href={href('cluster', path)} aria-current={path === page.path ? 'page' : undefined}>
-            {text}
-          </a>
-        ))}
-      </nav>
-      <page.Component />
+      <div class="narrow">
+        <Tabs label="Manage" pages={managePages} current={sectionOf(path)} />
+      </div>
+      {sectionOf(path) === '/events' && <Tabs label="Monitoring" pages={monitoringPages} current={path} />}
+      {deniedTitle === undefined ? (
+        <Content />
+      ) : (
+        <Page title={deniedTitle}>
+          <Empty icon="lock">
+            {user?.key === undefined
+              ? 'This page requires a closed cluster. Run “offshore secure” to close it.'
+              : 'This page requires root. Log out, and choose “Log in as root”.'}
+          </Empty>
+        </Page>
+      )}
     </>
+  );
+}
+
+function Tabs({
+  label,
+  pages: tabs,
+  current,
+}: {
+  readonly label: string;
+  readonly pages: readonly (readonly [string, string, ...string[]])[];
+  readonly current: string;
+}) {
+  return (
+    <nav class="tabs" aria-label={label}>
+      {tabs.map(([path, text]) => (
+        <a key={path} href={href('cluster', path)} aria-current={path === current ? 'page' : undefined}>
+          {text}
+        </a>
+      ))}
+    </nav>
   );
 }

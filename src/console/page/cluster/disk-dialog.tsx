@@ -1,86 +1,94 @@
-// The dialog for changing a disk. It shows the effect of a change before asking for confirmation.
+// The actions on a disk. Each shows its effect before asking for confirmation.
 
 import { durationText, listText, sizeText } from '../../../base/human-format.ts';
-import { Select, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
-import { type CallParams, call, type Item } from '../state/api.ts';
-import { notice } from '../state/notice.ts';
+import { CloseButton, closeDialog, Form, showDialog } from '../parts/dialog.tsx';
+import { Field } from '../parts/fields.tsx';
+import type { Actions } from '../parts/menu.tsx';
+import { call, type CallParams } from '../state/api.ts';
+import { attempt, notice } from '../state/notice.ts';
+import { href } from '../state/router.ts';
+import { type DiskRow, machineNameOf } from './machine-list.ts';
 
-type Seeder = Item<'seeders'>[number];
 type DiskChange = CallParams<'changeSeeder'>['request']['change'];
 
-interface DiskAction {
-  readonly text: string;
-  readonly submitLabel: string;
-  readonly change: DiskChange;
-}
-
-export function showDiskDialog({ id: seeder, name, state, zone, partitions }: Seeder): Promise<void> {
-  const options: readonly DiskAction[] = [
-    ...(state === 'wiped' ? [replaceAction({ id: seeder, name })] : []),
+export function diskActions({ id: seeder, name, state, zone, partitions }: DiskRow): Actions {
+  const preview = (submitLabel: string, change: DiskChange) => () =>
+    attempt(`Could not change ${name}`, () => previewChange(submitLabel, change));
+  const zoneForm = (
+    <Form
+      submitLabel="Preview change"
+      onSubmit={(field) => previewChange('Change zone', { kind: 'label', seeder, label: field('zone') })}
+    >
+      <Field label="Zone, such as a room or a building" name="zone" value={zone} />
+    </Form>
+  );
+  return [
     state === 'cordoned' || state === 'draining'
       ? {
           text: 'Return to service',
-          submitLabel: `Return ${name} to service`,
-          change: { kind: 'maintenance', seeder, to: 'off' },
+          icon: 'check',
+          run: preview(`Return ${name} to service`, { kind: 'maintenance', seeder, to: 'off' }),
         }
       : {
-          text: 'Start maintenance (temporary downtime)',
-          submitLabel: 'Start maintenance',
-          change: { kind: 'maintenance', seeder, to: 'on' },
+          text: 'Start maintenance',
+          icon: 'clock',
+          run: preview('Start maintenance', { kind: 'maintenance', seeder, to: 'on' }),
         },
+    { text: 'Move to another zone', icon: 'rename', run: () => showDialog(`Move ${name} to another zone`, zoneForm) },
     partitions === 0
       ? {
-          text: 'Remove (the disk holds no data)',
-          submitLabel: `Remove ${name}`,
-          change: { kind: 'remove', seeder, data: 'moved' },
+          text: 'Remove empty disk',
+          icon: 'close',
+          run: preview(`Remove ${name}`, { kind: 'remove', seeder, data: 'moved' }),
         }
-      : {
-          text: 'Drain (move its data to other disks)',
-          submitLabel: `Drain ${name}`,
-          change: { kind: 'drain', seeder },
-        },
+      : { text: 'Move data to other disks', icon: 'move', run: preview(`Drain ${name}`, { kind: 'drain', seeder }) },
     {
-      text: 'Remove permanently (the disk has failed)',
-      submitLabel: `Remove ${name} permanently`,
-      change: { kind: 'remove', seeder, data: 'lost' },
+      text: 'Remove failed disk',
+      icon: 'trash',
+      run: preview(`Remove ${name} permanently`, { kind: 'remove', seeder, data: 'lost' }),
     },
-    { text: 'Move to another zone', submitLabel: 'Change zone', change: { kind: 'label', seeder } },
   ];
-  const choose = async (option: DiskAction | undefined): Promise<void> => {
-    if (option?.change.kind !== 'label') return option && previewChange(option);
-    const label = (field: (name: string) => string): Promise<void> =>
-      previewChange({ ...option, change: { kind: 'label', seeder, label: field('zone') } });
-    void showDialog(
-      `Move ${name} to another zone`,
-      <Form submitLabel="Preview change" onSubmit={label}>
-        <Field label="Zone, such as a room or a building" name="zone" value={zone} />
-      </Form>,
-    );
-  };
-  return showDialog(
-    `Change ${name}`,
-    <Form submitLabel="Continue" onSubmit={(field) => choose(options[Number(field('what'))])}>
-      <Select label="What do you want to do?" name="what" options={options.map(({ text }, index) => [index, text])} />
-    </Form>,
-  );
-}
-
-export async function showReplaceDialog(name: string): Promise<void> {
-  const seeder = (await call('seeders', {})).find((row) => row.name === name && row.state === 'wiped');
-  if (seeder !== undefined) await previewChange(replaceAction(seeder));
 }
 
 /** Like `seeder replace`: once the old seeder is removed, the empty seeder that is waiting under its name joins. */
-function replaceAction({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): DiskAction {
-  return {
-    text: 'Replace (a new disk was installed)',
-    submitLabel: `Replace ${name}`,
-    change: { kind: 'remove', seeder, data: 'lost' },
-  };
+export function showReplaceDialog(name: string): Promise<unknown> {
+  return attempt(`Could not replace ${name}`, async () => {
+    const seeder = (await call('seeders', {})).find((row) => row.name === name && row.state === 'wiped');
+    if (seeder !== undefined)
+      return previewChange(`Replace ${name}`, { kind: 'remove', seeder: seeder.id, data: 'lost' });
+    void showDialog(
+      `Replace ${name}`,
+      <>
+        <ol class="steps">
+          <li>Select {name} on the Machines page, to check that no file would be lost.</li>
+          <li>Shut the machine down, install the new disk, and mount it at the same folder.</li>
+          <li>
+            {name.endsWith('-disk1') ? (
+              <>
+                This disk also holds the machine’s keys, so{' '}
+                <a class="inline" href={href('cluster', '/add', { name: machineNameOf(name) })} onClick={closeDialog}>
+                  invite the machine again
+                </a>
+                .
+              </>
+            ) : machineNameOf(name) === name ? (
+              'Start the seeder with a new invitation of the same name.'
+            ) : (
+              'Run the command that you set the machine up with again.'
+            )}
+          </li>
+          <li>
+            Choose <em>Replace disk</em> again. The files are then copied to the new disk.
+          </li>
+        </ol>
+        <CloseButton />
+      </>,
+    );
+  });
 }
 
 /** A change that would make data unreadable is refused here; the shell can force it. */
-async function previewChange({ submitLabel, change }: DiskAction): Promise<void> {
+async function previewChange(submitLabel: string, change: DiskChange): Promise<void> {
   const { bytes, ms, risk, pillars } = await call('changeSeeder', {
     request: { change, mode: 'plan', danger: 'refuse' },
   });

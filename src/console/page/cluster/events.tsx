@@ -80,13 +80,18 @@ function EventDescription({ about, event, level, fields, cure }: EventRecord) {
   return (
     <>
       {level === 'error' && <strong class="error">Error: </strong>}
-      {about === '' ? event : about.replace(/^./, (first) => first.toUpperCase())}
-      {cure !== undefined && <div class="warning">{cure}</div>}
+      {about === '' ? event : withCode(about.replace(/^./, (first) => first.toUpperCase()))}
+      {cure !== undefined && <div class="warning">{withCode(cure)}</div>}
       <div class="muted">
         <bdi>{details.join(' · ').slice(0, 300)}</bdi>
       </div>
     </>
   );
+}
+
+/** The catalogue of events marks commands with backticks. */
+function withCode(text: string) {
+  return text.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={part}>{part}</code>));
 }
 
 function PagedTable<Row>({

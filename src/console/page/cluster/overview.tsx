@@ -1,15 +1,22 @@
-// The overview: problems that need attention, space, and running jobs.
+// The overview: problems that need attention, machines, space, and running jobs.
 
 import type { ComponentChildren } from 'preact';
 import { countText, durationText, sizeText } from '../../../base/human-format.ts';
-import { Button, Loading, Page, Table, ErrorMessage } from '../parts/page.tsx';
+import { PersonLabel } from '../parts/avatar.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Button, Card, ErrorMessage, Loading, Meter, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
-import { status } from '../state/change-feed.ts';
+import { status, statusBanner } from '../state/change-feed.ts';
 import { attempt } from '../state/notice.ts';
+import { allPeople } from '../state/people.ts';
 import { href } from '../state/router.ts';
+import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { showReplaceDialog } from './disk-dialog.tsx';
+import { MachineCard } from './machine-card.tsx';
+import { useMachines } from './machine-list.ts';
+import { usageText, useUsageCount } from './people.tsx';
 import { showFilesAtRisk } from './what-if.tsx';
 
 type Status = NonNullable<typeof status.value>;
@@ -19,6 +26,8 @@ export function Overview() {
   const clusterStatus = status.value;
   const overview = useQuery('overview', {}, 3000);
   const { item } = overview;
+  const machines = useMachines();
+  const banner = statusBanner.value;
   if (clusterStatus === undefined)
     return (
       <Page title="Overview">
@@ -27,71 +36,124 @@ export function Overview() {
     );
   const problems = problemsOf(clusterStatus);
   const { chunks, bytes, remainingMs } = clusterStatus.repair;
+  const level =
+    banner?.alarm === 'act'
+      ? 'act'
+      : banner?.alarm === 'look' || problems.length > 0 || banner?.isSingleCopy
+        ? 'look'
+        : 'good';
+  const usedBytes = clusterStatus.bytes + (item?.historyBytes ?? 0);
   return (
-    <Page title="Overview">
-      <h2>Needs attention</h2>
-      {problems.length === 0 ? (
-        <p>
-          No problems. {countText(clusterStatus.seeders.filter(({ state }) => state !== 'removed').length, 'disk')} and{' '}
-          {countText(clusterStatus.trackers.length, 'tracker')} are running.
-        </p>
-      ) : (
-        problems.map(([text, button]) => (
-          <div key={text} class="problem">
-            <span>{text}</span>
-            {button}
+    <Page
+      title="Overview"
+      actions={
+        currentUser.value?.name === 'root' && (
+          <a class="button" href={href('cluster', '/setup')}>
+            Setup checklist
+          </a>
+        )
+      }
+    >
+      <div class="cards halves">
+        <section class="card health">
+          <Icon name={level === 'good' ? 'shield' : 'warning'} class={`badge is-${level}`} />
+          <div>
+            <h2>
+              {level === 'good'
+                ? 'Healthy'
+                : problems.length === 0 && banner?.isSingleCopy
+                  ? 'Not protected'
+                  : 'Needs attention'}
+            </h2>
+            <p class="muted">
+              {banner?.alarm === 'none' && banner.text} {countText(machines.length, 'machine')},{' '}
+              {countText(machines.flatMap(({ disks }) => disks).length, 'disk')}.
+            </p>
           </div>
-        ))
-      )}
-      <h2>Storage</h2>
-      {item === undefined ? (
-        <ErrorMessage failure={overview.failure} />
-      ) : (
-        <>
-          <p>
-            {sizeText(clusterStatus.bytes)} used by {countText(clusterStatus.inodes, 'item')},{' '}
-            {sizeText(item.freeBytes)} available.
-            {item.historyBytes > 0 && ` Old versions and the trash use at least ${sizeText(item.historyBytes)}.`}
-          </p>
-          <progress
-            class="space"
-            aria-label="Storage used"
-            max={clusterStatus.bytes + item.historyBytes + item.freeBytes}
-            value={clusterStatus.bytes + item.historyBytes}
+        </section>
+        <Card title={item === undefined ? 'Storage' : `${sizeText(item.freeBytes)} available`}>
+          {item === undefined ? (
+            <ErrorMessage failure={overview.failure} />
+          ) : (
+            <>
+              <Meter label="Storage used" used={usedBytes} total={usedBytes + item.freeBytes} />
+              <p class="muted">
+                {sizeText(clusterStatus.bytes)} used by {countText(clusterStatus.inodes, 'item')}.
+                {item.historyBytes > 0 && ` Old versions and the trash use at least ${sizeText(item.historyBytes)}.`}
+              </p>
+            </>
+          )}
+        </Card>
+      </div>
+      {problems.map(([text, button]) => (
+        <p key={text} class="callout is-look">
+          <Icon name="warning" />
+          <span>{text}</span>
+          {button}
+        </p>
+      ))}
+      <div class="cards">
+        {machines.map((machine) => (
+          <MachineCard key={machine.name} machine={machine} />
+        ))}
+      </div>
+      {allPeople().length > 0 && <SpaceByPerson totalBytes={usedBytes + (item?.freeBytes ?? 0)} />}
+      <Card title="Background tasks">
+        <p class="muted">
+          {chunks === 0
+            ? 'No repairs are pending.'
+            : `Copying ${sizeText(bytes)} to other disks${remainingMs === undefined ? '' : `, about ${durationText(remainingMs)} left`}.`}
+        </p>
+        {item !== undefined && item.jobs.length > 0 && (
+          <Table
+            query={overview}
+            rows={item.jobs.toReversed()}
+            empty=""
+            columns={[
+              { head: 'Job', kind: 'main', cell: ({ about }) => <bdi>{about}</bdi> },
+              { head: 'Status', cell: stateText },
+              {
+                head: 'Started',
+                cell: ({ startedMs, user }) => (
+                  <span>
+                    <Time ms={startedMs} /> by {user}
+                  </span>
+                ),
+              },
+              {
+                head: 'Actions',
+                kind: 'actions',
+                cell: (job) => (job.state === 'running' || job.state === 'paused') && <JobControls job={job} />,
+              },
+            ]}
           />
-        </>
-      )}
-      <h2>Background tasks</h2>
-      <p>
-        {chunks === 0
-          ? 'No repairs are pending.'
-          : `Copying ${sizeText(bytes)} to other disks${remainingMs === undefined ? '' : `, about ${durationText(remainingMs)} left`}.`}
-      </p>
-      {item !== undefined && item.jobs.length > 0 && (
-        <Table
-          query={overview}
-          rows={item.jobs.toReversed()}
-          empty=""
-          columns={[
-            { head: 'Job', kind: 'main', cell: ({ about }) => <bdi>{about}</bdi> },
-            { head: 'Status', cell: stateText },
-            {
-              head: 'Started',
-              cell: ({ startedMs, user }) => (
-                <span>
-                  <Time ms={startedMs} /> by {user}
-                </span>
-              ),
-            },
-            {
-              head: 'Actions',
-              kind: 'actions',
-              cell: (job) => (job.state === 'running' || job.state === 'paused') && <JobControls job={job} />,
-            },
-          ]}
-        />
-      )}
+        )}
+      </Card>
     </Page>
+  );
+}
+
+function SpaceByPerson({ totalBytes }: { readonly totalBytes: number }) {
+  useUsageCount();
+  const largest = allPeople()
+    .toSorted((one, other) => (other.usedBytes ?? 0) - (one.usedBytes ?? 0))
+    .slice(0, 10);
+  return (
+    <Card title="Space by person">
+      <ul class="rows usage">
+        {largest.map((person) => (
+          <li key={person.name}>
+            <PersonLabel name={person.name} />
+            <Meter
+              label={`Space used by ${person.name}`}
+              used={person.usedBytes ?? 0}
+              total={person.quotaBytes ?? totalBytes}
+            />
+            <span class="muted">{usageText(person)}</span>
+          </li>
+        ))}
+      </ul>
+    </Card>
   );
 }
 
@@ -124,7 +186,7 @@ function problemsOf({
     if (wiped === true)
       problems.push([
         `${name} is running with an empty disk. If the disk was swapped, replace the seeder. If the disk is not mounted, mount it and restart the seeder.`,
-        <Button key="replace" onClick={() => attempt(`Could not replace ${name}`, () => showReplaceDialog(name))}>
+        <Button key="replace" onClick={() => showReplaceDialog(name)}>
           Replace {name}
         </Button>,
       ]);
@@ -139,13 +201,13 @@ function problemsOf({
   }
   for (const { name, role } of trackers)
     if (role === 'unreachable')
-      problems.push([
-        `${name} is not responding. Start it, or replace it with “offshore tracker replace”.`,
-        machinesLink,
-      ]);
+      problems.push([`${name} is not responding. Start it, or replace it if it has failed.`, machinesLink]);
   if (secret?.copy === 'unsaved')
     problems.push([
-      'The cluster secret has not been backed up. Store the output of “offshore secret show” in a safe place, then run “offshore secret check”.',
+      'The cluster secret has not been saved. You need it to log in as root, and to restore a backup.',
+      <a key="secret" class="button" href={href('cluster', '/setup')}>
+        Save the secret
+      </a>,
     ]);
   if (access !== 'closed')
     problems.push([

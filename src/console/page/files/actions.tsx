@@ -4,10 +4,12 @@
 import { signal } from '@preact/signals';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { countText } from '../../../base/human-format.ts';
-import { closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
+import { closeDialog, Form, showDialog } from '../parts/dialog.tsx';
+import { Field } from '../parts/fields.tsx';
 import { call } from '../state/api.ts';
 import { runChange, notice } from '../state/notice.ts';
-import { childPath, href, nameOf } from '../state/router.ts';
+import { folderTitle } from '../state/people.ts';
+import { childPath, href, navigate, route } from '../state/router.ts';
 import { numberedName } from './kinds.ts';
 
 /** The entries that were cut or copied with Ctrl+X or Ctrl+C. */
@@ -17,7 +19,7 @@ export const clipboard = signal<
 /** Servers and proxies refuse longer URLs. */
 const urlCharsMax = 7000;
 
-function describeItems(names: readonly string[], count = names.length): string {
+export function describeItems(names: readonly string[], count = names.length): string {
   return names.length === 1 ? `“${names[0]}”` : countText(count, 'item');
 }
 
@@ -35,9 +37,18 @@ export async function remove(folder: string, names: string[]): Promise<boolean> 
 export function move(folder: string, names: string[], to: string): Promise<boolean> {
   return runChange(
     `Could not move ${describeItems(names)}`,
-    () => call('move', { folder, names, to }),
-    (count) => `Moved ${describeItems(names, count)} to “${nameOf(to)}”.`,
+    () =>
+      call('move', { folder, names, to }).then((result) =>
+        followViewedFile(result, childPath(folder, names[0] ?? ''), childPath(to, names[0] ?? '')),
+      ),
+    (count) => `Moved ${describeItems(names, count)} to “${folderTitle(to)}”.`,
   );
+}
+
+/** The viewer stays on its file when the user renames or moves it. */
+function followViewedFile<Result>(result: Result, from: string, to: string): Result {
+  if (route.value.path === from) navigate(href('browse', to), 'replace');
+  return result;
 }
 
 export function copy(folder: string, names: string[], to: string): Promise<boolean> {
@@ -50,7 +61,7 @@ export function copy(folder: string, names: string[], to: string): Promise<boole
   return runChange(
     `Could not copy ${describeItems(names)}`,
     work,
-    (count) => `Copied ${describeItems(names, count)} to “${nameOf(to)}”.`,
+    (count) => `Copied ${describeItems(names, count)} to “${folderTitle(to)}”.`,
   );
 }
 
@@ -147,7 +158,11 @@ export function showRenameDialog(folder: string, from: string): Promise<void> {
     if (name !== from)
       notice.value = {
         text: `Renamed “${from}” to “${name}”.`,
-        operation: (await call('rename', { folder, from, name })).operation,
+        operation: followViewedFile(
+          await call('rename', { folder, from, name }),
+          childPath(folder, from),
+          childPath(folder, name),
+        ).operation,
       };
     closeDialog();
   };

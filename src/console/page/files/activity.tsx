@@ -1,9 +1,12 @@
 // `/activity/PATH`: the operations in a folder and their users, newest first, each with Undo.
 
+import { Avatar } from '../parts/avatar.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
-import { undo } from '../state/notice.ts';
-import { href, nameOf, parentOf, route } from '../state/router.ts';
+import { useSelection } from '../parts/use-selection.tsx';
+import { notice, undo } from '../state/notice.ts';
+import { folderTitle } from '../state/people.ts';
+import { href, parentOf, route } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { describeOperation } from './describe-operation.ts';
@@ -12,13 +15,30 @@ export function Activity() {
   const { path } = route.value;
   const log = useQuery('log', { path });
   const mayUndo = (user: string): boolean => currentUser.value?.rank === 'root' || currentUser.value?.name === user;
+  const { selected, column, clear } = useSelection(
+    log.items.filter(({ user }) => mayUndo(user)),
+    { idOf: ({ operation }) => operation, labelOf: describeOperation },
+  );
+  // Newest first, and no further than the first that fails, whose notice then stays.
+  const undoSelected = async (): Promise<void> => {
+    clear();
+    for (const { operation } of selected) if (!(await undo(operation)) || notice.peek()?.isError) return;
+    if (selected.length > 1) notice.value = { text: `Undid ${selected.length} changes.` };
+  };
   return (
     <Page
+      actions={
+        selected.length > 0 && (
+          <Button variant="primary" onClick={undoSelected}>
+            Undo {selected.length} selected
+          </Button>
+        )
+      }
       title="Activity"
       description={
         path !== '/' && (
           <>
-            In <bdi>{nameOf(path)}</bdi>.{' '}
+            In <bdi>{folderTitle(path)}</bdi>.{' '}
             <a class="inline" href={href('activity')}>
               Show all activity
             </a>
@@ -29,15 +49,26 @@ export function Activity() {
       <Table
         query={log}
         rows={log.items}
+        icon="clock"
         empty="No activity yet."
         columns={[
-          { head: 'Event', kind: 'main', cell: (each) => <bdi>{describeOperation(each)}</bdi> },
+          column,
+          {
+            head: 'Event',
+            kind: 'main',
+            cell: (each) => (
+              <span class="named">
+                <Avatar name={each.user} />
+                <bdi>{describeOperation(each)}</bdi>
+              </span>
+            ),
+          },
           {
             head: 'Location',
             cell: ({ paths: [first] }) =>
               first && (
                 <a href={href('browse', parentOf(first))}>
-                  <bdi>{nameOf(parentOf(first))}</bdi>
+                  <bdi>{folderTitle(parentOf(first))}</bdi>
                 </a>
               ),
           },

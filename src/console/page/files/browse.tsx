@@ -1,14 +1,18 @@
 // `/browse/PATH`: a folder or a file, in its current state or at a point in time.
 
 import { useEffect, useRef } from 'preact/hooks';
-import { Loading, Title, ErrorMessage } from '../parts/page.tsx';
+import { lazy } from '../parts/lazy.tsx';
+import { Empty, ErrorMessage, Loading, Title } from '../parts/page.tsx';
 import { folderUpdate, watchedPath } from '../state/change-feed.ts';
 import { localChangeCount } from '../state/notice.ts';
-import { href, nameOf, parentOf, route } from '../state/router.ts';
+import { folderTitle, homeFolder } from '../state/people.ts';
+import { childPath, href, parentOf, route } from '../state/router.ts';
 import { useQuery } from '../state/use-query.ts';
 import { Folder } from './folder.tsx';
-import { TimeMachine } from './time-machine.tsx';
-import { Viewer } from './viewer.tsx';
+import type { ViewerProps } from './viewer.tsx';
+
+const Viewer = lazy(async () => (await import('./viewer.tsx')).Viewer);
+const TimeMachine = lazy(async () => (await import('./time-machine.tsx')).TimeMachine);
 
 export function Browse() {
   const { path, at, query } = route.value;
@@ -31,6 +35,11 @@ export function Browse() {
         localChangeCount.value = localChangeCount.peek() + 1;
     });
   }, []);
+  // The viewer stays open while the next file loads.
+  const viewed = useRef<ViewerProps | undefined>(undefined);
+  if (entry !== undefined || failure !== undefined || parentOf(path) !== parentOf(viewed.current?.path ?? '/'))
+    viewed.current = entry === undefined || entry.kind === 'directory' ? undefined : { path, at, entry };
+  if (viewed.current !== undefined) return <Viewer {...viewed.current} />;
   const isMissing = failure?.problem.code === 'not-found';
   return (
     <>
@@ -41,38 +50,44 @@ export function Browse() {
       {entry === undefined ? (
         <>
           <div class="head">
-            <Title text={nameOf(path)} />
+            <Title text={folderTitle(path)} />
           </div>
-          {isMissing && at !== undefined ? <p class="empty">This item did not exist at that time.</p> : null}
+          {isMissing && at !== undefined ? <Empty icon="clock">This item did not exist at that time.</Empty> : null}
           {isMissing && at === undefined ? (
-            <p class="empty">
+            <Empty icon="search">
               This file or folder does not exist. If it was deleted, check the{' '}
               <a class="inline" href={href('trash')}>
                 trash
               </a>
               .
-            </p>
+            </Empty>
           ) : null}
           {failure === undefined ? <Loading /> : !isMissing && <ErrorMessage failure={failure} />}
         </>
-      ) : entry.kind === 'directory' ? (
-        <Folder key={`${at} ${path}`} path={path} at={at} entry={entry} />
       ) : (
-        <Viewer path={path} at={at} entry={entry} />
+        <Folder key={`${at} ${path}`} path={path} at={at} entry={entry} />
       )}
     </>
   );
 }
 
 function Breadcrumbs({ path, at }: { readonly path: string; readonly at: string | undefined }) {
+  const isOwn = `${path}/`.startsWith(childPath(homeFolder(), ''));
+  const grants = useQuery('grants', isOwn ? undefined : {});
+  const shared = grants.items
+    .filter((each) => each.level !== undefined && `${path}/`.startsWith(`${each.path}/`))
+    .map((each) => each.path)
+    .sort()[0];
+  const top = isOwn ? homeFolder() : (shared ?? '/');
   const ancestors: string[] = [];
-  for (let each = path; each !== '/'; each = parentOf(each)) ancestors.unshift(parentOf(each));
-  if (ancestors.length === 0) return <div class="crumbs" />;
+  for (let each = path; each !== top; each = parentOf(each)) ancestors.unshift(parentOf(each));
+  if ((ancestors.length === 0 && shared === undefined) || !(isOwn || grants.isDone)) return <div class="crumbs" />;
   return (
     <nav class="crumbs" aria-label="Breadcrumb">
+      {shared !== undefined && <a href={href('shared')}>Shared with me</a>}
       {ancestors.map((each) => (
         <a key={each} href={href('browse', each, { at })}>
-          <bdi>{nameOf(each)}</bdi>
+          <bdi>{folderTitle(each)}</bdi>
         </a>
       ))}
     </nav>

@@ -2,6 +2,7 @@
 
 import { countText, numberText } from '../../../base/human-format.ts';
 import type { Item } from '../state/api.ts';
+import { displayNameOf, folderTitle } from '../state/people.ts';
 import { nameOf, parentOf } from '../state/router.ts';
 
 const verbs: Partial<Record<Item<'log'>['what'], string>> = {
@@ -19,7 +20,18 @@ const verbs: Partial<Record<Item<'log'>['what'], string>> = {
   'drop-snapshot': 'deleted a snapshot',
 };
 
-export function describeOperation({ user, what, paths: [from, to], changes = 1 }: Item<'log'>): string {
+export function describeOperation({
+  user: userName,
+  key,
+  what,
+  paths: [from, to],
+  changes = 1,
+  files = 0,
+}: Item<'log'>): string {
+  const user = displayNameOf(userName);
+  if (from !== undefined && key?.startsWith('link-')) return `${user} received “${nameOf(from)}” by link`;
+  if (from !== undefined && files > (what === 'publish' ? 1 : 0) && (what === 'publish' || what === 'make-directory'))
+    return `${user} uploaded ${countText(files, 'file')} to “${folderTitle(what === 'publish' ? parentOf(from) : from)}”`;
   const name = from === undefined ? '' : ` “${nameOf(from)}”`;
   const more =
     changes === 1

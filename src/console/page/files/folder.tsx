@@ -1,32 +1,26 @@
 // A folder: its header with buttons, its entries, and the bar for the selection. Files can be dropped anywhere on it.
 
 import { useComputed, useSignal } from '@preact/signals';
-import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { countText, numberText, sizeText } from '../../../base/human-format.ts';
 import { Icon } from '../parts/icon.tsx';
-import { Button, Loading, Title, ErrorMessage } from '../parts/page.tsx';
+import { ActionButtons, type Actions, MenuButton } from '../parts/menu.tsx';
+import { Button, Empty, ErrorMessage, Loading, Title } from '../parts/page.tsx';
+import { useAudience } from '../sharing/audience.ts';
 import { call } from '../state/api.ts';
 import { folderUpdate, isDisconnected } from '../state/change-feed.ts';
 import { localChangeCount } from '../state/notice.ts';
-import { navigate, href, nameOf, route } from '../state/router.ts';
-import { saveLocal, loadLocal } from '../state/session.ts';
+import { folderTitle, homeFolder, personNamed } from '../state/people.ts';
+import { href, navigate, route } from '../state/router.ts';
+import { currentUser, loadLocal, saveLocal } from '../state/session.ts';
 import { droppedFiles, pickedFiles } from '../upload/selected-files.ts';
 import { upload } from '../upload/upload.tsx';
-import {
-  showNewFolderDialog,
-  showRenameDialog,
-  restoreVersions,
-  clipboard,
-  downloadUrl,
-  paste,
-  remove,
-} from './actions.tsx';
+import { clipboard, paste, showNewFolderDialog } from './actions.tsx';
+import { entryActions, shareAction } from './entry-actions.ts';
 import { Grid } from './grid.tsx';
 import { kindOf } from './kinds.ts';
 import { FolderListing, rowsMax, sortedMax } from './listing.ts';
-import { showMoveDialog } from './move-dialog.tsx';
-import { showShareDialog } from './share-dialog.tsx';
 
 export function Folder({
   path,
@@ -49,6 +43,16 @@ export function Folder({
   const layout = preferredLayout.value ?? (hasPictures ? 'tiles' : 'list');
   const [filePicker, folderPicker] = [useRef<HTMLInputElement>(null), useRef<HTMLInputElement>(null)];
   useReloads(listing, entry);
+  const audienceOf = useAudience(at === undefined && entries.length > 0 ? path : undefined);
+  useEffect(() => {
+    listing.audienceOf.value = audienceOf;
+  }, [listing, audienceOf]);
+  const folderActions = (): Actions => [
+    mayAdd && { text: 'Upload folder', icon: 'up', run: () => folderPicker.current?.click() },
+    { text: 'Download as a zip', icon: 'down', url: href('files', path, { at, zip: '' }), isDownload: true },
+    { text: 'Activity in this folder', icon: 'list', url: href('activity', path) },
+    { text: 'Connect an app', icon: 'laptop', url: href('connect', path) },
+  ];
   const onPick = ({ currentTarget: input }: { readonly currentTarget: HTMLInputElement }): void => {
     upload(path, pickedFiles([...(input.files ?? [])]));
     input.value = '';
@@ -60,34 +64,49 @@ export function Folder({
   return (
     <div class={isDragOver ? 'folder is-over' : 'folder'}>
       <div class="head">
-        <Title text={nameOf(path)} />
-        <div class="buttons tools">
+        <Title text={folderTitle(path)} />
+        {!entry.mayWrite && at === undefined && (
+          <span class="pill">
+            <Icon name="lock" />
+            Read only
+          </span>
+        )}
+      </div>
+      {path === homeFolder() && <PasswordReminder />}
+      <div class="toolbar">
+        <SelectionBar listing={listing} mayChange={mayAdd} />
+        <div class="buttons compact tools">
           {mayAdd && (
             <>
               <Button variant="primary" onClick={() => filePicker.current?.click()}>
                 <Icon name="up" />
                 Upload
               </Button>
-              <span class="wide">
-                <Button onClick={() => folderPicker.current?.click()}>Upload folder</Button>
-              </span>
               <Button isDisabled={isDisconnected.value} onClick={() => showNewFolderDialog(path)}>
-                New folder
+                <Icon name="plus" />
+                <span>New folder</span>
               </Button>
               {clipboard.value !== undefined && <Button onClick={() => paste(path)}>Paste</Button>}
               <input ref={filePicker} type="file" multiple hidden onChange={onPick} />
               <input ref={folderPicker} type="file" {...{ webkitdirectory: true }} hidden onChange={onPick} />
             </>
           )}
+          <ActionButtons
+            actions={[
+              at === undefined && path !== homeFolder() && { ...shareAction(path, entry), text: 'Share folder' },
+            ]}
+          />
+          <span class="spacer" />
+          {at === undefined && !route.value.query.has('time') && (
+            <Button variant="quiet" onClick={() => navigate(href('browse', path, { time: '' }))}>
+              <Icon name="clock" />
+              <span>Time machine</span>
+            </Button>
+          )}
           <Button variant="quiet" label={layout === 'list' ? 'Grid view' : 'List view'} onClick={toggleLayout}>
             <Icon name={layout === 'list' ? 'tiles' : 'list'} />
           </Button>
-          {at === undefined && !route.value.query.has('time') && (
-            <Button variant="quiet" label="Time machine" onClick={() => navigate(href('browse', path, { time: '' }))}>
-              <Icon name="clock" />
-              <span class="wide">Time machine</span>
-            </Button>
-          )}
+          <MenuButton label="More folder actions" actions={folderActions} />
         </div>
       </div>
       {isLarge && (
@@ -108,7 +127,7 @@ export function Folder({
         (listing.state.value === 'loading' ? (
           <Loading />
         ) : (
-          <p class="empty">
+          <Empty icon={mayAdd ? 'up' : 'folder'}>
             {isLarge
               ? 'No matching items.'
               : at !== undefined
@@ -116,7 +135,7 @@ export function Folder({
                 : mayAdd
                   ? 'Nothing here yet. Drop files on this page, or click Upload.'
                   : 'Nothing here yet.'}
-          </p>
+          </Empty>
         ))}
       {entries.length >= rowsMax && (
         <p class="empty">
@@ -128,39 +147,45 @@ export function Folder({
           {countText(entries.length, 'item')}, {sizeText(entries.reduce((sum, { bytes }) => sum + bytes, 0))}
         </p>
       )}
-      <SelectionBar listing={listing} mayChange={mayAdd} />
     </div>
   );
 }
 
 function SelectionBar({ listing, mayChange }: { readonly listing: FolderListing; readonly mayChange: boolean }) {
   const selected = useComputed(() => (listing.selected.value.size > 0 ? listing.selectedOrFocused() : [])).value;
-  const { path, at } = listing;
-  const [first] = selected;
-  if (first === undefined) return null;
-  const names = selected.map(({ name }) => name);
-  const url = downloadUrl(path, selected, at);
+  if (selected.length === 0) return null;
   return (
-    <fieldset class="line selection" disabled={isDisconnected.value} aria-label="Selected items">
-      <strong>{numberText(selected.length)} selected</strong>
-      {at !== undefined && (
-        <Button variant="primary" onClick={() => restoreVersions(path, names, at)}>
-          Restore
-        </Button>
-      )}
-      {url !== undefined && (
-        <a class="button" href={url} download>
-          Download
-        </a>
-      )}
-      {at === undefined && selected.length === 1 && <Button onClick={() => showShareDialog(path, first)}>Share</Button>}
-      {mayChange && <Button onClick={() => showMoveDialog(path, names)}>Move or copy…</Button>}
-      {mayChange && selected.length === 1 && <Button onClick={() => showRenameDialog(path, first.name)}>Rename</Button>}
-      {mayChange && <Button onClick={() => remove(path, names)}>Delete</Button>}
-      <Button variant="quiet" onClick={() => listing.select([])}>
-        Deselect
+    <fieldset class="buttons compact selection" disabled={isDisconnected.value} aria-label="Selected items">
+      <ActionButtons actions={entryActions(listing, selected, { mayChange })} />
+      <strong class="spacer">{numberText(selected.length)} selected</strong>
+      <Button variant="quiet" label="Deselect" onClick={() => listing.select([])}>
+        <Icon name="close" />
       </Button>
     </fieldset>
+  );
+}
+
+function PasswordReminder() {
+  const me = personNamed(currentUser.value?.name);
+  const [isDismissed, setDismissed] = useState(loadLocal('password reminder') !== undefined);
+  if (me === undefined || me.uid === 0 || me.hasPassword || me.issuer !== undefined || isDismissed) return null;
+  const dismiss = (): void => {
+    saveLocal('password reminder', 'dismissed');
+    setDismissed(true);
+  };
+  return (
+    <p class="callout">
+      <Icon name="key" />
+      <span>
+        <a class="inline" href={href('account')}>
+          Set a password
+        </a>
+        , so that you can log in again without a new link.
+      </span>
+      <Button variant="quiet" label="Hide this reminder" onClick={dismiss}>
+        <Icon name="close" />
+      </Button>
+    </p>
   );
 }
 

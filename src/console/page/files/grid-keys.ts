@@ -7,7 +7,7 @@ import type { FolderListing } from './listing.ts';
 let typeAhead = { text: '', atMs: 0 };
 
 export function onGridKey(event: KeyboardEvent, listing: FolderListing, mayChange: boolean): void {
-  if ((event.target as Element).closest('.heads') || event.altKey) return;
+  if ((event.target as Element).closest('.heads, .more') || event.altKey) return;
   const action =
     event.ctrlKey || event.metaKey
       ? controlKeyAction(event.key, listing, mayChange)
@@ -72,6 +72,8 @@ function plainKeyAction(key: string, listing: FolderListing, mayChange: boolean)
   if (/^[^\s/?]$/u.test(key)) return () => jump(key, listing);
   if (active === undefined) return undefined;
   if (key === 'Enter') return () => navigate(href('browse', childPath(path, active), { at }));
+  if (key === 'F10' || key === 'ContextMenu')
+    return () => document.querySelector<HTMLElement>('.is-active .more button')?.click();
   if (key === ' ') return () => listing.toggle(active);
   return key === 'F2' && mayChange ? () => showRenameDialog(path, active) : undefined;
 }

@@ -5,10 +5,13 @@ import { useComputed } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { sizeText } from '../../../base/human-format.ts';
-import { Icon } from '../parts/icon.tsx';
+import { FileIcon, Icon } from '../parts/icon.tsx';
+import { type Actions, MenuButton, showMenu } from '../parts/menu.tsx';
 import { Time } from '../parts/time.tsx';
+import { audienceText } from '../sharing/audience.ts';
 import { childPath, focusAfterNavigation, href, nameOf } from '../state/router.ts';
 import { restoreVersions, move } from './actions.tsx';
+import { entryActions } from './entry-actions.ts';
 import { onGridKey } from './grid-keys.ts';
 import { kindOf } from './kinds.ts';
 import { type FolderListing, type ListingOrder, order } from './listing.ts';
@@ -77,7 +80,7 @@ export function Grid({ listing, layout, mayChange }: GridProps) {
         aria-activedescendant={activeRow < 0 ? undefined : `row-${activeRow}`}
         onKeyDown={(event) => onGridKey(event, listing, mayChange)}
       >
-        <HeaderRow listing={listing} />
+        {layout === 'list' && <HeaderRow listing={listing} />}
         {blocks.map((rows, at) => (
           <Block
             key={at}
@@ -129,8 +132,14 @@ function HeaderRow({ listing }: { readonly listing: FolderListing }) {
         </label>
       </div>
       {columnHeader('name', 'Name')}
+      <div role="columnheader" class="access">
+        {listing.at === undefined ? 'Who has access' : <span class="sr-only">Access</span>}
+      </div>
       {columnHeader('mtimeMs', 'Modified')}
       {columnHeader('bytes', 'Size')}
+      <div role="columnheader" class="more">
+        <span class="sr-only">Actions</span>
+      </div>
     </div>
   );
 }
@@ -202,10 +211,13 @@ function Row({
         : undefined;
     if (dragged !== undefined && !dragged.names.includes(name)) void move(dragged.folder, dragged.names, path);
   };
-  const onLongPress = (event: MouseEvent): void => {
-    if ((event as PointerEvent).pointerType !== 'touch') return;
+  const actions = (): Actions =>
+    entryActions(listing, isSelected ? listing.selectedOrFocused() : [entry], { mayChange });
+  // On a touch screen this is a long press, which selects.
+  const onContextMenu = (event: MouseEvent): void => {
     event.preventDefault();
-    listing.toggle(name);
+    if ((event as PointerEvent).pointerType === 'touch') listing.toggle(name);
+    else showMenu(new DOMRect(event.clientX, event.clientY), actions());
   };
   return (
     <div
@@ -218,7 +230,7 @@ function Row({
       onDragStart={onDrag}
       onDragOver={onDrag}
       onDrop={onDrag}
-      onContextMenu={onLongPress}
+      onContextMenu={onContextMenu}
     >
       <div role="gridcell" class="check">
         <label>
@@ -236,7 +248,7 @@ function Row({
           {layout === 'tiles' ? (
             <Thumbnail key={entry.content} path={path} at={at} entry={entry} />
           ) : (
-            <Icon name={kind} />
+            <FileIcon kind={kind} />
           )}
           <bdi>{name}</bdi>
         </a>
@@ -249,12 +261,26 @@ function Row({
           </span>
         )}
       </div>
+      <AccessCell listing={listing} entry={entry} />
       <div role="gridcell" class="mtimeMs muted">
         <Time ms={entry.mtimeMs} />
       </div>
       <div role="gridcell" class="bytes muted">
         {entry.children === 0 ? 'Empty' : sizeText(entry.bytes)}
       </div>
+      <div role="gridcell" class="more">
+        <MenuButton label={`Actions for ${name}`} actions={actions} tabIndex={-1} />
+      </div>
+    </div>
+  );
+}
+
+function AccessCell({ listing, entry }: { readonly listing: FolderListing; readonly entry: FolderEntry }) {
+  const audience = listing.audienceOf.value?.(entry);
+  return (
+    <div role="gridcell" class="access muted">
+      {entry.kind === 'directory' && (audience?.grants.length ?? 0) > 0 && <Icon name="people" />}
+      <bdi>{audience && audienceText(audience)}</bdi>
     </div>
   );
 }

@@ -4,6 +4,7 @@
 import { batch, computed, signal } from '@preact/signals';
 import { isOsMetadataFile, systemPath } from '../../../model/console.ts';
 import type { FolderEntry } from '../../api/file-calls.ts';
+import type { Audience } from '../sharing/audience.ts';
 import { call, type ApiError, stream, toApiError } from '../state/api.ts';
 import { childPath } from '../state/router.ts';
 
@@ -18,6 +19,8 @@ const collator = new Intl.Collator('en', { numeric: true });
 export const order = signal<ListingOrder>({ by: 'name', sign: 1 });
 
 export class FolderListing {
+  /** Who can see an entry. Undefined until that is known. */
+  readonly audienceOf = signal<((entry: FolderEntry) => Audience) | undefined>(undefined);
   readonly path: string;
   readonly at: string | undefined;
   readonly isLarge: boolean;

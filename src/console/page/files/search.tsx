@@ -1,9 +1,10 @@
 // `/search/PATH`: names below a folder, shown as they are found.
 
 import { countText, sizeText } from '../../../base/human-format.ts';
-import { Icon } from '../parts/icon.tsx';
+import { FileIcon } from '../parts/icon.tsx';
 import { Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
+import { folderTitle } from '../state/people.ts';
 import { navigate, href, nameOf, parentOf, route } from '../state/router.ts';
 import { useQuery } from '../state/use-query.ts';
 import { extensions, kindOf } from './kinds.ts';
@@ -76,7 +77,7 @@ export function Search() {
         )
       }
     >
-      <div class="buttons filters">
+      <div class="fields">
         {filters.map(({ name, label, options }) => (
           <label key={name} class="field">
             {label}
@@ -102,6 +103,7 @@ export function Search() {
       <Table
         query={results}
         rows={results.items}
+        icon="search"
         empty="No results."
         columns={[
           {
@@ -109,7 +111,7 @@ export function Search() {
             kind: 'main',
             cell: (each) => (
               <a class="named" href={href('browse', each.path)}>
-                <Icon name={kindOf(each)} />
+                <FileIcon kind={kindOf(each)} />
                 <bdi>{each.name}</bdi>
               </a>
             ),
@@ -118,7 +120,7 @@ export function Search() {
             head: 'Location',
             cell: (each) => (
               <a href={href('browse', parentOf(each.path))}>
-                <bdi>{nameOf(parentOf(each.path))}</bdi>
+                <bdi>{folderTitle(parentOf(each.path))}</bdi>
               </a>
             ),
           },

@@ -3,7 +3,7 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
-import { Icon } from '../parts/icon.tsx';
+import { FileIcon } from '../parts/icon.tsx';
 import { href } from '../state/router.ts';
 import { kindOf } from './kinds.ts';
 import { storeThumbnail, generateThumbnail, originalBytesMax } from './generate-thumbnail.ts';
@@ -55,7 +55,7 @@ export function Thumbnail({ path, at, entry }: ThumbnailProps) {
   }, []);
   return (
     <span ref={element} class="thumbnail">
-      {url === undefined ? <Icon name={kindOf(entry)} /> : <img src={url} alt="" draggable={false} />}
+      {url === undefined ? <FileIcon kind={kindOf(entry)} /> : <img src={url} alt="" draggable={false} />}
     </span>
   );
 }

@@ -1,20 +1,25 @@
-// One file: its preview, links to its neighbours, and its details and versions.
+// One file in the whole window: its preview, links to its neighbours, and its details and versions.
 
 import type { ComponentChildren } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { listText, sizeText } from '../../../base/human-format.ts';
+import { Icon } from '../parts/icon.tsx';
+import { ActionButtons } from '../parts/menu.tsx';
 import { Button, Loading, Table, Title } from '../parts/page.tsx';
 import { exactText, Time } from '../parts/time.tsx';
 import { isDisconnected } from '../state/change-feed.ts';
+import { displayNameOf } from '../state/people.ts';
 import { childPath, navigate, href, parentOf } from '../state/router.ts';
+import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { restoreVersions, remove } from './actions.tsx';
+import { decodeText } from './decode-text.ts';
+import { entryActions } from './entry-actions.ts';
 import { extensionOf, kindOf } from './kinds.ts';
 import { FolderListing } from './listing.ts';
-import { showShareDialog } from './share-dialog.tsx';
 
-interface ViewerProps {
+export interface ViewerProps {
   readonly path: string;
   readonly at: string | undefined;
   readonly entry: FolderEntry;
@@ -34,44 +39,56 @@ export function Viewer({ path, at, entry }: ViewerProps) {
     neighbours = undefined;
     navigate(nextUrl ?? href('browse', folder), 'replace');
   };
+  const mayChange = useQuery('stat', at === undefined ? { path: folder } : undefined).item?.mayWrite === true;
+  const restore = async () =>
+    at !== undefined && (await restoreVersions(folder, [entry.name], at)) && navigate(href('browse', path));
+  const ownActions: Readonly<Record<string, () => unknown>> = { Delete: deleteFile, Restore: restore };
+  const actions = entryActions({ path: folder, at }, [entry], { mayChange }).map(
+    (action) => action && { ...action, run: () => (ownActions[action.text] ?? action.run)?.() },
+  );
+  const swipeStart = useRef(0);
+  const onPointer = ({ type, pointerType, clientX, target }: PointerEvent): void => {
+    if (type === 'pointerdown') swipeStart.current = clientX;
+    const distance = clientX - swipeStart.current;
+    const to = distance > 60 ? previousUrl : distance < -60 ? nextUrl : undefined;
+    if (to !== undefined && pointerType === 'touch' && !(target instanceof HTMLMediaElement)) navigate(to, 'replace');
+  };
   return (
-    <>
+    <div class="viewer">
       <div class="head">
+        <a class="button quiet" href={href('browse', folder, { at })} aria-label="Back to the folder">
+          <Icon name="close" />
+        </a>
         <Title text={entry.name} />
-        <fieldset class="buttons tools" disabled={isDisconnected.value} aria-label="File actions">
-          {at !== undefined && (
-            <Button
-              variant="primary"
-              onClick={async () => (await restoreVersions(folder, [entry.name], at)) && navigate(href('browse', path))}
-            >
-              Restore
-            </Button>
-          )}
-          <a class="button" href={href('files', path, { at, save: '' })} download>
-            Download
-          </a>
-          {at === undefined ? (
-            <Button onClick={() => showShareDialog(folder, entry)}>Share</Button>
-          ) : (
-            <a class="button" href={href('browse', path)}>
-              View current version
-            </a>
-          )}
-          {at === undefined && entry.mayWrite && <Button onClick={deleteFile}>Delete</Button>}
+        <fieldset class="buttons compact" disabled={isDisconnected.value} aria-label="File actions">
+          <ActionButtons actions={actions} />
         </fieldset>
       </div>
-      {at !== undefined && <p>You are viewing the version from {exactText(entry.mtimeMs)}.</p>}
-      {(previousUrl ?? nextUrl) !== undefined && (
-        <nav class="neighbours" aria-label="Previous and next file">
-          {previousUrl === undefined ? <span /> : <a href={previousUrl}>‹ Previous</a>}
-          {nextUrl !== undefined && <a href={nextUrl}>Next ›</a>}
-        </nav>
-      )}
-      <div class="view">
+      <div class={`view is-${kindOf(entry)}`} onPointerDown={onPointer} onPointerUp={onPointer}>
         <Preview key={`${path} ${entry.content}`} path={path} at={at} entry={entry} />
+        {previousUrl !== undefined && (
+          <a class="step" rel="prev" href={previousUrl} aria-label="Previous">
+            <Icon name="previous" />
+          </a>
+        )}
+        {nextUrl !== undefined && (
+          <a class="step" rel="next" href={nextUrl} aria-label="Next">
+            <Icon name="next" />
+          </a>
+        )}
       </div>
-      <Details path={path} at={at} entry={entry} />
-    </>
+      <section class="details">
+        {at !== undefined && (
+          <p>
+            You are viewing the version from {exactText(entry.mtimeMs)}.{' '}
+            <a class="inline" href={href('browse', path)}>
+              View current version
+            </a>
+          </p>
+        )}
+        <Details path={path} at={at} entry={entry} />
+      </section>
+    </div>
   );
 }
 
@@ -134,19 +151,9 @@ function TextPreview({
   );
 }
 
-/** Windows programs save UTF-16 with a byte order mark, and old ones use their code page. */
-function decodeText(bytes: Uint8Array): string {
-  const bomEncoding = { 65534: 'utf-16le', 65279: 'utf-16be' }[(bytes[0] ?? 0) * 256 + (bytes[1] ?? 0)];
-  try {
-    return new TextDecoder(bomEncoding ?? 'utf-8', { fatal: true }).decode(bytes, { stream: true });
-  } catch {
-    return new TextDecoder('windows-1252').decode(bytes);
-  }
-}
-
 function Details({ path, at, entry }: ViewerProps) {
   const versions = useQuery('versions', { path });
-  const disks = useQuery('disks', at === undefined ? { path } : undefined).item;
+  const disks = useQuery('disks', at === undefined && currentUser.value?.rank !== 'user' ? { path } : undefined).item;
   const isCurrent = (version: (typeof versions.items)[number]): boolean =>
     at === undefined && version === versions.items[0];
   return (
@@ -157,15 +164,25 @@ function Details({ path, at, entry }: ViewerProps) {
         rows={versions.items}
         empty="No versions available."
         columns={[
-          { head: 'Modified', kind: 'main', cell: ({ mtimeMs }) => <Time ms={mtimeMs} /> },
-          { head: 'Modified by', cell: ({ user }) => user },
-          { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
+          {
+            head: 'Modified',
+            kind: 'main',
+            cell: ({ mtimeMs, user, bytes }) => (
+              <>
+                <Time ms={mtimeMs} />{' '}
+                <small>
+                  {sizeText(bytes)}
+                  {user && `, ${displayNameOf(user)}`}
+                </small>
+              </>
+            ),
+          },
           {
             head: 'Actions',
             kind: 'actions',
             cell: (version) =>
               isCurrent(version) ? (
-                <span class="muted">Current version</span>
+                <span class="pill">Current</span>
               ) : (
                 <>
                   <a class="button" href={href('browse', path, { at: String(version.index) })}>
@@ -221,7 +238,8 @@ function useNeighbours(folder: string, at: string | undefined, name: string): re
             : key === 'Escape'
               ? href('browse', folder, { at })
               : undefined;
-      if (to !== undefined && !altKey && !(target as Element).closest('input, video, audio, dialog')) navigate(to);
+      if (to !== undefined && !altKey && !(target as Element).closest('input, video, audio, dialog'))
+        navigate(to, key === 'Escape' ? 'push' : 'replace');
     };
     addEventListener('keydown', onKey);
     return () => removeEventListener('keydown', onKey);

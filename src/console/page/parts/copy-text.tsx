@@ -2,6 +2,7 @@
 
 import { useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
+import { isLocalUrl } from '../../../model/access.ts';
 import { Button } from './page.tsx';
 import { QrCode } from './qr-code.tsx';
 
@@ -28,7 +29,7 @@ export function CopyLink({ url }: { readonly url: string }) {
   return (
     <>
       <CopyText label="Link" text={url} />
-      <QrCode text={url} />
+      {isLocalUrl(url) ? <p class="warning">This link works on this machine only.</p> : <QrCode text={url} />}
     </>
   );
 }

@@ -69,7 +69,10 @@ export function Form({
   onSubmit,
   children,
   isInline,
+  buttons,
 }: {
+  /** Further buttons beside the submit button. */
+  readonly buttons?: ComponentChildren;
   readonly submitLabel: string;
   readonly onSubmit: (field: (name: string) => string) => Promise<unknown>;
   readonly children?: ComponentChildren;
@@ -80,7 +83,7 @@ export function Form({
     if (isBusy.value) return;
     const fields = new FormData(form);
     isBusy.value = true;
-    failure.value = await onSubmit((name) => String(fields.get(name) ?? '')).then(() => undefined, toApiError);
+    failure.value = await onSubmit((name) => fields.getAll(name).join(' ')).then(() => undefined, toApiError);
     isBusy.value = false;
     localChangeCount.value += 1;
   };
@@ -98,60 +101,30 @@ export function Form({
         <button type="submit" class="primary">
           {submitLabel}
         </button>
+        {buttons}
         {!isInline && <Button onClick={closeDialog}>Cancel</Button>}
       </div>
     </form>
   );
 }
 
-export function Field({
+/** For actions that cannot be undone. */
+export function showConfirmation({
+  title,
+  text,
   label,
-  name,
-  value,
-  isOptional,
+  run,
 }: {
+  readonly title: string;
+  readonly text: string;
   readonly label: string;
-  readonly name: string;
-  readonly value?: string;
-  readonly isOptional?: boolean;
-}) {
-  return (
-    <label class="field">
-      {label}
-      <input
-        name={name}
-        defaultValue={value ?? ''}
-        required={!isOptional}
-        autocomplete="off"
-        autocapitalize="none"
-        spellcheck={false}
-        onFocus={({ currentTarget }) => currentTarget.select()}
-      />
-    </label>
-  );
-}
-
-/** `options` are pairs of value and label. The first is selected. */
-export function Select({
-  label,
-  name,
-  options,
-}: {
-  readonly label: string;
-  readonly name: string;
-  readonly options: readonly (readonly [string | number, string])[];
-}) {
-  return (
-    <label class="field">
-      {label}
-      <select name={name}>
-        {options.map(([value, text]) => (
-          <option key={value} value={value}>
-            {text}
-          </option>
-        ))}
-      </select>
-    </label>
+  readonly run: () => Promise<unknown>;
+}): Promise<void> {
+  return showDialog(
+    title,
+    <Form submitLabel={label} onSubmit={() => run().then(closeDialog)}>
+      <p>{text}</p>
+    </Form>,
   );
 }
 

@@ -1,28 +1,25 @@
-// The frame around every page: the menu, the status bar, and the notices at the bottom.
+// The frame around every page: the header, the navigation, the status bar, and the notices at the bottom.
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { call, isLoggedOut } from '../state/api.ts';
+import { LoginForm } from '../account/login.tsx';
+import { isLoggedOut } from '../state/api.ts';
 import { base } from '../state/base.ts';
 import { disconnectedSinceMs, statusBanner } from '../state/change-feed.ts';
 import { attempt, notice, undo } from '../state/notice.ts';
-import { navigate, href, loginUrl, route } from '../state/router.ts';
-import { logIn, logOut, currentUser } from '../state/session.ts';
+import { accounts } from '../state/people.ts';
+import { href, navigate, route } from '../state/router.ts';
+import { currentUser, logOut } from '../state/session.ts';
+import { useQuery } from '../state/use-query.ts';
 import { UploadProgressBar } from '../upload/upload-progress.tsx';
-import { CopyLink } from './copy-text.tsx';
+import { Avatar } from './avatar.tsx';
 import { CloseButton, closeDialog, showDialog } from './dialog.tsx';
-import { Icon } from './icon.tsx';
-import { LoginForm } from './login.tsx';
+import { Icon, Logo } from './icon.tsx';
+import { type Actions, Menu, MenuButton } from './menu.tsx';
 import { Button } from './page.tsx';
+import { Sidebar } from './sidebar.tsx';
 import { clockText } from './time.tsx';
 
-const pages = [
-  ['browse', 'Files'],
-  ['activity', 'Activity'],
-  ['trash', 'Trash'],
-  ['links', 'Links'],
-  ['cluster', 'Cluster'],
-] as const;
 const shortcuts = [
   ['Arrow keys, Home, End', 'Move between items'],
   ['Letters', 'Jump to a name'],
@@ -31,6 +28,7 @@ const shortcuts = [
   ['Space', 'Select'],
   ['Ctrl+A', 'Select all'],
   ['Ctrl+X, Ctrl+C, Ctrl+V', 'Cut, copy, paste'],
+  ['Shift+F10', 'Open the menu'],
   ['F2', 'Rename'],
   ['Delete', 'Delete'],
   ['Ctrl+Z', 'Undo'],
@@ -39,8 +37,12 @@ const shortcuts = [
 ] as const;
 
 export function Frame({ children }: { readonly children: ComponentChildren }) {
-  const { page, path, at, query } = route.value;
-  const folder = page === 'browse' || page === 'search' || page === 'activity' ? path : '/';
+  const { page, at, query } = route.value;
+  const name = currentUser.value?.name ?? '';
+  const users = useQuery('users', {}, page === 'cluster' ? 3000 : 60_000).item;
+  useEffect(() => {
+    if (users !== undefined && JSON.stringify(users) !== JSON.stringify(accounts.peek())) accounts.value = users;
+  }, [users]);
   const search = useRef<HTMLInputElement>(null);
   useEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
@@ -59,47 +61,36 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
   return (
     <>
       <header>
-        <div class="bar">
-          <a class="brand" href={`${base}/`}>
-            OFFSHORE
-          </a>
-          <nav aria-label="Main">
-            {pages
-              .filter(([name]) => name !== 'cluster' || currentUser.value?.rank !== 'user')
-              .map(([name, text]) => (
-                <a
-                  key={name}
-                  href={name === 'browse' ? `${base}/` : href(name, name === 'activity' ? folder : '/')}
-                  aria-current={name === page ? 'page' : undefined}
-                >
-                  {text}
-                </a>
-              ))}
-          </nav>
-          <search>
-            <form
-              onSubmit={(event) => {
-                event.preventDefault();
-                navigate(href('search', folder, { words: search.current?.value }));
-              }}
-            >
-              <input
-                ref={search}
-                type="search"
-                aria-label="Search"
-                placeholder="Search"
-                defaultValue={query.get('words') ?? ''}
-              />
-            </form>
-          </search>
-          <Button variant="quiet" onClick={showAccount}>
-            {currentUser.value?.name}
-          </Button>
-        </div>
-        <StatusBar />
+        <a class="brand" href={`${base}/`} aria-label="OFFSHORE">
+          <Logo />
+          <span class="wide">OFFSHORE</span>
+        </a>
+        <search>
+          <Icon name="search" />
+          <form
+            onSubmit={(event) => {
+              event.preventDefault();
+              navigate(href('search', '/', { words: search.current?.value }));
+            }}
+          >
+            <input
+              ref={search}
+              type="search"
+              aria-label="Search"
+              placeholder="Search all files"
+              defaultValue={query.get('words') ?? ''}
+            />
+          </form>
+        </search>
+        <MenuButton label={`Account of ${name}`} actions={accountActions}>
+          <Avatar name={name} />
+        </MenuButton>
       </header>
+      <Sidebar />
+      <StatusBar />
       <main>{children}</main>
       <footer>
+        <Menu />
         <UploadProgressBar />
         <div role="status">
           <NoticeBar />
@@ -110,7 +101,6 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
 }
 
 function StatusBar() {
-  const submitCode = (code: string): Promise<void> => logIn(code).then(closeDialog);
   const disconnectedMs = disconnectedSinceMs.value;
   const { alarm, text } = isLoggedOut.value
     ? { alarm: 'look', text: 'You have been logged out. Uploads are paused.' }
@@ -119,16 +109,31 @@ function StatusBar() {
           alarm: 'look',
           text: `The gateway is not responding. Last updated at ${clockText(disconnectedMs)}. Reconnecting…`,
         }
-      : (statusBanner.value ?? { alarm: 'unknown', text: 'Checking cluster status…' });
+      : (statusBanner.value ?? { alarm: 'none', text: '' });
   return (
-    <p class={`status-bar is-${alarm}`} role="status">
-      <span>
-        {text}{' '}
-        {isLoggedOut.value && (
-          <Button onClick={() => showDialog('Log in', <LoginForm onLogin={submitCode} />)}>Log in again</Button>
-        )}
-      </span>
-    </p>
+    <div class="status-bar" role="status">
+      {alarm !== 'none' && (
+        <p class={`callout is-${alarm}`}>
+          <Icon name="warning" />
+          <span>{text}</span>
+          {isLoggedOut.value && (
+            <Button
+              onClick={() =>
+                showDialog(
+                  'Log in',
+                  <>
+                    <LoginForm onLogin={closeDialog} />
+                    <CloseButton />
+                  </>,
+                )
+              }
+            >
+              Log in again
+            </Button>
+          )}
+        </p>
+      )}
+    </div>
   );
 }
 
@@ -153,38 +158,20 @@ function NoticeBar() {
   );
 }
 
-function showAccount(): void {
+function accountActions(): Actions {
   const hasKey = currentUser.value?.key !== undefined;
-  void showDialog(
-    hasKey ? `Logged in as ${currentUser.value?.name}` : 'This cluster does not require a login',
-    <>
-      <div class="stack">
-        {hasKey && <Button onClick={addDevice}>Add a device</Button>}
-        <a class="button" href={href('connect')} onClick={closeDialog}>
-          Connect an app
-        </a>
-        <Button onClick={showShortcuts}>Keyboard shortcuts</Button>
-        {hasKey && <Button onClick={() => attempt('Could not log out', logOut).then(closeDialog)}>Log out</Button>}
-      </div>
-      <CloseButton />
-    </>,
-  );
-}
-
-async function addDevice(): Promise<void> {
-  const invitation = await attempt('Could not create a login link', () => call('addDevice', {}));
-  if (invitation === undefined) return closeDialog();
-  await showDialog(
-    'Add a device',
-    <>
-      <p>
-        Scan the code with your phone, or open the link on the other device. The link can be used once, and expires at{' '}
-        {clockText(invitation.endsMs)}.
-      </p>
-      <CopyLink url={loginUrl(invitation.code)} />
-      <CloseButton />
-    </>,
-  );
+  return [
+    hasKey && { text: 'Account', icon: 'person', url: href('account') },
+    hasKey && {
+      text: 'Add a device',
+      icon: 'phone',
+      run: () =>
+        attempt('Could not create a login link', async () => (await import('../account/account.tsx')).addDevice()),
+    },
+    { text: 'Connect an app', icon: 'laptop', url: href('connect') },
+    { text: 'Keyboard shortcuts', icon: 'list', run: showShortcuts },
+    hasKey && { text: 'Log out', icon: 'exit', run: () => attempt('Could not log out', logOut) },
+  ];
 }
 
 function showShortcuts(): void {

@@ -6,6 +6,7 @@ import type { ApiError } from '../state/api.ts';
 import { failureText } from '../state/notice.ts';
 import { focusAfterNavigation } from '../state/router.ts';
 import type { QueryState } from '../state/use-query.ts';
+import { Icon, type IconName } from './icon.tsx';
 
 export function Title({ text }: { readonly text: string }) {
   const heading = useRef<HTMLHeadingElement>(null);
@@ -53,8 +54,10 @@ export function ErrorMessage({ failure }: { readonly failure: ApiError | undefin
 
 export interface Column<Row> {
   readonly head: string;
-  /** `main` takes the remaining width. `actions` has a header only for screen readers. */
-  readonly kind?: 'main' | 'number' | 'actions';
+  /** `main` takes the remaining width. `actions` and `check` have a header only for screen readers. */
+  readonly kind?: 'main' | 'number' | 'actions' | 'check';
+  /** Shown in the header, such as a checkbox that selects all rows. */
+  readonly control?: ComponentChildren;
   readonly cell: (row: Row) => ComponentChildren;
 }
 
@@ -63,7 +66,9 @@ export function Table<Row>({
   rows,
   columns,
   empty,
+  icon,
 }: {
+  readonly icon?: IconName;
   readonly query: Pick<QueryState<unknown>, 'isDone' | 'failure'>;
   readonly rows: readonly Row[] | undefined;
   readonly columns: readonly Column<Row>[];
@@ -73,7 +78,7 @@ export function Table<Row>({
     return query.failure ? (
       <ErrorMessage failure={query.failure} />
     ) : query.isDone ? (
-      <p class="empty">{empty}</p>
+      <Empty icon={icon}>{empty}</Empty>
     ) : (
       <Loading />
     );
@@ -81,9 +86,10 @@ export function Table<Row>({
     <table>
       <thead>
         <tr>
-          {columns.map(({ head, kind }) => (
+          {columns.map(({ head, kind, control }) => (
             <th key={head} class={kind} scope="col">
-              <span class={kind === 'actions' ? 'sr-only' : undefined}>{head}</span>
+              {control}
+              <span class={kind === 'actions' || kind === 'check' ? 'sr-only' : undefined}>{head}</span>
             </th>
           ))}
         </tr>
@@ -92,7 +98,7 @@ export function Table<Row>({
         {rows.map((row, index) => (
           <tr key={index}>
             {columns.map(({ head, kind, cell }) => (
-              <td key={head} class={kind} data-head={kind === 'main' || kind === 'actions' ? undefined : head}>
+              <td key={head} class={kind} data-head={kind === undefined || kind === 'number' ? head : undefined}>
                 {cell(row)}
               </td>
             ))}
@@ -100,6 +106,66 @@ export function Table<Row>({
         ))}
       </tbody>
     </table>
+  );
+}
+
+export function Empty({
+  icon,
+  children,
+}: {
+  readonly icon?: IconName | undefined;
+  readonly children: ComponentChildren;
+}) {
+  return (
+    <p class="empty">
+      {icon && <Icon name={icon} />}
+      {children}
+    </p>
+  );
+}
+
+export function Card({
+  title,
+  description,
+  actions,
+  children,
+}: {
+  readonly title: string;
+  readonly description?: ComponentChildren;
+  readonly actions?: ComponentChildren;
+  readonly children?: ComponentChildren;
+}) {
+  return (
+    <section class="card">
+      <div class="head">
+        <div>
+          <h2>{title}</h2>
+          {description && <p class="muted">{description}</p>}
+        </div>
+        {actions && <div class="buttons">{actions}</div>}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+/** A capacity bar, which turns amber when it is nearly full. */
+export function Meter({
+  label,
+  used,
+  total,
+}: {
+  readonly label: string;
+  readonly used: number;
+  readonly total: number;
+}) {
+  return (
+    <progress
+      class={used > 0.9 * total ? 'meter is-high' : 'meter'}
+      aria-label={label}
+      max={total || 1}
+      value={used && Math.max(used, total / 100)}
+    />
   );
 }
 

@@ -2,7 +2,7 @@
 
 import { signal } from '@preact/signals';
 import type { CurrentUser } from '../../api/call.ts';
-import { call, collect, isLoggedOut, request } from './api.ts';
+import { call, collect, isLoggedOut, type Item, request } from './api.ts';
 import { base } from './base.ts';
 
 export const currentUser = signal<CurrentUser | undefined>(undefined);
@@ -13,10 +13,24 @@ export async function loadCurrentUser(): Promise<void> {
   isLoggedOut.value = false;
 }
 
-export async function logIn(code: string): Promise<void> {
-  await collect(request('login', code));
+export async function logIn(way: 'link' | 'password' | 'secret', credentials: string): Promise<void> {
+  await collect(request(way === 'link' ? 'login' : `login/${way}`, credentials));
   await loadCurrentUser();
   otherTabs.postMessage('in');
+}
+
+/** The flow stays in this tab, so that a login that another person began cannot be completed here. */
+export function visitProvider({ url, flow }: Item<'connectOpenId'>): void {
+  sessionStorage.setItem('openid', flow);
+  location.assign(url);
+}
+
+export async function returnFromProvider(): Promise<void> {
+  const flow = sessionStorage.getItem('openid') ?? '';
+  sessionStorage.removeItem('openid');
+  const [outcome] = await collect(request('login/openid-finish', JSON.stringify({ flow, query: location.search })));
+  otherTabs.postMessage('in');
+  location.replace(`${base}/${outcome === 'connected' ? 'account' : ''}`);
 }
 
 export async function logOut(): Promise<void> {

@@ -10,6 +10,7 @@ import { closePrompt, showPrompt } from '../parts/dialog.tsx';
 import { Button } from '../parts/page.tsx';
 import { call, generateId, ApiError } from '../state/api.ts';
 import { failureText, notice, localChangeCount } from '../state/notice.ts';
+import { folderTitle } from '../state/people.ts';
 import { childPath, nameOf, parentOf } from '../state/router.ts';
 import { saveLocal } from '../state/session.ts';
 import type { SelectedFile } from './selected-files.ts';
@@ -53,7 +54,7 @@ async function run(folder: string, found: AsyncIterable<SelectedFile>): Promise<
   let [skipped, errorText] = [0, ''];
   update({});
   notice.value = undefined;
-  saveLocal('unfinished', nameOf(folder));
+  saveLocal('unfinished', folderTitle(folder));
   try {
     const [all, folders] = [[] as UploadFile[], [] as string[]];
     for await (const { relativePath, file } of found) {
@@ -84,7 +85,7 @@ async function run(folder: string, found: AsyncIterable<SelectedFile>): Promise<
   saveLocal('unfinished', undefined);
   const messages = [
     state.filesSent > 0
-      ? `Uploaded ${countText(state.filesSent, 'file')} to “${nameOf(folder)}”.`
+      ? `Uploaded ${countText(state.filesSent, 'file')} to “${folderTitle(folder)}”.`
       : 'No files were uploaded.',
     skipped > 0 ? `Skipped ${countText(skipped, 'existing file')}.` : '',
     rejections.length > 0 ? `Could not upload ${countText(rejections.length, 'file')}. ${rejections[0]}` : '',

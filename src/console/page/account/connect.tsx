@@ -3,13 +3,16 @@
 
 import { useState } from 'preact/hooks';
 import { CopyText } from '../parts/copy-text.tsx';
-import { Select, Field, Form } from '../parts/dialog.tsx';
-import { KeyTable } from '../parts/key-table.tsx';
-import { Page } from '../parts/page.tsx';
+import { Form } from '../parts/dialog.tsx';
+import { Field, Select } from '../parts/fields.tsx';
+import { Button, Card, Page } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
-import { href } from '../state/router.ts';
+import { homeFolder } from '../state/people.ts';
+import { href, route } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { shellWord } from '../../../base/shell-word.ts';
+import { KeyTable } from './key-table.tsx';
+import { showS3KeyDialog } from './s3-key.tsx';
 
 const programs = {
   Finder: 'In Finder, choose Go, then Connect to Server, and enter the details below.',
@@ -41,31 +44,39 @@ export function Connect() {
     setDetails({ program, url: location.origin + href('dav', path), ...key });
   };
   return (
-    <Page
-      title="Connect an app"
-      description="Apps access your files over WebDAV. Each app gets its own key, which is limited to one folder and can be revoked separately."
-    >
-      <Form isInline submitLabel={isClosed ? 'Create key' : 'Show connection details'} onSubmit={createKey}>
-        <div class="buttons filters">
-          <Select label="App" name="program" options={Object.keys(programs).map((name) => [name, name])} />
-          <Field label="Folder" name="folder" value={user?.rank === 'root' ? '/' : `/home/${user?.name}`} />
-          {isClosed && (
-            <Select
-              label="Access"
-              name="rights"
-              options={[
-                ['write', 'Read and write'],
-                ['read', 'Read only'],
-              ]}
-            />
-          )}
-        </div>
-      </Form>
-      <div role="status">{details !== undefined && <Instructions {...details} />}</div>
+    <Page title="Connect an app" description="Each app gets its own key, which you can revoke separately.">
+      <Card
+        title="Files on your computer or phone"
+        description="Finder, Explorer and file apps open one folder over WebDAV."
+      >
+        <Form isInline submitLabel={isClosed ? 'Create key' : 'Show connection details'} onSubmit={createKey}>
+          <div class="fields">
+            <Select label="App" name="program" options={Object.keys(programs).map((name) => [name, name])} />
+            <Field label="Folder" name="folder" value={route.value.path === '/' ? homeFolder() : route.value.path} />
+            {isClosed && (
+              <Select
+                label="Access"
+                name="rights"
+                options={[
+                  ['write', 'Read and write'],
+                  ['read', 'Read only'],
+                ]}
+              />
+            )}
+          </div>
+        </Form>
+        <div role="status">{details !== undefined && <Instructions {...details} />}</div>
+      </Card>
       {isClosed && (
         <>
-          <h2>Your keys and devices</h2>
-          <KeyTable user={undefined} />
+          <Card
+            title="Backup programs"
+            description="restic, Duplicati and others store their data in S3 buckets."
+            actions={<Button onClick={() => showS3KeyDialog(user.name)}>New S3 key</Button>}
+          />
+          <Card title="Devices and apps">
+            <KeyTable user={undefined} />
+          </Card>
         </>
       )}
     </Page>
@@ -75,7 +86,7 @@ export function Connect() {
 function Instructions({ program, url, id, secret }: ConnectionDetails) {
   return (
     <>
-      <h2>{program}</h2>
+      <h3>{program}</h3>
       <p>{programs[program]} The password will not be shown again.</p>
       {program === 'rclone' ? (
         <CopyText

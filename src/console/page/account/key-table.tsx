@@ -1,13 +1,14 @@
 // The keys of one user, each with its scope, its last use, and a button to revoke it.
 
 import { listText } from '../../../base/human-format.ts';
+import { showConfirmation } from '../parts/dialog.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Button, Table } from '../parts/page.tsx';
+import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
 import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
-import { closeDialog, Form, showDialog } from './dialog.tsx';
-import { Button, Table } from './page.tsx';
-import { Time } from './time.tsx';
 
 type Key = Item<'keys'>[number];
 
@@ -18,16 +19,17 @@ export function KeyTable({ user }: { readonly user: string | undefined }) {
     <Table
       query={keys}
       rows={keys.item}
-      empty="No keys."
+      empty="No devices or apps."
       columns={[
         {
           head: 'Name',
           kind: 'main',
-          cell: ({ name, id }) => (
-            <>
+          cell: ({ name, id, use }) => (
+            <span class="named">
+              <Icon name={/iPhone|iPad|Android|Phone/.test(name) ? 'phone' : use === 'browser' ? 'laptop' : 'key'} />
               <bdi>{name}</bdi>
-              {id === currentUser.value?.key && <span class="muted"> (this browser)</span>}
-            </>
+              {id === currentUser.value?.key && <span class="pill">This browser</span>}
+            </span>
           ),
         },
         { head: 'Access', cell: (key) => <bdi>{accessText(key)}</bdi> },
@@ -59,12 +61,7 @@ function confirmRevoke({ id, name }: Key): Promise<void> {
     const others = listText(made.map((key) => `“${key.name}”`));
     const warning = made.length === 0 ? '' : ` Keys that were created with it are still valid: ${others}.`;
     notice.value = { text: `Revoked the key “${name}”.${warning}`, isError: warning !== '' };
-    closeDialog();
   };
-  return showDialog(
-    `Revoke “${name}”?`,
-    <Form submitLabel="Revoke key" onSubmit={revoke}>
-      <p>The app or device that uses this key will lose access. This cannot be undone. No files will be deleted.</p>
-    </Form>,
-  );
+  const text = 'This app or device will lose access. This cannot be undone. No files will be deleted.';
+  return showConfirmation({ title: `Revoke “${name}”?`, text, label: 'Revoke key', run: revoke });
 }

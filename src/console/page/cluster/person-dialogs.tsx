@@ -1,0 +1,148 @@
+// Root's dialogs for adding, editing and removing a person.
+
+import { suggestUserName, userNamePattern, userNameRule } from '../../../model/access.ts';
+import { NewPasswordFields, readNewPassword } from '../account/account.tsx';
+import { CopyLink, CopyText } from '../parts/copy-text.tsx';
+import { CloseButton, closeDialog, Form, showDialog } from '../parts/dialog.tsx';
+import { Checkbox, Field, type FieldReader, invalidInput, Select } from '../parts/fields.tsx';
+import { timeText } from '../parts/time.tsx';
+import { call } from '../state/api.ts';
+import { attempt, notice } from '../state/notice.ts';
+import { allGroups, allPeople, displayNameOf, type Person } from '../state/people.ts';
+import { loginUrl } from '../state/router.ts';
+
+const gigabyte = 1e9;
+
+/** The owner becomes an operator, and chooses a password right away. */
+export function showAddPersonDialog(kind: 'owner' | 'member'): Promise<void> {
+  const add = async (field: FieldReader): Promise<void> => {
+    const displayName = field('displayName').trim();
+    const name = field('name').trim().toLowerCase() || suggestUserName(displayName.split(' ')[0] ?? '');
+    if (!userNamePattern.test(name)) throw invalidInput(`The username ${userNameRule}`);
+    const password = kind === 'owner' ? readNewPassword(field) : undefined;
+    const { note, warning } = await call('changeUser', {
+      change: { kind: 'add', name, groups: kind === 'owner' ? ['operators'] : readGroups(field) },
+    });
+    const message = warning ?? note;
+    if (message !== undefined) notice.value = { text: message, isError: warning !== undefined };
+    await attempt(`${name} was added, but the account is incomplete`, async () => {
+      if (password !== undefined) await call('changeAccount', { change: { kind: 'password', user: name, password } });
+      if (displayName !== name) await call('changeUser', { change: { kind: 'profile', name, displayName } });
+    });
+    closeDialog();
+    if (kind === 'member') await showLoginLink(name, `${name} was added, but has no login link yet`);
+  };
+  return showDialog(
+    kind === 'owner' ? 'Create your account' : 'Invite a person',
+    <Form submitLabel={kind === 'owner' ? 'Create' : 'Invite'} onSubmit={add}>
+      <Field label="Full name" name="displayName" />
+      <Field label="Username" name="name" placeholder="The first name, in lower case" isOptional />
+      {kind === 'owner' ? <NewPasswordFields /> : <GroupFields checked={[]} />}
+    </Form>,
+  );
+}
+
+export function showEditPersonDialog({
+  name,
+  displayName = '',
+  groups,
+  quotaBytes = 0,
+  mayPurge = false,
+}: Person): Promise<void> {
+  const shownQuota = quotaBytes === 0 ? '' : String(Number((quotaBytes / gigabyte).toPrecision(4)));
+  const save = async (field: FieldReader): Promise<void> => {
+    if (field('quota') !== '' && Number(field('quota')) === 0)
+      throw invalidInput('The quota must be above zero, or empty for no limit');
+    const profile = {
+      ...(field('displayName') !== displayName && { displayName: field('displayName').trim() }),
+      ...(field('quota') !== shownQuota && { quotaBytes: Math.ceil(Number(field('quota')) * gigabyte) }),
+      ...((field('purge') !== '') !== mayPurge && ({ purge: mayPurge ? 'denied' : 'allowed' } as const)),
+    };
+    await call('changeUser', { change: { kind: 'groups', name, groups: readGroups(field) } });
+    if (Object.keys(profile).length > 0) await call('changeUser', { change: { kind: 'profile', name, ...profile } });
+    closeDialog();
+  };
+  return showDialog(
+    `Edit ${name}`,
+    <Form submitLabel="Save" onSubmit={save}>
+      <div class="fields">
+        <Field label="Full name" name="displayName" value={displayName} isOptional />
+        <Field label="Quota in GB" name="quota" type="number" value={shownQuota} placeholder="No limit" isOptional />
+      </div>
+      <Checkbox label="May delete their files from the trash forever" name="purge" isChecked={mayPurge} />
+      <GroupFields checked={groups} />
+    </Form>,
+  );
+}
+
+export function showRemovePersonDialog({ name }: Person): Promise<void> {
+  const remove = async (field: FieldReader): Promise<void> => {
+    const [kind, to = ''] = field('files').split(':');
+    await call('removeUser', {
+      name,
+      disposal: kind === 'keep' || kind === 'trash' ? { kind } : { kind: 'transfer', to },
+    });
+    notice.value = { text: `Removed ${displayNameOf(name)}.` };
+    closeDialog();
+  };
+  const heirs = allPeople().flatMap((other) =>
+    other.name === name ? [] : [[`transfer:${other.name}`, `Give all files to ${displayNameOf(other.name)}`] as const],
+  );
+  return showDialog(
+    `Remove ${displayNameOf(name)}?`,
+    <Form submitLabel="Remove" onSubmit={remove}>
+      <p>Their devices, keys and links stop working. Files that they added to other people’s folders stay there.</p>
+      <Select
+        label="Their own folder"
+        name="files"
+        options={[['keep', 'Keep it, and what they shared'], ...heirs, ['trash', 'Move it to the trash']]}
+      />
+    </Form>,
+  );
+}
+
+export async function showLoginLink(
+  name: string,
+  failureText = `Could not create a login link for ${name}`,
+): Promise<void> {
+  const invited = await attempt(failureText, () => call('invite', { role: 'user', name }));
+  if (invited === undefined) return;
+  void showDialog(
+    `Login link for ${name}`,
+    <>
+      <p>
+        Share this link only with {name}. It can be used once, and is valid until {timeText(invited.endsMs)}.
+      </p>
+      <CopyLink url={loginUrl(invited.code)} />
+      <details>
+        <summary>Log in from a terminal instead</summary>
+        <CopyText label="Paste this into “offshore login”" text={invited.invitation} />
+      </details>
+      <CloseButton />
+    </>,
+  );
+}
+
+function GroupFields({ checked }: { readonly checked: readonly string[] }) {
+  return (
+    <fieldset>
+      <legend>Groups</legend>
+      {[...new Set([...allGroups(), ...checked])].map((group) => (
+        <Checkbox
+          key={group}
+          name="groups"
+          value={group}
+          label={group === 'operators' ? 'operators (can manage disks and settings)' : group}
+          isChecked={checked.includes(group)}
+        />
+      ))}
+      <Field label="New group" name="groups" placeholder="Optional" isOptional />
+    </fieldset>
+  );
+}
+
+function readGroups(field: FieldReader): string[] {
+  return field('groups')
+    .split(/[\s,]+/)
+    .filter(Boolean);
+}

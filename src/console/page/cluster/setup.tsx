@@ -1,0 +1,119 @@
+// `/cluster/setup`: the first-run checklist. Each step's state comes from the cluster, so it can be resumed anywhere.
+
+import type { ComponentChildren } from 'preact';
+import { countText } from '../../../base/human-format.ts';
+import { FileButton } from '../parts/fields.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Button, Card, Page } from '../parts/page.tsx';
+import { call } from '../state/api.ts';
+import { status } from '../state/change-feed.ts';
+import { attempt, notice } from '../state/notice.ts';
+import { allPeople } from '../state/people.ts';
+import { href } from '../state/router.ts';
+import { useQuery } from '../state/use-query.ts';
+import { showAddPersonDialog, showLoginLink } from './person-dialogs.tsx';
+
+export function Setup() {
+  const alarms = useQuery('alarms', {}).item;
+  const people = allPeople();
+  const owner = people.find(({ groups }) => groups.includes('operators'));
+  const machines = status.value?.trackers.length ?? 1;
+  const confirmSecret = async (secret: string): Promise<void> => {
+    await call('checkSecret', { secret });
+    notice.value = { text: 'Your copy of the secret is correct. Move it to a safe place now.' };
+  };
+  return (
+    <Page
+      title="Welcome to OFFSHORE"
+      description="Five steps to storage that is safe and shared. You can return here from the Overview."
+    >
+      <ol class="setup">
+        <Step
+          title="Save the secret"
+          isDone={status.value?.secret?.copy === 'saved'}
+          text="It logs you in as root, and opens every file. Keep it on a USB stick or in a password manager."
+        >
+          <Button onClick={() => attempt('Could not download the secret', downloadSecret)}>
+            <Icon name="down" />
+            Download
+          </Button>
+          <FileButton onText={confirmSecret}>Confirm your copy</FileButton>
+        </Step>
+        <Step
+          title="Create your account"
+          isDone={owner !== undefined}
+          text={
+            owner === undefined
+              ? 'Use it for your own files. Root is only for adding people and machines.'
+              : `Log in as ${owner.name} on your other devices.`
+          }
+        >
+          {owner === undefined ? (
+            <Button onClick={() => showAddPersonDialog('owner')}>Create account</Button>
+          ) : (
+            <Button onClick={() => showLoginLink(owner.name)}>Log in on your phone</Button>
+          )}
+        </Step>
+        <Step
+          title="Add machines"
+          isDone={machines >= 3}
+          text={`You have ${countText(machines, 'machine')}. With three, everything keeps working when one fails.`}
+        >
+          <a class="button" href={href('cluster', '/add')}>
+            Add a machine
+          </a>
+        </Step>
+        <Step
+          title="Invite people"
+          isDone={people.length > 1}
+          text="Each person gets a private folder, and a link to log in."
+        >
+          <Button onClick={() => showAddPersonDialog('member')}>Invite a person</Button>
+        </Step>
+        <Step
+          title="Set up alarms"
+          isDone={(alarms?.webhook ?? alarms?.mail) !== undefined}
+          text="Get a message or a mail when a disk or a machine fails."
+        >
+          <a class="button" href={href('cluster', '/alarms')}>
+            Set up alarms
+          </a>
+        </Step>
+      </ol>
+    </Page>
+  );
+}
+
+function Step({
+  title,
+  text,
+  isDone,
+  children,
+}: {
+  readonly title: string;
+  readonly text: string;
+  readonly isDone: boolean;
+  readonly children: ComponentChildren;
+}) {
+  return (
+    <li class={isDone ? 'is-done' : undefined}>
+      <span class="step-number">
+        {isDone && (
+          <>
+            <Icon name="check" />
+            <span class="sr-only">Done:</span>
+          </>
+        )}
+      </span>
+      <Card title={title} description={text} actions={children} />
+    </li>
+  );
+}
+
+/** A restore needs the secret's number, so the file's name has it. */
+async function downloadSecret(): Promise<void> {
+  const { secret, number } = await call('secret', {});
+  const url = URL.createObjectURL(new Blob([`${secret}\n`], { type: 'text/plain' }));
+  Object.assign(document.createElement('a'), { href: url, download: `offshore-secret-${number}.txt` }).click();
+  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+}
