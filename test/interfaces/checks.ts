@@ -3,7 +3,8 @@
 
 import { dirname } from 'node:path';
 import { type Client, Refused } from './clients/client.ts';
-import { assume, Denied, hasPermission, must, readHistory, Unspecified, AccountView } from './model/access.ts';
+import { assume, Denied, must, readHistory, Unspecified, AccountView } from './model/access.ts';
+import { GrantRules } from './model/grants.ts';
 import { listByLink, readByLink } from './model/links.ts';
 import { getObject, listObjects, lockedVersions } from './model/s3.ts';
 import { entriesOf, entryAt, isAtOrBelow, type Node } from './model/tree.ts';
@@ -141,7 +142,7 @@ export class Checks {
       return names;
     };
     const expect = (): Expected<readonly string[]> => {
-      const { required, allowed } = client.name === 's3' ? listObjects(view, path) : namesIn(view.list(path), client);
+      const { required, allowed } = client.name === 's3' ? listObjects(view, path) : namesIn(view.browse(path), client);
       return {
         shown: { required, allowed },
         mayRefuse: client.name === 's3' && required.length === 0,
@@ -219,11 +220,8 @@ export class Checks {
       (entry) => entry.node.kind === 'directory' && `${bucket}/${key}`.startsWith(`${entry.path}/`),
     );
     const expect = (): Expected<string> => {
-      must(
-        hasPermission(account, node, 'r') &&
-          directories.every((directory) => hasPermission(account, directory.node, 'x')),
-        'no permission on the version or its directory',
-      );
+      const [rules, chain] = [new GrantRules(state, account), [state.root, ...directories.map((each) => each.node)]];
+      must(rules.mayEnter(chain) && rules.may([...chain, node], 'r'), 'no permission on the version or its directory');
       must(account.rights?.includes('read') ?? true, 'the key lacks the read right');
       return { ...equalTo(node.content), mayRefuse: true };
     };

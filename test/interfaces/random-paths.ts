@@ -39,7 +39,11 @@ export function randomDestination(scenario: Scenario, matches: (entry: Entry) =>
   return `${randomPath(scenario, (entry) => entry.node.kind === 'directory' && matches(entry))}/${pick(rng, names)}`;
 }
 
-/** The paths of links and scoped keys. Steps prefer them, so that these directories get swapped and restored. */
+/** The paths of links, scoped keys and grants. Steps prefer them, so that these directories get swapped and restored. */
 function grantedPaths({ links, state }: Scenario): readonly string[] {
-  return [...links.map(({ link }) => link.path), ...[...state.scopes.values()].map(({ firstPath }) => firstPath)];
+  return [
+    ...links.map(({ link }) => link.path),
+    ...[...state.scopes.values()].map(({ firstPath }) => firstPath),
+    ...state.shares.map(({ lastPath }) => lastPath),
+  ];
 }

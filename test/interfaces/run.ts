@@ -5,9 +5,10 @@ import { statIfThere } from '../../src/client/stat-if-there.ts';
 import { pause, withCluster } from '../cluster/live-cluster.ts';
 import { Checks, Difference, type ReadCounts } from './checks.ts';
 import { Refused } from './clients/client.ts';
-import { assume, Denied, hasPermission, Unspecified } from './model/access.ts';
+import { assume, Denied, Unspecified } from './model/access.ts';
 import { checkQuotas } from './model/changes.ts';
-import { entriesOf, entryAt, type State } from './model/tree.ts';
+import { hasPermission } from './model/grants.ts';
+import { entriesOf, entryAt, type State, versionOf } from './model/tree.ts';
 import { expiredKey, lifecycleRules, type Scenario, createScenario } from './scenario.ts';
 import { type TestEnvironment, withEnvironment } from './environment.ts';
 import { generateStep, type Step } from './steps.ts';
@@ -147,17 +148,24 @@ export function planStep(scenario: Scenario, at: number): PlannedStep {
     let step: Step | undefined;
     try {
       step = generateStep(scenario);
-      // The first step always creates a link, so that later steps can interfere with it.
+      // The first step always creates a link, and the next two make grants, so that later steps can interfere with them.
       assume(at > 1 || step.kind.endsWith('share'));
+      assume(at === 1 || at > 3 || !scenario.hasGrants || step.kind.endsWith('grant'));
       const mayRefuse = step.predict(state) === false;
       checkQuotas(scenario.state, state);
       const entries = entriesOf(state);
       for (const scope of state.scopes.values())
         scope.lastPath = entries.find(({ node }) => node.id === scope.id)?.path ?? scope.lastPath;
+      for (const share of state.shares)
+        share.lastPath = entries.find(({ node }) => node.id === share.ids[0])?.path ?? share.lastPath;
+      for (const { node } of entries) state.lastSeen.set(versionOf(node), at);
       return { step, outcome: { state, mayRefuse } };
     } catch (error) {
       if (error instanceof Denied && step !== undefined) {
-        if (at > 1 && scenario.rng() < (step.kind.endsWith('tamper') ? 1 : deniedStepProbability))
+        if (
+          at > (scenario.hasGrants ? 3 : 1) &&
+          scenario.rng() < (step.kind.endsWith('tamper') ? 1 : deniedStepProbability)
+        )
           return { step, outcome: error };
       } else if (!(error instanceof Unspecified)) throw error;
     }

@@ -12,6 +12,8 @@ import { createScopedKey, type AuthenticatedActor, type TestEnvironment } from '
 export interface Scenario {
   readonly environment: TestEnvironment;
   readonly seed: number;
+  /** False for the first seed, because a cluster without any grant authorizes in a simpler way. */
+  readonly hasGrants: boolean;
   readonly rng: Rng;
   /** The seed's directory, followed by its buckets. */
   readonly roots: readonly string[];
@@ -73,6 +75,7 @@ export async function createScenario(environment: TestEnvironment, seed: number)
   const scenario: Scenario = {
     environment,
     seed,
+    hasGrants: seed !== 1 && (await environment.files.formatLevel(signal)) >= 5,
     rng,
     roots: [directory, ...Object.keys(buckets)],
     names,
@@ -126,7 +129,15 @@ function initialState(
   const [ann = 0, ben = 0, cy = 0] = users.map(({ account }) => account.uid);
   const shared = { kind: 'directory', uid: 0, gid: 0, mode: 0o755, isShared: true } as const;
   const ids = { nextId: 0 };
-  const state: State = { root: newNode(ids, shared), scopes: new Map(), nextId: 1, step: 0 };
+  const state: State = {
+    root: newNode(ids, shared),
+    scopes: new Map(),
+    shares: [],
+    movedByOthers: new Set(),
+    lastSeen: new Map(),
+    nextId: 1,
+    step: 0,
+  };
   const add = (path: string, uid: number, gid: number, mode: number, fields: Partial<Node> = {}): void => {
     const slashIndex = path.lastIndexOf('/');
     const node = newNode(state, {
@@ -153,6 +164,9 @@ function initialState(
   addFile(`${directory}/ben/b/c`, ben, ben);
   add(`${directory}/cy`, cy, cy, pick(rng, [0o700, 0o711]));
   addFile(`${directory}/cy/c`, cy, cy);
+  add(`${directory}/cy/a`, cy, cy, 0o755);
+  add(`${directory}/cy/a/b`, cy, cy, pick(rng, [0o700, 0o750, 0o777]));
+  addFile(`${directory}/cy/a/b/c`, pick(rng, [ann, cy]), cy);
   for (const [path, bucket] of Object.entries(buckets)) {
     const mode = pick(rng, [0o2771, 0o2771, 0o2775]);
     add(path, ann, red, mode, { bucket, ...(bucket.lock === 'none' ? { quota: quotaBytes } : {}) });

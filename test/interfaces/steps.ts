@@ -50,6 +50,7 @@ const generators = (
     [write, 50],
     [chmod, 45],
     [rename, 40],
+    [grant, 90],
     [share, 35],
     [symlink, 30],
     [restore, 30],
@@ -299,6 +300,28 @@ function share({ scenario, client, view }: StepContext): GeneratedStep {
       const url = await client.share?.(path, access);
       if (link !== undefined && url !== undefined) scenario.links.push({ link, guest: new LinkClient(url) });
     },
+  };
+}
+
+/** Makes a grant, or changes or revokes one. */
+function grant({ scenario, client, view }: StepContext): GeneratedStep {
+  const { rng, state, environment } = scenario;
+  assume(client.grant && scenario.hasGrants);
+  const grantees = [
+    ...environment.users.map(({ account }) => [account.name, account.uid] as const),
+    ...Object.entries(environment.groups),
+  ];
+  const existing = state.step > 3 && rng() < 0.4 ? pick(rng, state.shares) : undefined;
+  const prefix = pick(rng, ['/', `${scenario.roots[0]}/`, `${scenario.roots[0]}/cy`]);
+  const path = existing?.lastPath ?? randomPath(scenario, (entry) => !isFile(entry) && entry.path.startsWith(prefix));
+  const [name, id] = grantees.find(([, each]) => existing?.grants.has(each)) ?? pick(rng, grantees);
+  const level = existing !== undefined && rng() < 0.7 ? undefined : pick(rng, ['view', 'edit'] as const);
+  return {
+    kind: level === undefined ? 'unshare' : 'grant',
+    args: [path, name, level],
+    path,
+    predict: (next) => changes.setGrant(view(next), path, id, level),
+    run: async () => client.grant?.(path, name, level),
   };
 }
 

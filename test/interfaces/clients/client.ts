@@ -28,6 +28,8 @@ export interface Client {
   chmod?(path: string, mode: number): Promise<void>;
   touch?(path: string, mtimeMs: number): Promise<void>;
   restore?(path: string, index: number): Promise<void>;
+  /** Without `level`, revokes the grant. */
+  grant?(path: string, name: string, level: 'view' | 'edit' | undefined): Promise<void>;
   /** Returns the URL of a new link. */
   share?(path: string, kind: 'read' | 'add'): Promise<string>;
 }

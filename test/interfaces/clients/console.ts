@@ -34,44 +34,48 @@ export class ConsoleClient implements Client {
   }
 
   async list(path: string): Promise<readonly string[]> {
-    return (await this.#call('list', { path, limit: 1000 })).map(({ name = '' }) => name);
+    return (await this.call('list', { path, limit: 1000 })).map(({ name = '' }) => name);
   }
 
   async write(path: string, { content, mtimeMs = Date.now() }: Upload): Promise<void> {
     const body = `${JSON.stringify({ path, bytes: Buffer.byteLength(content), mtimeMs })}\n${content}`;
-    const [refused] = (await this.#call(`files?operation=${randomBytes(16).toString('hex')}`, body)).flat();
+    const [refused] = (await this.call(`files?operation=${randomBytes(16).toString('hex')}`, body)).flat();
     if (refused !== undefined) throw new Refused(refused['message']);
   }
 
   async remove(path: string): Promise<void> {
-    await this.#call('remove', { folder: dirname(path), names: [basename(path)] });
+    await this.call('remove', { folder: dirname(path), names: [basename(path)] });
   }
 
   async mkdir(path: string): Promise<void> {
-    await this.#call('makeFolder', { folder: dirname(path), name: basename(path) });
+    await this.call('makeFolder', { folder: dirname(path), name: basename(path) });
   }
 
   /** The console can rename within a directory or move to another one, but not both at once. */
   async rename(from: string, to: string): Promise<void> {
     const folder = dirname(from);
-    if (folder === dirname(to)) await this.#call('rename', { folder, from: basename(from), name: basename(to) });
-    else await this.#call('move', { folder, names: [basename(from)], to: dirname(to) });
+    if (folder === dirname(to)) await this.call('rename', { folder, from: basename(from), name: basename(to) });
+    else await this.call('move', { folder, names: [basename(from)], to: dirname(to) });
   }
 
   async copy(from: string, to: string): Promise<void> {
-    await this.#call('copy', { pairs: [[from, to]] });
+    await this.call('copy', { pairs: [[from, to]] });
   }
 
   async restore(path: string, index: number): Promise<void> {
-    await this.#call('copy', { pairs: [[path, path]], at: String(index) });
+    await this.call('copy', { pairs: [[path, path]], at: String(index) });
+  }
+
+  async grant(path: string, name: string, level: string | undefined): Promise<void> {
+    await this.call('setGrant', { path, name, level });
   }
 
   async share(path: string, kind: 'read' | 'add'): Promise<string> {
-    const [link] = await this.#call('share', { path, kind, lastsMs: 86_400_000 });
+    const [link] = await this.call('share', { path, kind, lastsMs: 86_400_000 });
     return this.#gateway.url + link?.['path'];
   }
 
-  async #call(name: string, body: object | string): Promise<Item[]> {
+  async call(name: string, body: object | string): Promise<Item[]> {
     const payload = typeof body === 'string' ? body : JSON.stringify(body);
     const { text } = mustSucceed(await this.#gateway.request('POST', `/api/${name}`, this.#headers, payload));
     const lines = text

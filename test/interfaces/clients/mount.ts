@@ -11,11 +11,16 @@ export class MountClient implements Client {
   readonly #mountPoint: string;
   readonly #mountProcess: ReturnType<LiveCluster['start']>;
 
-  /** Disables kernel caching, because the model reads through each interface immediately after a change. */
-  static async mount(cluster: LiveCluster, name: string, env: Readonly<Record<string, string>>): Promise<MountClient> {
+  /** By default disables kernel caching, because the model reads through each interface immediately after a change. */
+  static async mount(
+    cluster: Pick<LiveCluster, 'path' | 'start'>,
+    name: string,
+    env: Readonly<Record<string, string>>,
+    options = ['-o', 'cache=0'],
+  ): Promise<MountClient> {
     const mountPoint = cluster.path(`mount-${name}`);
     await fs.mkdir(mountPoint, { recursive: true });
-    const mountProcess = cluster.start(['mount', '-o', 'cache=0', mountPoint], { env, timeoutMs: 2 ** 31 - 1 });
+    const mountProcess = cluster.start(['mount', ...options, mountPoint], { env, timeoutMs: 2 ** 31 - 1 });
     await new Promise<void>((done, fail) => {
       mountProcess.child.stderr?.on('data', (part: Buffer) => part.includes('is mounted at') && done());
       void mountProcess.done.then(({ stderr }) => fail(new Error(`mount exited: ${stderr}`)));

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { chmod, rm, utimes, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { LiveCluster } from '../../cluster/live-cluster.ts';
+import type { ShellHost } from '../../access/shell-user.ts';
 import { type Client, Refused, type Upload } from './client.ts';
 
 const statusMarker = /\n@status (\d+)\n$/;
@@ -18,7 +18,7 @@ export class ShellClient implements Client {
   #queue: Promise<unknown> = Promise.resolve();
   #stderr = '';
 
-  constructor(cluster: LiveCluster, env: Readonly<Record<string, string>>) {
+  constructor(cluster: ShellHost, env: Readonly<Record<string, string>>) {
     this.#scratch = cluster.path(`upload-${randomUUID()}`);
     this.#child = spawn(process.execPath, [resolve('dist/offshore'), 'shell'], {
       env: { ...process.env, NO_COLOR: '1', TZ: 'UTC', OFFSHORE_TRACKER: cluster.trackerUrls.join(), ...env },
@@ -93,6 +93,10 @@ export class ShellClient implements Client {
 
   async restore(path: string, index: number): Promise<void> {
     await this.run('restore', '--at', String(index), path);
+  }
+
+  async grant(path: string, name: string, level = 'remove'): Promise<void> {
+    await this.run('grant', level, path, name);
   }
 
   async share(path: string, kind: 'read' | 'add'): Promise<string> {

@@ -1,17 +1,19 @@
 // Models the authorization of path resolution, reads and listings, as specified in docs/security.md and docs/s3.md. A
 // failed check throws `Denied`.
 
+import { GrantRules, levels } from './grants.ts';
 import {
   type Account,
   bucketAt,
-  type Entry,
   entriesOf,
+  type Entry,
   isAtOrBelow,
   type Node,
   type ResolvedPath,
   type Right,
   type State,
   type User,
+  versionOf,
 } from './tree.ts';
 
 export class Denied extends Error {}
@@ -37,11 +39,6 @@ export function isAllowed(rule: () => unknown): boolean {
   }
 }
 
-export function hasPermission(user: User, node: Node, required: string): boolean {
-  const bits = node.mode >> (node.uid === user.uid ? 6 : user.groups.includes(node.gid) ? 3 : 0);
-  return user.uid === 0 || [...required].every((letter) => (bits & (4 >> 'rwx'.indexOf(letter))) !== 0);
-}
-
 export function owns(user: User, node: Node): boolean {
   return user.uid === 0 || node.uid === user.uid;
 }
@@ -50,16 +47,46 @@ export function owns(user: User, node: Node): boolean {
 export class AccountView {
   readonly state: State;
   readonly account: Account;
+  readonly grants: GrantRules;
   readonly #symlinkResolver: 'cluster' | 'kernel';
 
   constructor(state: State, account: Account, symlinkResolver: 'cluster' | 'kernel' = 'cluster') {
     this.state = state;
     this.account = account;
+    this.grants = new GrantRules(state, account);
     this.#symlinkResolver = symlinkResolver;
+  }
+
+  chainOf(node: Node): readonly Node[] {
+    return [...(entriesOf(this.state).find((entry) => entry.node === node)?.ancestors ?? []), node];
+  }
+
+  /** By the mode or by a grant. */
+  may(node: Node, required: string): boolean {
+    return this.grants.may(this.chainOf(node), required);
+  }
+
+  isEditor(node: Node): boolean {
+    return !this.isViewer(node) && this.grants.covering(this.chainOf(node)) === levels.edit;
+  }
+
+  /** Whether the user reaches the node only through a `view` grant. */
+  isViewer(node: Node): boolean {
+    return this.grants.reach(this.chainOf(node)) === levels.view;
   }
 
   /** Resolves a path, whose last component need not exist. Appends each traversed symbolic link to `followed`. */
   resolve(path: string, last: 'follow' | 'keep', followed: Node[] = []): ResolvedPath {
+    const resolved = this.#walk(path, last, followed);
+    const { ancestors, node } = resolved;
+    must(
+      node === undefined || this.grants.reach([...ancestors, node]) > levels.none,
+      `${resolved.path} only leads to a shared directory`,
+    );
+    return resolved;
+  }
+
+  #walk(path: string, last: 'follow' | 'keep', followed: Node[]): ResolvedPath {
     const scope = this.state.scopes.get(this.account.label);
     must(scope?.isRevoked !== true, 'the key was revoked');
     const scopeEntry = entriesOf(this.state).find(({ node }) => node.id === scope?.id);
@@ -74,7 +101,12 @@ export class AccountView {
       const parent = ancestors.at(-1) as Node;
       const node = parent.children.get(name);
       const resolved = { path: `/${[...names, name].join('/')}`, name, ancestors: [...ancestors], parent, node };
-      must(hasPermission(this.account, parent, 'x'), `no search permission on the parent of ${resolved.path}`);
+      const isPassage = !this.grants.mayEnter(ancestors);
+      must(
+        !isPassage || (node !== undefined && this.grants.leadsToGrant(node)),
+        `no search permission on the parent of ${resolved.path}`,
+      );
+      assume(!isPassage || !remaining.includes('..'));
       must(
         scope === undefined ||
           (scopeEntry && (isAtOrBelow(resolved.path, scopeEntry.path) || isAtOrBelow(scopeEntry.path, resolved.path))),
@@ -105,7 +137,7 @@ export class AccountView {
   }
 
   /** Whether the key's scope grants `right` on the last of `nodes`, which is a chain from the root. */
-  grants(nodes: readonly Node[], right: Right): boolean {
+  allows(nodes: readonly Node[], right: Right): boolean {
     const { rights, label } = this.account;
     return (
       rights === undefined ||
@@ -122,8 +154,8 @@ export class AccountView {
 
   mustRead(entry: Entry): string {
     must(entry.node.kind === 'file', `${entry.path} is not a file`);
-    must(hasPermission(this.account, entry.node, 'r'), `no read permission on ${entry.path}`);
-    must(this.grants(entry.ancestors, 'read'), 'the key lacks the read right for this path');
+    must(this.may(entry.node, 'r'), `no read permission on ${entry.path}`);
+    must(this.allows(entry.ancestors, 'read'), 'the key lacks the read right for this path');
     must(!this.isDeniedByPolicy(entry), 'the bucket policy denies reading');
     return entry.node.content;
   }
@@ -134,11 +166,21 @@ export class AccountView {
     return this.mustRead(entry);
   }
 
+  /** Like `list`, but a closed directory shows the entries that lead to shared directories. */
+  browse(path: string): Node {
+    const { node, ancestors, path: resolved } = this.#walk(path, 'follow', []);
+    const passages = [...(node?.children ?? [])].filter(([, child]) => this.grants.leadsToGrant(child));
+    if (node === undefined || passages.length === 0 || isAllowed(() => this.list(path))) return this.list(path);
+    assume(resolved === path);
+    must(this.allows([...ancestors, node], 'list'), 'the key lacks the list right for this path');
+    return { ...node, children: new Map(passages) };
+  }
+
   list(path: string): Node {
     const { node, ancestors } = this.entry(path, 'follow');
     assume(node.kind === 'directory');
-    must(hasPermission(this.account, node, 'rx'), `no read or search permission on ${path}`);
-    must(this.grants([...ancestors, node], 'list'), 'the key lacks the list right for this path');
+    must(this.may(node, 'rx'), `no read or search permission on ${path}`);
+    must(this.allows([...ancestors, node], 'list'), 'the key lacks the list right for this path');
     return node;
   }
 }
@@ -155,11 +197,37 @@ export function readHistory(
 ): { readonly content: string; readonly isCertain: boolean } {
   // Scoped keys are not modelled here, because a scope refers to the current tree.
   assume(account.rights === undefined);
-  const old = new AccountView(earlier, account).entry(path, 'follow');
+  const old = historyView(earlier, now, account).entry(path, 'follow');
   assume(old.node.kind === 'file');
-  const content = new AccountView(earlier, account).mustRead(old);
+  const content = historyView(earlier, now, account).mustRead(old);
   const current = entriesOf(now).find(({ node }) => node.id === old.node.id);
   if (current !== undefined) new AccountView(now, account).read(current.path);
   const ids = ({ ancestors }: Entry): string => ancestors.map(({ id }) => id).join();
-  return { content, isCertain: old.path === path && current !== undefined && ids(current) === ids(old) };
+  const isInPlace = current !== undefined && ids(current) === ids(old);
+  const isReadableWithGrantsUntil = (step: number): boolean =>
+    isAllowed(() => historyView(earlier, now, account, step).read(path));
+  const lastStep = now.lastSeen.get(versionOf(old.node)) ?? now.step;
+  if (isInPlace && current.ancestors.every(({ mode }, at) => mode === old.ancestors[at]?.mode))
+    must(isReadableWithGrantsUntil(lastStep), 'the version was gone before the directory was shared');
+  const withEarlierGrants = historyView(now, now, account, earlier.step);
+  const isCertain =
+    old.path === path &&
+    isInPlace &&
+    isReadableWithGrantsUntil(earlier.step) &&
+    isAllowed(() => withEarlierGrants.read(current.path));
+  return { content, isCertain };
+}
+
+/** An earlier tree with those of the current grants that were made up to the step `until`. */
+export function historyView(
+  earlier: State,
+  { shares, movedByOthers }: State,
+  account: Account,
+  until = Infinity,
+): AccountView {
+  const older = shares.map((share) => ({
+    ...share,
+    grants: new Map([...share.grants].filter(([, { since }]) => since <= until)),
+  }));
+  return new AccountView({ ...earlier, shares: older, movedByOthers }, account);
 }

@@ -1,7 +1,8 @@
 // Models the authorization and effect of changes made through the shell, mounts, WebDAV, the console and upload links.
 // Each operation mutates the state of its view or throws `Denied`.
 
-import { assume, hasPermission, must, owns, readHistory, AccountView } from './access.ts';
+import { hasPermission, levels, shareOf } from './grants.ts';
+import { type AccountView, assume, historyView, isAllowed, must, owns, readHistory } from './access.ts';
 import {
   bucketAt,
   bytesIn,
@@ -36,12 +37,12 @@ export function write(view: AccountView, path: string, { content, mode, mtimeMs,
   const old = resolved.node;
   must(old?.kind !== 'directory', 'the path is a directory');
   must(!old?.isLocked, 'the file is locked');
-  const isWritable = old !== undefined && hasPermission(account, old, 'w') && view.grants(resolved.ancestors, 'write');
+  const isWritable = old !== undefined && view.may(old, 'w') && view.allows(resolved.ancestors, 'write');
   if (old !== undefined && !isWritable) {
     must(how === 'put', 'no write permission on the file');
     authorizeUnlink(view, { ...resolved, node: old }, 'write');
   }
-  const isInPlace = old !== undefined && (owns(account, old) || hasPermission(account, old, 'w'));
+  const isInPlace = old !== undefined && (owns(account, old) || view.may(old, 'w'));
   if (old === undefined) authorizeCreate(view, resolved);
   const node = isInPlace
     ? old
@@ -51,10 +52,10 @@ export function write(view: AccountView, path: string, { content, mode, mtimeMs,
   if (old !== undefined && !isInPlace) {
     if (mode === undefined)
       Object.assign(node, { mode: old.mode & 0o777, gid: account.groups.includes(old.gid) ? old.gid : node.gid });
-    else if (!view.grants(resolved.ancestors, 'read')) node.mode &= old.mode | 0o700;
+    else if (!view.allows(resolved.ancestors, 'read')) node.mode &= old.mode | 0o700;
   }
   if (isInPlace && how === 'put' && mode !== undefined && owns(account, old))
-    node.mode = view.grants(resolved.ancestors, 'read') ? mode : mode & (old.mode | 0o700);
+    node.mode = view.allows(resolved.ancestors, 'read') ? mode : mode & (old.mode | 0o700);
   Object.assign(node, { content, mtimeMs, versionId: undefined });
   applyBucketRules(resolved, node, { from: 'outside', replacedMode: before });
 }
@@ -84,7 +85,7 @@ export function remove(view: AccountView, path: string, what: 'tree' | 'entry'):
   const isTree = entry.node.children.size > 0;
   must(what === 'tree' || !isTree, 'the directory is not empty');
   authorizeUnlink(view, entry, 'remove');
-  must(!isTree || hasPermission(view.account, entry.node, 'w'), 'no write permission on the directory');
+  must(!isTree || view.may(entry.node, 'w'), 'no write permission on the directory');
   mustBeRemovable(view, entry);
   assume(entry.node.bucket === undefined);
   entry.parent.children.delete(entry.name);
@@ -107,7 +108,7 @@ export function rename(
   must(target.node === undefined || overwrite !== 'never', 'the path already exists');
   authorizeUnlink(view, source, 'remove');
   must(
-    node.kind !== 'directory' || source.parent === target.parent || hasPermission(account, node, 'w'),
+    node.kind !== 'directory' || source.parent === target.parent || view.may(node, 'w'),
     'no write permission on the directory',
   );
   mustBeRemovable(view, source);
@@ -123,16 +124,17 @@ export function rename(
     node.kind !== 'file' || !view.isDeniedByPolicy(source) || view.isDeniedByPolicy(target),
     'the move would escape the bucket policy',
   );
-  assume(node.bucket === undefined && (view.grants(source.ancestors, 'read') || source.parent === target.parent));
+  assume(node.bucket === undefined && (view.allows(source.ancestors, 'read') || source.parent === target.parent));
   if (target.node !== undefined && overwrite === 'keeps mode' && node.uid === account.uid) {
-    assume(account.uid !== 0 && account.groups.includes(target.node.gid) && view.grants(target.ancestors, 'read'));
+    assume(account.uid !== 0 && account.groups.includes(target.node.gid) && view.allows(target.ancestors, 'read'));
     Object.assign(node, { mode: target.node.mode & 0o777, gid: target.node.gid });
   }
   assume(target.node === undefined || overwrite !== 'keeps mode' || account.uid !== 0);
   node.versionId = undefined;
+  if (source.parent !== target.parent) markIfForeign(view, source);
   source.parent.children.delete(source.name);
   target.parent.children.set(target.name, node);
-  node.movedUnreadAt = owns(account, node) || hasPermission(account, node, 'r') ? undefined : state.step;
+  node.movedUnreadAt = owns(account, node) || view.may(node, 'r') ? undefined : state.step;
   applyBucketRules(target, node, {
     from: bucketAt(source)?.bucketRoot === bucketAt(target)?.bucketRoot ? 'inside' : 'outside',
     replacedMode: target.node?.mode,
@@ -160,11 +162,12 @@ export function chmod(view: AccountView, path: string, mode: number): void {
   const { node, ancestors } = entry;
   const nodes = [...ancestors, node];
   assume(mode !== node.mode);
-  must(owns(account, node) && view.grants(nodes, 'write'), 'only the owner can change the mode');
+  must(!view.isViewer(node), 'a viewer cannot change anything');
+  must(owns(account, node) && view.allows(nodes, 'write'), 'only the owner can change the mode');
   const effectiveMode = account.uid === 0 || account.groups.includes(node.gid) ? mode : mode & ~setGid;
   const widens = (effectiveMode & ~node.mode & 0o6077) !== 0 || (node.mode & ~effectiveMode & sticky) !== 0;
   must(
-    !widens || (view.grants(nodes, 'read') && (node.kind === 'file' || view.grants(nodes, 'list'))),
+    !widens || (view.allows(nodes, 'read') && (node.kind === 'file' || view.allows(nodes, 'list'))),
     'a key without the read right cannot widen permissions',
   );
   assume(!widens || !view.isDeniedByPolicy({ ancestors: nodes, path: `${entry.path}/` }));
@@ -176,7 +179,8 @@ export function chmod(view: AccountView, path: string, mode: number): void {
 export function touch(view: AccountView, path: string, mtimeMs: number): void {
   const { node, ancestors } = view.entry(path, 'follow');
   assume(node.kind === 'file');
-  must(owns(view.account, node) && view.grants(ancestors, 'write'), 'only the owner can set the modification time');
+  must(!view.isViewer(node) && view.allows(ancestors, 'write'), 'the key or the grant does not allow changes');
+  must(owns(view.account, node) || view.isEditor(node), 'only the owner and editors can set the modification time');
   node.mtimeMs = mtimeMs;
 }
 
@@ -194,7 +198,10 @@ export function restore(view: AccountView, path: string, earlier: State): boolea
   for (const entry of subtree) {
     const current = currentEntries.find(({ node }) => node.id === entry.node.id);
     if (entry.node.kind === 'file') isCertain = readHistory(earlier, state, account, entry.path).isCertain && isCertain;
-    if (entry.node.kind === 'directory') new AccountView(earlier, account).list(entry.path);
+    if (entry.node.kind === 'directory') {
+      historyView(earlier, state, account).list(entry.path);
+      isCertain &&= isAllowed(() => historyView(earlier, state, account, earlier.step).list(entry.path));
+    }
     if (entry.node.kind === 'directory' && current !== undefined) view.list(current.path);
     isCertain &&=
       current?.path === entry.path &&
@@ -203,10 +210,7 @@ export function restore(view: AccountView, path: string, earlier: State): boolea
   authorizeCreate(view, target);
   if (target.node !== undefined) {
     authorizeUnlink(view, { ...target, node: target.node }, 'remove');
-    must(
-      target.node.kind !== 'directory' || hasPermission(account, target.node, 'w'),
-      'no write permission on the directory',
-    );
+    must(target.node.kind !== 'directory' || view.may(target.node, 'w'), 'no write permission on the directory');
     assume(target.node.quota === undefined);
     mustBeRemovable(view, { ...target, node: target.node });
   }
@@ -221,7 +225,36 @@ export function restore(view: AccountView, path: string, earlier: State): boolea
   target.parent.children.set(target.name, restored);
   applyBucketRules(target, restored, { from: 'outside', replacedMode: target.node?.mode });
   rebindScopes(state, path);
+  for (const { ids, identity, lastPath } of state.shares) {
+    const successor = entryAt(state, lastPath)?.node;
+    const isGone = !nodesIn(state.root).some(({ id }) => id === ids[0]);
+    if (isGone && isAtOrBelow(lastPath, path) && successor?.identity === identity) ids.unshift(successor.id);
+  }
   return isCertain || account.uid === 0;
+}
+
+/** Without `level`, revokes the grant. */
+export function setGrant(view: AccountView, path: string, id: number, level: 'view' | 'edit' | undefined): void {
+  const { account, state } = view;
+  must(account.rights === undefined, 'a scoped key cannot share');
+  const followed: Node[] = [];
+  const { node, ancestors, path: lastPath } = view.entry(path, 'follow', followed);
+  must(node.kind === 'directory', 'only directories can be shared');
+  must(
+    followed.every(({ uid }) => uid === 0 || uid === account.uid),
+    "the path traverses another user's symbolic link",
+  );
+  must(
+    [node, ...(level === undefined ? ancestors : [])].some(
+      (each) => owns(account, each) && view.grants.reach(view.chainOf(each)) === levels.modes,
+    ),
+    'only an owner who needs no grant can share',
+  );
+  if (level !== undefined && shareOf(state, node) === undefined)
+    state.shares.push({ ids: [node.id], identity: node.identity, lastPath, grants: new Map() });
+  const grants = shareOf(state, node)?.grants;
+  if (level === undefined) grants?.delete(id);
+  else grants?.set(id, { level, since: grants.get(id)?.since ?? state.step });
 }
 
 /** A step must not increase the size of a directory beyond its quota. */
@@ -240,9 +273,12 @@ export function authorizeUnlink(
   right: 'remove' | 'write',
 ): void {
   const { account } = view;
-  must(hasPermission(account, parent, 'wx'), 'no write permission on the parent');
-  must((parent.mode & sticky) === 0 || owns(account, parent) || owns(account, node), 'the parent is sticky');
-  must(view.grants(ancestors, right), `the key lacks the ${right} right for this path`);
+  must(view.may(parent, 'wx'), 'no write permission on the parent');
+  must(
+    (parent.mode & sticky) === 0 || owns(account, parent) || owns(account, node) || view.isEditor(node),
+    'the parent is sticky',
+  );
+  must(view.allows(ancestors, right), `the key lacks the ${right} right for this path`);
 }
 
 export function create(
@@ -257,9 +293,17 @@ export function create(
   return node;
 }
 
+/** Moving another user's node into a shared directory must not make it readable. */
+function markIfForeign({ account, state, grants }: AccountView, { node, ancestors }: Entry): void {
+  const isEditor = grants.covering(ancestors) === levels.edit && !grants.isForeign([...ancestors, { ...node, id: -1 }]);
+  if (owns(account, node)) state.movedByOthers.delete(node.id);
+  else if (!isEditor && (node.kind === 'directory' || !hasPermission(account, node, 'r')))
+    state.movedByOthers.add(node.id);
+}
+
 function authorizeCreate(view: AccountView, resolved: ResolvedPath): void {
-  must(hasPermission(view.account, resolved.parent, 'wx'), 'no write permission on the parent');
-  must(view.grants(resolved.ancestors, 'write'), 'the key lacks the write right for this path');
+  must(view.may(resolved.parent, 'wx'), 'no write permission on the parent');
+  must(view.allows(resolved.ancestors, 'write'), 'the key lacks the write right for this path');
   must(bucketAt(resolved) === undefined || !resolved.name.startsWith('.s3~'), 'the name is reserved for S3');
   assume(!resolved.name.startsWith('.s3~'));
 }

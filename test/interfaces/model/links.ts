@@ -46,7 +46,7 @@ export function readByLink(state: State, link: Link, relativePath: string): stri
 
 export function listByLink(state: State, link: Link): readonly string[] {
   must(link.kind === 'directory', 'the link does not allow listing');
-  const { children } = new AccountView(state, link.creator).list(resolveByLink(state, link, '').path);
+  const { children } = new AccountView(state, link.creator).browse(resolveByLink(state, link, '').path);
   return [...children].filter(([, { kind }]) => kind !== 'symlink').map(([name]) => name);
 }
 

@@ -1,6 +1,7 @@
 // Models S3, which does not follow symbolic links, creates missing parent directories, and keeps noncurrent versions.
 
-import { assume, hasPermission, must, type AccountView } from './access.ts';
+import { GrantRules, levels } from './grants.ts';
+import { assume, must, type AccountView } from './access.ts';
 import { create, authorizeUnlink } from './changes.ts';
 import {
   type Account,
@@ -29,8 +30,10 @@ export function getObject(view: AccountView, path: string, owner: Account): stri
   must(entry?.node.kind === 'file', 'there is no such key');
   must(!view.isDeniedByPolicy(entry), 'the bucket policy denies reading');
   const bucket = bucketAt(entry);
-  const canRead = (account: Account): boolean =>
-    entry.ancestors.every((each) => hasPermission(account, each, 'x')) && hasPermission(account, entry.node, 'r');
+  const canRead = (account: Account): boolean => {
+    const rules = new GrantRules(view.state, account);
+    return rules.mayEnter(entry.ancestors) && rules.may([...entry.ancestors, entry.node], 'r');
+  };
   const byModes = view.account.name !== 'nobody' && canRead(view.account);
   const byPolicy = bucket?.settings.policy !== undefined && bucket.key.startsWith(`${bucket.settings.policy.allowed}/`);
   must(byModes || (byPolicy && canRead(owner)), 'neither the modes nor the policy allow it');
@@ -49,7 +52,8 @@ export function listObjects(
   const entry = entryAt(view.state, path);
   must(entry?.node.kind === 'directory', 'there is no such prefix');
   const children = [...view.list(path).children].filter(([, { kind }]) => kind !== 'symlink');
-  const isListed = entry.ancestors.slice(2).every((each) => hasPermission(view.account, each, 'r'));
+  const isListed =
+    view.grants.grantOn(entry.node) > levels.none || entry.ancestors.slice(2).every((each) => view.may(each, 'r'));
   const files = children.filter(([, { kind }]) => kind === 'file' && isListed);
   return { required: files.map(([name]) => name), allowed: children.map(([name]) => name) };
 }
@@ -62,8 +66,11 @@ export function putObject(view: AccountView, path: string, { content, isPublic, 
   assume((!isPublic && !requestsLock) || account.rights === undefined);
   must(!requestsLock || settings.lock !== 'none', 'the bucket has no object lock');
   must(
-    !requestsLock || account.uid === 0 || account.groups.includes(bucketRoot.gid),
-    "only the bucket's group can set locks",
+    !requestsLock ||
+      account.uid === 0 ||
+      account.groups.includes(bucketRoot.gid) ||
+      resolved.ancestors.some((each) => view.isEditor(each)),
+    "only the bucket's group and editors can set locks",
   );
   const old = resolved.node;
   const isInPlace = old?.uid === account.uid && !settings.versions;
@@ -81,14 +88,14 @@ export function deleteObject(view: AccountView, path: string): void {
 /** Unlinks the current version, and keeps it as a noncurrent version if the bucket is versioned. */
 function unlinkCurrentVersion(view: AccountView, entry: Entry): void {
   const { settings, key } = bucketOf(entry);
-  authorizeUnlink(view, entry, view.grants(entry.ancestors, 'remove') ? 'remove' : 'write');
+  authorizeUnlink(view, entry, view.allows(entry.ancestors, 'remove') ? 'remove' : 'write');
   entry.parent.children.delete(entry.name);
   if (settings.versions) settings.noncurrent.push({ key, node: entry.node });
 }
 
 /** Resolves an object key and creates its missing directories, which inherit their parent's owner and mode. */
 function resolveKey(view: AccountView, path: string, right: Right): ResolvedPath {
-  const { state, account } = view;
+  const { state } = view;
   checkScope(view, path, right);
   const names = path.split('/').slice(1);
   const name = names.pop() as string;
@@ -96,7 +103,7 @@ function resolveKey(view: AccountView, path: string, right: Right): ResolvedPath
   for (const each of names) {
     const parent = ancestors.at(-1) as Node;
     must(
-      hasPermission(account, parent, parent.children.has(each) ? 'x' : 'wx'),
+      parent.children.has(each) || (view.grants.mayEnter(ancestors) && view.may(parent, 'wx')),
       'no permission on an ancestor directory',
     );
     const node =
@@ -111,7 +118,7 @@ function resolveKey(view: AccountView, path: string, right: Right): ResolvedPath
   const node = parent.children.get(name);
   assume(node?.kind !== 'directory');
   must(
-    hasPermission(account, parent, 'wx') && node?.kind !== 'symlink',
+    view.grants.mayEnter(ancestors) && view.may(parent, 'wx') && node?.kind !== 'symlink',
     'no write permission on the parent, or the key is a symbolic link',
   );
   return { path, name, ancestors, parent, node };
@@ -121,7 +128,7 @@ function checkScope(view: AccountView, path: string, right: Right): void {
   must(view.state.scopes.get(view.account.label)?.isRevoked !== true, 'the key was revoked');
   const names = path.split('/').slice(0, -1);
   const ancestors = names.flatMap((_, at) => entryAt(view.state, names.slice(0, at + 1).join('/'))?.node ?? []);
-  must(view.grants(ancestors, right), `the key lacks the ${right} right for this path`);
+  must(view.allows(ancestors, right), `the key lacks the ${right} right for this path`);
 }
 
 function bucketOf(resolved: ResolvedPath): {

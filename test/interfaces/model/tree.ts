@@ -56,10 +56,25 @@ export interface Scope {
   isRevoked: boolean;
 }
 
+/** A directory that is or was shared. Grants have no history, so they are not part of the tree. */
+export interface Share {
+  /** The ids that the directory has had across restores, the current one first. */
+  readonly ids: number[];
+  readonly identity: number;
+  lastPath: string;
+  /** Keyed by uid or gid. `since` is a step. */
+  readonly grants: Map<number, { readonly level: 'view' | 'edit'; readonly since: number }>;
+}
+
 export interface State {
   readonly root: Node;
   /** Keyed by account label. */
   readonly scopes: Map<string, Scope>;
+  readonly shares: Share[];
+  /** The ids of the nodes that were moved by a user who neither owned them nor could edit them. */
+  readonly movedByOthers: Set<number>;
+  /** The last step after which each version of a file existed, keyed by `versionOf`. */
+  readonly lastSeen: Map<string, number>;
   nextId: number;
   step: number;
 }
@@ -96,6 +111,10 @@ export function entriesOf({ root }: State): Entry[] {
 /** Does not follow symbolic links. */
 export function entryAt(state: State, path: string): Entry | undefined {
   return entriesOf(state).find((entry) => entry.path === path);
+}
+
+export function versionOf({ id, content }: Node): string {
+  return `${id} ${content.slice(0, 60)}`;
 }
 
 export function nodesIn(node: Node): Node[] {

@@ -7,8 +7,8 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'past-ignores-chmod',
     what: 'The history of a file stays readable after chmod has removed read permission.',
     file: 'src/storage/meta/access/read-filter.ts',
-    find: "if (!permissions.has(node, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;",
-    replace: "if (!permissions.has(node, 'r')) return false;",
+    find: "if (!permissions.has(version, 'r') || !permissions.has(await this.#latestInode(node.ino), 'r')) return false;",
+    replace: "if (!permissions.has(version, 'r')) return false;",
   },
   {
     id: 'planted-symlink-followed',
