@@ -3,12 +3,15 @@
 // the node list and never expire.
 
 import { createHash, createPublicKey, ECDH, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
-import type { NodeRole } from '../model/access.ts';
+import { isIPv4 } from 'node:net';
+import { isFrontendRole, type NodeRole } from '../model/access.ts';
 
 export interface Subject {
   readonly role: NodeRole | 'authority';
   /** For an authority, the number of its secret. */
   readonly name: string;
+  /** From `certifiedAddressOf`. */
+  readonly address?: string | undefined;
 }
 
 export interface Issuer {
@@ -40,6 +43,7 @@ const tags = {
   set: 0x31,
   keyId: 0x80,
   hostName: 0x82,
+  address: 0x87,
   version: 0xa0,
   extensions: 0xa3,
 } as const;
@@ -64,6 +68,8 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
   const derTrue = der(tags.boolean, Buffer.of(0xff));
   const extension = (type: string, value: Buffer, ...critical: readonly Buffer[]): Buffer =>
     der(tags.sequence, oid(type), ...critical, der(tags.octets, value));
+  const addresses =
+    subject.address === undefined ? [] : [der(tags.address, Buffer.from(subject.address.split('.').map(Number)))];
   // Strict verifiers require both key identifiers, and the key usage of an authority (RFC 5280, 4.2.1.1 to 4.2.1.3).
   const extensions = [
     extension(oids.subjectKeyId, der(tags.octets, keyIdOf(publicKey))),
@@ -73,7 +79,9 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
           extension(oids.basicConstraints, der(tags.sequence, derTrue), derTrue),
           extension(oids.keyUsage, der(tags.bits, caKeyUsage), derTrue),
         ]
-      : [extension(oids.subjectAltName, der(tags.sequence, der(tags.hostName, Buffer.from(serverName))))]),
+      : [
+          extension(oids.subjectAltName, der(tags.sequence, der(tags.hostName, Buffer.from(serverName)), ...addresses)),
+        ]),
   ];
   const body = der(
     tags.sequence,
@@ -97,6 +105,21 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
 export function hasKeyIds(pem: string): boolean {
   const { raw, publicKey } = new X509Certificate(pem);
   return raw.includes(keyIdOf(publicKey));
+}
+
+/**
+ * The IPv4 address of a gateway or an S3 role, by which other programs verify it. A node chooses its own URL, so host
+ * names are not certified: it could otherwise impersonate any web site to a laptop that trusts the cluster's authority.
+ */
+export function certifiedAddressOf(
+  node: { readonly role: NodeRole; readonly url: string } | undefined,
+): string | undefined {
+  const host = /^http:\/\/([\d.]+):/.exec(node?.url ?? '')?.[1] ?? '';
+  return node !== undefined && isFrontendRole(node.role) && isIPv4(host) ? host : undefined;
+}
+
+export function lacksAddress(pem: string, address: string | undefined): boolean {
+  return address !== undefined && new X509Certificate(pem).checkIP(address) === undefined;
 }
 
 export function toPem(certificate: Uint8Array): string {

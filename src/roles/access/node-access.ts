@@ -48,7 +48,7 @@ export class NodeAccess implements Gate {
       list,
       clock,
       // The leader issues a certificate to a node that reports none.
-      certified: () => (identity.hasLegacyCertificate ? 0 : identity.issuerSecretNumber),
+      certified: () => (identity.hasOutdatedCertificate ? 0 : identity.issuerSecretNumber),
       onPass: ({ own }) => own?.certificate !== undefined && identity.setCertificate(own.certificate),
     });
   }
@@ -115,6 +115,8 @@ export class NodeAccess implements Gate {
         if (!hasReportedMove && isFrontendRole(this.identity.role) && this.identity.hasMovedTo(node.url)) {
           await this.#register(node, {}, signal);
           hasReportedMove = true;
+          // The next pass brings a certificate for the new address.
+          continue;
         }
         if (this.identity.invitation() !== undefined) this.identity.deleteInvitation();
         await sleep(limits.passRenewMs, this.#deps.clock, signal);

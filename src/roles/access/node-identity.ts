@@ -15,7 +15,16 @@ import type { ServerTls } from '../../platform/tls/shared-port.ts';
 import { contextOptions, type OwnCertificate, tlsContext } from '../../platform/tls/settings.ts';
 import { trust as trustSchema } from '../../protocol/access-api.ts';
 import { whole } from '../../protocol/schema/values.ts';
-import { curve, hasKeyIds, issueCertificate, keyFingerprint, pointOf, toPem } from '../../security/certificate.ts';
+import {
+  certifiedAddressOf,
+  curve,
+  hasKeyIds,
+  issueCertificate,
+  keyFingerprint,
+  lacksAddress,
+  pointOf,
+  toPem,
+} from '../../security/certificate.ts';
 import { initialTrust, PeerList } from './peer-list.ts';
 
 export interface NodeIdentityOptions {
@@ -143,9 +152,13 @@ export class NodeIdentity {
     return this.#certificate.number;
   }
 
-  /** An older release issued the certificate; it works between nodes, and is to be reissued for strict clients. */
-  get hasLegacyCertificate(): boolean {
-    return !this.#hasKeyIds(this.#certificate.pem);
+  /** The certificate is from an older release or for another address. It works between nodes, but not for other clients. */
+  get hasOutdatedCertificate(): boolean {
+    const { pem } = this.#certificate;
+    return (
+      !this.#hasKeyIds(pem) ||
+      lacksAddress(pem, certifiedAddressOf(this.list.trust.nodes.find(({ key }) => key === this.key)))
+    );
   }
 
   /** The certificates that follow the node's own in its chain, in base64. */

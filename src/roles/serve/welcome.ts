@@ -8,12 +8,13 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { countText } from '../../base/human-format.ts';
 import { limits } from '../../base/limits.ts';
 import { ClusterAccess } from '../../client/admin/access-admin.ts';
-import { publicUrlOf } from '../../config/core/address.ts';
+import { publicUrlOf, toBaseUrl } from '../../config/core/address.ts';
 import { invitationString } from '../../model/access-strings.ts';
 import { isLocalUrl, nobody, rootUser } from '../../model/access.ts';
 import { toLoginCode } from '../../model/console.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
+import { certifiedAddressOf, lacksAddress } from '../../security/certificate.ts';
 import { readTrustFile } from '../access/node-identity.ts';
 import { SecretStore } from '../access/secret-store.ts';
 import { updateGatewaySetting } from '../local-cluster/gateway-setting.ts';
@@ -106,11 +107,13 @@ function trackerUrlsOf({ roles }: Machine): readonly string[] {
   return roles.find((each) => each.role === 'gateway')?.options.trackers ?? [];
 }
 
-/** A new gateway has a self-signed certificate for a moment, until the leader has issued one. */
-async function gatewayFingerprint({ home }: Machine): Promise<string> {
+/** A gateway that is new or has moved gets its certificate from the leader a moment after it starts. */
+async function gatewayFingerprint({ home, address }: Machine): Promise<string> {
+  const certified = certifiedAddressOf({ role: 'gateway', url: toBaseUrl({ host: address, port: 1 }) });
   for (let waitedMs = 0; ; waitedMs += 20) {
     const { number = 0, pem = '' } = readTrustFile(`${home}/gateway/trust.json`)?.certificate ?? {};
-    if (number > 0 || waitedMs > limits.requestTimeoutMs) return new X509Certificate(pem).fingerprint256;
+    if ((number > 0 && !lacksAddress(pem, certified)) || waitedMs > limits.requestTimeoutMs)
+      return new X509Certificate(pem).fingerprint256;
     await sleep(20, nodeClock, new AbortController().signal);
   }
 }

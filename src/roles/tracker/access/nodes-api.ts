@@ -20,7 +20,7 @@ import {
   withdrawRequest,
   type InviteRequest,
 } from '../../../protocol/access-api.ts';
-import { keyFingerprint, toPem } from '../../../security/certificate.ts';
+import { certifiedAddressOf, keyFingerprint, toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import { dayOf, formatTicket, proofOf, type Ticket } from '../../../security/ticket.ts';
@@ -201,13 +201,14 @@ function nodeCredentials(
   });
   const { number } = secret.authority;
   const [leafCertificate] = knockOf(c).connection.certificate?.chain ?? [];
+  const address = certifiedAddressOf(rows.get(nodesFact, 'only')?.find((node) => node.key === key));
   const certificate =
     certified === number || leafCertificate === undefined
       ? {}
       : {
           certificate: {
             number,
-            pem: toPem(secret.issue({ role, name }, new X509Certificate(leafCertificate).publicKey)),
+            pem: toPem(secret.issue({ role, name, address }, new X509Certificate(leafCertificate).publicKey)),
           },
         };
   return { age: now.age, ticketKeys, metricsKeys, ...certificate };

@@ -39,7 +39,7 @@ export function openTrackerIdentity(
   if (isInitialTracker) writeClosedMarker(data);
   if (secret !== undefined && node.issuerSecretNumber < secret.authority.number)
     issueTrackerCertificate(node, secret, []);
-  if (node.issuerSecretNumber === secret?.authority.number && node.hasLegacyCertificate)
+  if (node.issuerSecretNumber === secret?.authority.number && node.hasOutdatedCertificate)
     issueTrackerCertificate(node, secret, node.endorsements);
   const isMarkedClosed = isClosed || isInitialTracker;
   return { node, secrets, isJoining: () => !isMarkedClosed && node.isClosed && node.list.trust.changed === 0 };
