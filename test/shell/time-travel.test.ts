@@ -136,6 +136,14 @@ test('what others changed since stops an undo before it does anything, unless it
   assert.is(await must('cat', '/d/f'), 'theirs', 'nothing is lost by force');
 });
 
+test('restoring the root to a time before the cluster existed is refused', async () => {
+  const { must, put } = await desk();
+  await put('/a', 'one');
+
+  assert.match(await must('restore', '/', '--at', '2001-01-01').catch(String), 'cannot restore');
+  assert.is(await must('ls', '/'), 'a\n');
+});
+
 test('restore makes a path what it was, files and trees, in its place or beside it', async () => {
   const { must, put, world } = await desk();
   await must('mkdir', '-p', '/d/e');

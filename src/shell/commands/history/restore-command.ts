@@ -1,6 +1,6 @@
 // Base of the commands that bring the past back: a path becomes what it was at a moment, all at once. What it was until now is not lost by that.
 
-import { isOffshoreError } from '../../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { diffTrees } from '../../../client/history/tree-diff.ts';
 import type { When } from '../../../model/when.ts';
 import { ShellCommand } from '../../framework/base-command.ts';
@@ -32,7 +32,9 @@ export abstract class RestoreCommand extends ShellCommand {
   async #restore(what: RestoreRequest): Promise<number> {
     const { path, when, target, mode } = what;
     const remote = await this.remote();
-    if (mode === 'plan') return target === path ? this.differences(path, { before: { kind: 'now' }, after: when }) : this.#planBeside(what);
+    // A time before the cluster existed reads as an empty root. It is a typo, not a request to remove everything.
+    if (path === '/' && when.kind === 'time' && (await (await remote.asOf(when, this.signal)).stat(path, 'never', this.signal)).ctimeMs > when.wallMs) throw new OffshoreError('not-found', { path });
+if (mode === 'plan') return target === path ? this.differences(path, { before: { kind: 'now' }, after: when }) : this.#planBeside(what);
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
     const { nodes } = await remote.history.copy({ path, when }, target, {
       signal: this.signal, times: 'kept', replace: 'allowed', operationId: this.run.operationId,
