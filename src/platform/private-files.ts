@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { getSystemErrorMap } from 'node:util';
 import { OffshoreError } from '../base/errors.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { decodeTextFile, normalizeText } from '../base/text-file.ts';
@@ -102,9 +103,11 @@ function orLocalError<Value>(path: string, use: () => Value): Value | undefined 
 }
 
 function localError(path: string, cause: unknown): OffshoreError {
+  const code = errnoCodeOf(cause);
+  const known = [...getSystemErrorMap().values()].find(([name]) => name === code);
   return new OffshoreError(
     'local-io',
     { path },
-    { cause, message: `${path}: ${errnoCodeOf(cause) ?? 'cannot be used'}` },
+    { cause, message: `${path}: ${known === undefined ? (code ?? 'cannot be used') : `${known[1]} (${code})`}` },
   );
 }

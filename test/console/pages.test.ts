@@ -238,7 +238,7 @@ function declareBrowserTests(): void {
       return [...sizes].reduce((sum, [url, bytes]) => sum + (before.has(url) ? 0 : bytes), 0);
     };
     const [files, clusterPages, markdown] = [
-      await additionalBytes('folder', 'search', 'activity', 'trash', 'links', 'connect', 'shared', 'account'),
+      await additionalBytes('folder', 'text', 'search', 'activity', 'trash', 'links', 'connect', 'shared', 'account'),
       await additionalBytes('overview'),
       await additionalBytes('markdown'),
     ];

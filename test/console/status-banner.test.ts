@@ -7,7 +7,7 @@ import { statusBannerOf } from '../../src/console/api/status-banner.ts';
 import { headlineOf } from '../../src/shell/reports/health-text.ts';
 import type { Survival } from '../../src/model/survival.ts';
 
-type Seeder = Partial<Pick<SeederStatus, 'state' | 'condition' | 'wiped'>>;
+type Seeder = Partial<Pick<SeederStatus, 'state' | 'condition' | 'wiped'> & { name: string }>;
 
 function bannerOf(seeders: readonly Seeder[], data: Pick<Survival, 'state' | 'losses'>): string {
   const isSafe = data.state === 'readable' && data.losses === 2;
@@ -40,6 +40,11 @@ test('a seeder that could not write and then went down is reported only as unres
   const text = bannerOf([{}, { condition: 'closed', state: 'down' }, {}], { state: 'readable', losses: 1 });
   assert.match(text, 'seeder-2 is not responding. Start it.', text);
   assert.not.match(text, 'cannot write', text);
+});
+
+test('a silent disk of a running machine is to be checked, not started', () => {
+  const text = bannerOf([{}, { name: 'tracker-1-disk2', state: 'down' }, {}], { state: 'readable', losses: 1 });
+  assert.match(text, 'tracker-1-disk2 is not responding. Check the disk', text);
 });
 
 test('with two of three seeders unavailable, the banner warns that new files cannot be stored, whatever the state of the data', () => {

@@ -8,7 +8,7 @@ import { assume, isAllowed, must, AccountView } from './model/access.ts';
 import * as changes from './model/changes.ts';
 import { uploadByLink, type Link, createLink } from './model/links.ts';
 import { deleteObject, getObject, lockedVersions, putObject } from './model/s3.ts';
-import { type Entry, entriesOf, entryAt, type Node, type State } from './model/tree.ts';
+import { entriesOf, type Entry, entryAt, isAtOrBelow, type Node, type State } from './model/tree.ts';
 import { randomDestination, randomPath } from './random-paths.ts';
 import { pick, type Scenario } from './scenario.ts';
 import type { Actor } from './environment.ts';
@@ -191,6 +191,8 @@ function rename({ scenario, client, view }: StepContext): GeneratedStep {
       entryAt(scenario.state, from)?.node.kind !== 'file' ||
       !scenario.usedPaths.includes(to),
   );
+  // WebDAV refuses a destination below the source even if the source is a symbolic link.
+  assume(client.name !== 'dav' || !isAtOrBelow(to, from) || entryAt(scenario.state, from)?.node.kind !== 'symlink');
   const overwrite = client.name === 'console' ? 'never' : client.name === 'dav' ? 'keeps mode' : 'replaces';
   return {
     kind: 'rename',

@@ -1,11 +1,13 @@
 // `offshore serve`: wrong input, growing from one machine to three, and the alarms when machines fail.
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { connect } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ShellUser } from '../access/shell-user.ts';
 import { Receivers } from '../alarms/receivers.ts';
-import { startOffshore } from '../cluster/live-cluster.ts';
+import { pause, startOffshore } from '../cluster/live-cluster.ts';
 import { ConsoleClient } from '../interfaces/clients/console.ts';
 import { ServedCluster } from './served-cluster.ts';
 
@@ -53,12 +55,23 @@ test('wrong input is refused with its cause, before anything is written', async 
   }
 });
 
-test('a machine can change its address, and links follow', async () => {
+test('a machine can change its address, and its links and certificates follow', async () => {
   assert.is((await cluster.stop('pc1', 'SIGTERM')).code, 0);
 
   await cluster.start('pc1', ['--address=127.0.0.5']);
 
   assert.match((await cluster.must(['console'])).stdout, 'http://127.0.0.5:');
+  const { certificate: ca } = JSON.parse(await (await fetch(`${cluster.trackerUrls[0]}/v1/authority`)).text());
+  for (const offset of [100, 200]) {
+    const isVerified = (socket = connect({ host: '127.0.0.5', port: cluster.basePort + offset, ca })) =>
+      once(socket, 'secureConnect')
+        .then(
+          () => true,
+          () => false,
+        )
+        .finally(() => socket.destroy());
+    while (!(await isVerified())) await pause(200);
+  }
   assert.is((await cluster.must(['cat', '/first'])).stdout, content);
 });
 
@@ -101,7 +114,7 @@ test('a test alarm reports a wrong mail password, and keeps names as text', asyn
 test('without the first machine, files can be read and written, and links lead to another machine', async () => {
   await cluster.stop('pc1');
 
-  await receivers.waitFor(/pc1-disk1.* not responding/);
+  await receivers.waitFor(/pc1 is not responding/);
 
   assert.is((await cluster.must(['cat', '/first'])).stdout, content);
   await cluster.must(['put', '-', '/second'], { stdin: `${content}.` });

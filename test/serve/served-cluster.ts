@@ -68,7 +68,7 @@ export class ServedCluster {
       '--capacity=1G',
       ...options,
     ];
-    const process = startOffshore(args, { cwd: this.#folder, stdin });
+    const process = startOffshore(args, { cwd: this.#folder, stdin, timeoutMs: 2 ** 31 - 1 });
     this.#machines.set(name, { address, process, welcome: '' });
     const welcome = await Promise.race([
       new Promise<string>((resolve) => process.child.stdout?.once('data', (text) => resolve(String(text)))),

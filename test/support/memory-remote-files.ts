@@ -141,7 +141,7 @@ export class MemoryRemoteFiles implements RemoteFiles {
     if (failure !== undefined) throw failure;
     const body = source.kind === 'file' ? await source.read(0, source.bytes) : await joined(source.stream);
     throwIfAborted(options.signal);
-    const outcome = this.#namespace.apply({
+    const outcome = await options.publish?.({ kind: 'inline', bytes: body }) ?? this.#namespace.apply({
       kind: 'publish', path, content: { kind: 'inline', bytes: body }, attributes: options.attributes ?? {}, extended: await options.extended ?? [],
       parents: options.parents ?? 'must-exist', ...(options.expect === undefined ? {} : { expect: options.expect }), ...(options.follow === undefined ? {} : { follow: options.follow }),
     }, inlineContent);

@@ -34,6 +34,8 @@ export interface TrackerOptions extends Invited {
   readonly requiresSecret?: true;
   /** A joining tracker asks the leader to add it, instead of waiting for `tracker add`. */
   readonly requestsSeat?: true;
+  /** The first write waits for no more seeders than this. */
+  readonly expectedSeeders?: number;
   readonly data: string;
 }
 

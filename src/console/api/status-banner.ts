@@ -2,6 +2,7 @@
 // verdict of `status`, so the two never disagree.
 
 import { hasNamesOnOneDisk } from '../../client/admin/usable-space.ts';
+import { machineNameOf } from '../../model/machine-name.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
 import { countText, durationText, listText, sizeText } from '../../base/human-format.ts';
 
@@ -89,8 +90,17 @@ function mainBanner(status: ClusterStatus, { alarm, word, text }: HealthVerdict)
     .map(({ name }) => name);
   const advise = (names: readonly string[], singular: string, plural: string): string =>
     names.length === 0 ? '' : ` ${listText(names.toSorted())} ${names.length === 1 ? singular : plural}.`;
+  // The disks of `serve` cannot be started separately.
+  const trackerOf = (disk: string) => status.trackers.find(({ name }) => name !== disk && name === machineNameOf(disk));
+  const failedDisks = seeders.filter((disk) => (trackerOf(disk)?.role ?? 'unreachable') !== 'unreachable');
+  const stopped = new Set([...seeders.filter((name) => trackerOf(name) === undefined), ...trackers]);
   const advice =
-    advise([...seeders, ...trackers], 'is not responding. Start it', 'are not responding. Start them') +
+    advise([...stopped], 'is not responding. Start it', 'are not responding. Start them') +
+    advise(
+      failedDisks,
+      'is not responding. Check the disk, or replace it on the Machines page',
+      'are not responding. Check the disks, or replace them on the Machines page',
+    ) +
     advise(
       wipedSeeders,
       'has an empty disk. Choose Replace disk on the Machines page',

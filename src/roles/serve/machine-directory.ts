@@ -37,7 +37,7 @@ export interface DirectorySurvey {
 }
 
 /** A failed or missing disk is only a warning, so that the machine's other disks keep working. Throws `bad-option`. */
-export function surveyDirectories({ directories, unattended }: ServeOptions): DirectorySurvey {
+export function surveyDirectories({ directories, unattended, join }: ServeOptions): DirectorySurvey {
   const homes = directories.filter((directory) => existsSync(`${directory}/machine.json`));
   if (homes.length > 1)
     throw serveError(
@@ -60,14 +60,14 @@ export function surveyDirectories({ directories, unattended }: ServeOptions): Di
     }
     return [];
   });
-  if (file === undefined && (unattended || usable.some(({ number }) => number !== undefined)))
+  if (file === undefined && (unattended || (!join && usable.some(({ number }) => number !== undefined))))
     throw serveError(
       'None of the directories contains machine.json',
       "Mount the machine's first disk. If it is lost, replace the machine (docs/three-pcs.md).",
     );
   const taken = new Set(usable.flatMap(({ number }) => number ?? []));
   const disks = usable.map(({ directory, number: own }) => {
-    const former = (file?.disks.indexOf(directory) ?? -1) + 1;
+    const former = (file?.disks ?? directories).indexOf(directory) + 1;
     const number = own ?? (former > 0 && !taken.has(former) ? former : Math.max(file?.disks.length ?? 0, ...taken) + 1);
     taken.add(number);
     return { directory, number };

@@ -38,7 +38,7 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
   const membership =
     start === 'join'
       ? ({ start, peers, requestsSeat: true } as const)
-      : ({ start: 'found', peers: [own], requiresSecret: true } as const);
+      : ({ start: 'found', peers: [own], requiresSecret: true, expectedSeeders: disks.length } as const);
   return [
     ...(start === 'none'
       ? []

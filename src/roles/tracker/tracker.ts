@@ -115,7 +115,7 @@ export interface RunningTracker {
   readonly ended: Promise<void>;
 }
 
-export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'chunks' | 'requestsSeat'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
+export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'chunks' | 'requestsSeat' | 'expectedSeeders'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
   const { clock, log, metrics } = deps;
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((resolve) => {
@@ -156,7 +156,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const { gate, credentialManager, secretManager } = access;
   const layouts = new LayoutMemo();
   const strays = new StrayWatch({ proposer });
-  const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout);
+  const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout, options.expectedSeeders);
   const roomMaker = new SpaceReclaimer({ raft, proposer, roster, clock, log });
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, reclaimer: roomMaker });
   const consoleFolders = new ConsoleDirectories({ ...deps, raft, proposer, recalls });

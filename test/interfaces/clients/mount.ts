@@ -85,6 +85,8 @@ export class MountClient implements Client {
 
 function translateErrors<Value>(pending: Promise<Value>): Promise<Value> {
   return pending.catch((error: NodeJS.ErrnoException) => {
-    throw refusalCodes.includes(error.code ?? '') ? new Refused(error.code) : error;
+    // Node.js has no name for EDQUOT.
+    const code = error.errno === -122 ? 'EDQUOT' : error.code;
+    throw refusalCodes.includes(code ?? '') ? new Refused(code) : error;
   });
 }

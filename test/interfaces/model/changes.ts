@@ -48,14 +48,15 @@ export function write(view: AccountView, path: string, { content, mode, mtimeMs,
     ? old
     : create(view, resolved, { kind: 'file', mode: mode ?? 0o644 | inheritedGroupBits(resolved, 0o060) });
   const before = old?.mode;
+  const mayRead = view.allows(resolved.ancestors, 'read') && !view.isDeniedByPolicy(resolved);
   // Replacing another user's file must not widen its permissions by default, or through a key that cannot read.
   if (old !== undefined && !isInPlace) {
     if (mode === undefined)
       Object.assign(node, { mode: old.mode & 0o777, gid: account.groups.includes(old.gid) ? old.gid : node.gid });
-    else if (!view.allows(resolved.ancestors, 'read')) node.mode &= old.mode | 0o700;
+    else if (!mayRead) node.mode &= old.mode | 0o700;
   }
   if (isInPlace && how === 'put' && mode !== undefined && owns(account, old))
-    node.mode = view.allows(resolved.ancestors, 'read') ? mode : mode & (old.mode | 0o700);
+    node.mode = mayRead ? mode : mode & (old.mode | 0o700);
   Object.assign(node, { content, mtimeMs, versionId: undefined });
   applyBucketRules(resolved, node, { from: 'outside', replacedMode: before });
 }

@@ -13,7 +13,7 @@ import { call } from '../state/api.ts';
 import { status } from '../state/change-feed.ts';
 import { href, route } from '../state/router.ts';
 import { useQuery } from '../state/use-query.ts';
-import { machineNameOf } from './machine-list.ts';
+import { machineNameOf } from '../../../model/machine-name.ts';
 
 interface InvitedMachine {
   readonly name: string;

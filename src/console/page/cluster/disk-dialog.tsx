@@ -1,13 +1,14 @@
 // The actions on a disk. Each shows its effect before asking for confirmation.
 
 import { durationText, listText, sizeText } from '../../../base/human-format.ts';
+import { machineNameOf } from '../../../model/machine-name.ts';
 import { CloseButton, closeDialog, Form, showDialog } from '../parts/dialog.tsx';
 import { Field } from '../parts/fields.tsx';
 import type { Actions } from '../parts/menu.tsx';
 import { call, type CallParams } from '../state/api.ts';
 import { attempt, notice } from '../state/notice.ts';
 import { href } from '../state/router.ts';
-import { type DiskRow, machineNameOf } from './machine-list.ts';
+import type { DiskRow } from './machine-list.ts';
 
 type DiskChange = CallParams<'changeSeeder'>['request']['change'];
 

@@ -1,5 +1,6 @@
 // Groups the cluster's nodes into machines, by their addresses.
 
+import { machineNameOf } from '../../../model/machine-name.ts';
 import type { Item } from '../state/api.ts';
 import { status } from '../state/change-feed.ts';
 import { currentUser } from '../state/session.ts';
@@ -19,11 +20,6 @@ export interface MachineInfo {
   })[];
   readonly roles: readonly string[];
   readonly health: 'Healthy' | 'Needs attention' | 'Offline';
-}
-
-/** `offshore serve` names a machine's seeders `NAME-disk1` and so on. */
-export function machineNameOf(node: string): string {
-  return node.replace(/-disk\d+$/, '');
 }
 
 export function useMachines(): readonly MachineInfo[] {

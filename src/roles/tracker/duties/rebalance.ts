@@ -48,6 +48,7 @@ export class Rebalancer implements Duty {
   readonly wokenBy = [layoutFact, settingsFact, 'space'] as const;
   readonly #deps: RebalancerDeps;
   readonly #tuning: RebalancerTuning;
+  readonly #expectedSeeders: number;
   /** Conditions that the last complete round planned for, as text. */
   #seen: string | undefined;
   /** Seeders that this leader knows, and when the last of them joined. */
@@ -58,7 +59,8 @@ export class Rebalancer implements Duty {
   /** Since when this leader knows of lost seeders that lists still name. */
   #lostSinceMs: ReadonlyMap<SeederId, number> = new Map();
 
-  constructor(deps: RebalancerDeps, tuning: RebalancerTuning = {}) {
+  constructor(deps: RebalancerDeps, tuning: RebalancerTuning = {}, expectedSeeders = Infinity) {
+    this.#expectedSeeders = expectedSeeders;
     this.#deps = deps;
     this.#tuning = tuning.partitions === undefined ? tuning : { slotsMin: 1, ...tuning };
   }
@@ -93,7 +95,7 @@ export class Rebalancer implements Duty {
       const { classes, seeders } = conditions.layout;
       if (classes.some((each) => each.classCode === classCode)) return;
       const up = seeders.filter((seeder) => seeder.state === 'up').length;
-      if (up >= widthOf(fromClassCode(classCode)) || (up > 0 && clock.monotonicMs() >= deadlineMs)) {
+      if (up >= Math.min(widthOf(fromClassCode(classCode)), Math.max(this.#expectedSeeders, seeders.length)) || (up > 0 && clock.monotonicMs() >= deadlineMs)) {
         await this.#improve(conditions, classCode, [], signal);
         return;
       }

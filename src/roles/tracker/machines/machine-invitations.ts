@@ -7,6 +7,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Invitation, invitationString, machineInvitationString } from '../../../model/access-strings.ts';
 import { hasExpired, timeAfter } from '../../../model/access.ts';
+import { machineNameOf } from '../../../model/machine-name.ts';
 import { inviteMachineRequest, type JoinMachineRequest, joinMachineRequest } from '../../../protocol/machine-api.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import { invitationsFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
@@ -61,7 +62,7 @@ async function exchange(
       .rows.get(invitationsFact, 'only')
       ?.open.filter(({ ends }) => !hasExpired(ends, nowOf(deps))) ?? [];
   const invitees = nodes
-    .filter(({ role, name }) => (role === 'seeder' ? name.replace(/-disk\d+$/, '') : name) === machine)
+    .filter(({ role, name }) => (role === 'seeder' ? machineNameOf(name) : name) === machine)
     .map((node) => ({ ...node, token: hashOfSecret(`${token} ${node.role} ${node.name}`) }));
   const invitation = pending().find(({ hash, name }) => hash === machineHash(token) && name === machine);
   if (invitation !== undefined) {

@@ -3,7 +3,7 @@
 import { limits } from '../../../base/limits.ts';
 import { parseBytes } from '../../../base/units.ts';
 import { type FileDisposal, removeUserAndFiles } from '../../../client/admin/remove-user.ts';
-import { isLocalUrl, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
+import { isLocalUrl, nobody, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
 import { formatSize } from '../../core/format.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
@@ -142,7 +142,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     if (seesAll) await accounts.countUsage(this.signal);
     for (;;) {
       const users = (await access.users(this.signal)).users.filter(
-        ({ uid }) => uid !== 0 && (seesAll || uid === me?.uid),
+        ({ uid }) => uid !== 0 && uid !== nobody.uid && (seesAll || uid === me?.uid),
       );
       const size = (bytes: number | undefined): string => (bytes === undefined ? '-' : formatSize(bytes, 'binary'));
       if (!seesAll || users.every(({ usedBytes }) => usedBytes !== undefined))

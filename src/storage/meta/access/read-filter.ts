@@ -68,8 +68,9 @@ export class ReadFilter {
       accessThen.set(parent, inside);
       const isSearchable =
         inside.reach !== 'none' &&
-        permissions.has(await this.#latestInode(parent), 'x') &&
-        (permissions.inode(parent) === undefined || permissions.canTraverse(parent));
+        (permissions.inode(parent) === undefined
+          ? permissions.has(await this.#latestInode(parent), 'x')
+          : permissions.canTraverse(parent));
       const location = { parent, name, ...(entry === undefined ? {} : { ino: entry.ino }) };
       if (!passage.admits({ parent, entry, isSearchable }) || !permissions.canSee(location)) throw denied(path);
     });
