@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
+import { checkSecrets } from './accounts.ts';
 import { fixturesFolder, partsOf, shape, unpack } from './fixture.ts';
 import { FixtureLeaseHolder, type StoredLease } from './fixture-lease-holder.ts';
 import { readBucket } from './bucket.ts';
@@ -13,7 +14,7 @@ for (const version of readdirSync(fixturesFolder)) {
   const parts = partsOf(join(fixturesFolder, version));
 
   test(`disks of ${version}: everything reads as it did, and new files are taken`, async () => {
-    await withCluster({ ...shape, shell: 'in-process', s3: existsSync(parts.s3) ? 1 : 0, prepare: (dir) => unpack(parts.disks, dir) }, async (cluster) => {
+    await withCluster({ ...shape, shell: 'in-process', s3: existsSync(parts.s3) ? 1 : 0, gateways: existsSync(parts.link) ? 1 : 0, prepare: (dir) => unpack(parts.disks, dir) }, async (cluster) => {
       const { stdout } = await cluster.must(['shell', '--fail-fast', '-f', parts.commands]);
 
       assert.is(stdout, readFileSync(parts.printed, 'utf8'));
@@ -23,7 +24,8 @@ for (const version of readdirSync(fixturesFolder)) {
         const { key, answers } = JSON.parse(readFileSync(parts.s3, 'utf8'));
         assert.equal(await readBucket(cluster, key), answers);
       }
-      if (existsSync(parts.leases)) await mustGoOn(cluster, JSON.parse(readFileSync(parts.leases, 'utf8')) as readonly StoredLease[]);
+      if (existsSync(parts.link)) await checkSecrets(cluster, readFileSync(parts.link, 'utf8'));
+if (existsSync(parts.leases)) await mustGoOn(cluster, JSON.parse(readFileSync(parts.leases, 'utf8')) as readonly StoredLease[]);
       const journaled = existsSync(parts.journaled) ? JSON.parse(readFileSync(parts.journaled, 'utf8')) : {};
       for (const [path, text] of Object.entries(journaled)) assert.is((await cluster.must(['cat', path])).stdout, text);
     });

@@ -8,6 +8,7 @@ import type { Operation } from '../../src/model/operation.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
+import { storeSecrets } from './accounts.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
 import { journaled, leaveJournal, leaveWitnessedJournal } from './journal.ts';
 import { FixtureLeaseHolder } from './fixture-lease-holder.ts';
@@ -66,6 +67,13 @@ share --expires 30d /granted
 snapshot create granted
 rm -r /granted/deep
 restore /granted --at granted
+mkdir /home/bob/shared
+echo granted > offshore:/home/bob/shared/note
+grant view /home/bob/shared staff
+user set alice --display-name 'Alice Berg' --quota 1G --purge allowed
+user add carol
+user remove carol --files trash --yes
+trash purge /home/carol --yes
 secret rotate --yes
 `;
 
@@ -108,6 +116,8 @@ checksum /tree/together/0 /tree/together/3 /tree/together/9 /tree/copied
 cat /tree/together/7
 user ls | grep -v root
 stat -c '%n %U:%G %a' /home/alice /tree/copied
+grant ls
+user usage
 s3 ls
 cat /brief/carried
 find /granted
@@ -117,7 +127,7 @@ cat /told/told
 stat -c '%n %i %Y' /told /told/told
 `;
 
-await withCluster({ ...shape, s3: 1 }, async (cluster) => {
+await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   // Two chunks that pack well.
   await writeFile(cluster.path('numbers'), Array.from({ length: 5000 }, (_, i) => `${i}`.padEnd(1024, '.')).join('\n'));
   // Files that share a chunk.
@@ -132,7 +142,8 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   if (done?.ok !== true) throw new Error(JSON.stringify(done));
   const s3 = await fillBucket(cluster);
   await fillDenyingBucket(cluster, s3.key);
-  const holder = new FixtureLeaseHolder(cluster.trackerUrls);
+  const link = await storeSecrets(cluster);
+const holder = new FixtureLeaseHolder(cluster.trackerUrls);
   const told = await holder.acquire('/told');
   await holder.flushNewFile(told, 'told', Date.now());
   await holder.release(told);
@@ -151,6 +162,7 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   await copyFile(cluster.path('state.backup'), parts.backup);
   await copyFile(cluster.path('read.txt'), parts.commands);
   await writeFile(parts.printed, stdout);
+  await writeFile(parts.link, link);
   await writeFile(parts.s3, `${JSON.stringify(s3, undefined, 2)}\n`);
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);
   await writeFile(parts.journaled, `${JSON.stringify(journaled, undefined, 2)}\n`);

@@ -60,12 +60,22 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
         0,
         'the level must not be raised while an older tracker is running',
       );
+      for (const command of [
+        'grant view /home/alice ben',
+        'user set ben --quota 1G',
+        'user remove cy --files keep --yes',
+      ])
+        assert.match((await cluster.run(command.split(' '))).stderr, /level|version|upgrade/i, command);
       await upgrade('tracker-3');
       await cluster.must(['config', 'set', 'format-level', '5']);
       await mustWork();
       say(await runRandomSteps(stage, [7]));
     });
     await mustWork();
+    await cluster.must(['grant', 'view', '/home/alice/shared', 'ben']);
+    assert.equal(await new ShellUser(cluster, 'ben').script('cat /home/alice/shared/file'), 'first\n');
+    assert.match((await cluster.must(['user', 'usage'])).stdout, /^alice +6B? /m);
+    say('level 5: a directory of level 4 can be shared, and its files are counted');
     await mustBeProtected();
     say('level 5: the links, keys and buckets of level 4 work, and its rules protect them');
   });
