@@ -37,6 +37,13 @@ const schemaOverrides = {
   joinNode: ['joinRequest', 'joinAnswer'],
   rotateSecret: ['rotateRequest', 'secretAnswer'],
   doubt: ['doubtRequest', 'empty'],
+  changeAccount: ['accountChangeRequest', 'empty'],
+  claimAlarm: ['alarmClaimRequest', 'alarmClaimAnswer'],
+  alarms: ['', 'alarmSettings'],
+  setAlarms: ['alarmSettings', 'empty'],
+  openId: ['', 'openIdConfiguration'],
+  setOpenId: ['openIdConfiguration', 'empty'],
+  linkToken: ['removeLinkRequest', 'linkTokenAnswer'],
 };
 /** Schemas that several messages share are printed once, under these names. */
 const shared = ['nodeInfo', 'changeName', 'manifestEntry', 'seederInfo', 'upkeepReport', 'wireOperation'];

@@ -31,9 +31,12 @@ const host = '127.0.0.1';
 const nodes = [1, 2, 3] as const;
 const credentials = { id: `GK${randomBytes(12).toString('hex')}`, secret: randomBytes(32).toString('hex') };
 
+export const minio = storeOf('MinIO', 'minio', (setup) => startMinio(setup, '{0...3}'));
+export const singleDriveMinio = storeOf('MinIO with one drive', 'minio', (setup) => startMinio(setup, '0'));
+
 export const otherStores: readonly ObjectStore[] = [
   storeOf('Garage', 'garage', startGarage),
-  storeOf('MinIO', 'minio', startMinio),
+  minio,
   storeOf('SeaweedFS', 'weed', startSeaweedfs),
 ];
 
@@ -99,11 +102,11 @@ async function startGarage({ folder, port, start, run }: Setup): Promise<number>
   return port + 1;
 }
 
-async function startMinio({ folder, port, start }: Setup): Promise<number> {
+async function startMinio({ folder, port, start }: Setup, drives: string): Promise<number> {
   await start(
     'minio',
     port,
-    ['server', `--address=${host}:${port}`, `--certs-dir=${folder}/certs`, `${folder}/{0...3}`],
+    ['server', `--address=${host}:${port}`, `--certs-dir=${folder}/certs`, `${folder}/${drives}`],
     {
       MINIO_ROOT_USER: credentials.id,
       MINIO_ROOT_PASSWORD: credentials.secret,

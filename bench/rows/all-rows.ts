@@ -11,9 +11,10 @@ import { frozenSeeder, objectStores } from './object-stores.ts';
 import { putLarge } from './put-large.ts';
 import { repair } from './repair.ts';
 import type { Row } from './row.ts';
+import { serve } from './serve.ts';
 import { scale } from './scale.ts';
 import { threeLinks } from './three-links.ts';
 import { tls } from './tls.ts';
 import { s3 } from './s3.ts';
 
-export const rows: readonly Row[] = [putLarge, getLarge, objectStores, frozenSeeder, threeLinks, tls, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];
+export const rows: readonly Row[] = [putLarge, getLarge, objectStores, serve, frozenSeeder, threeLinks, tls, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];

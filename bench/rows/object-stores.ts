@@ -38,32 +38,38 @@ export const objectStores: Row = {
   name: 'object-stores',
   about: 'small and medium S3 requests; references: Garage, MinIO and SeaweedFS, where they are on the PATH',
   packages: [],
-  async run(bench) {
-    const workloads = workloadsOf(bench);
-    const toEntrant = (store: ObjectStore): Entrant => ({
-      store,
-      contenders: new Map(
-        workloads.map((work) => [
-          work,
-          new Contender(store.name, { amount: work.verb === 'list' ? listings : work.objects }, bench),
-        ]),
-      ),
-    });
-    const [ours, others] = [toEntrant(ourStore), otherStores.map(toEntrant)];
-    const all = [ours, ...others];
-    for (let round = 0; round < bench.sizes.rounds; round += 1) {
-      const first = round % all.length;
-      for (const entrant of [...all.slice(first), ...all.slice(0, first)].filter(({ problem }) => !problem)) {
-        bench.say(`round ${round + 1}: ${entrant.store.name}`);
-        await runWorkloads(entrant, bench).catch((error: unknown) => {
-          if (entrant === ours || bench.signal.aborted) throw error;
-          entrant.problem = problemOf(error);
-        });
-      }
-    }
-    return workloads.flatMap((work) => others.flatMap((other) => compare(work, { ours, other })));
-  },
+  run: (bench) => compareStores(ourStore, otherStores, bench),
 };
+
+export async function compareStores(
+  own: ObjectStore,
+  references: readonly ObjectStore[],
+  bench: Bench,
+): Promise<readonly Result[]> {
+  const workloads = workloadsOf(bench);
+  const toEntrant = (store: ObjectStore): Entrant => ({
+    store,
+    contenders: new Map(
+      workloads.map((work) => [
+        work,
+        new Contender(store.name, { amount: work.verb === 'list' ? listings : work.objects }, bench),
+      ]),
+    ),
+  });
+  const [ours, others] = [toEntrant(own), references.map(toEntrant)];
+  const all = [ours, ...others];
+  for (let round = 0; round < bench.sizes.rounds; round += 1) {
+    const first = round % all.length;
+    for (const entrant of [...all.slice(first), ...all.slice(0, first)].filter(({ problem }) => !problem)) {
+      bench.say(`round ${round + 1}: ${entrant.store.name}`);
+      await runWorkloads(entrant, bench).catch((error: unknown) => {
+        if (entrant === ours || bench.signal.aborted) throw error;
+        entrant.problem = problemOf(error);
+      });
+    }
+  }
+  return workloads.flatMap((work) => others.flatMap((other) => compare(work, { ours, other })));
+}
 
 export const frozenSeeder: Row = {
   name: 'frozen-seeder',

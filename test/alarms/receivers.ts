@@ -19,6 +19,7 @@ export class Receivers {
   });
   readonly #smtp = new SMTPServer({
     allowInsecureAuth: true,
+    disabledCommands: ['STARTTLS'],
     disableReverseLookup: true,
     closeTimeout: 1,
     onAuth: ({ username, password }, _, done) =>

@@ -4,6 +4,7 @@
 import { withCluster } from '../cluster/live-cluster.ts';
 import { toldOptions, whole } from '../support/told-options.ts';
 import { fillDirectory, nameOf, watch, type Watched } from './one-directory.ts';
+import { shareAndRevoke } from './sharing.ts';
 
 const headMsMax = 1000;
 const memoryMiBMax = 250;
@@ -25,13 +26,15 @@ await withCluster({ seeders: 0 }, async (cluster) => {
   row('ls /large | head -3', first, first.stdout.trim().replaceAll('\n', ' '));
   const whole = await watch(cluster, 'ls -l /large | wc -l');
   row('ls -l /large | wc -l', whole, whole.stdout.trim());
-  // Four digits stay open: 10,000 names each.
+  const sharing = await shareAndRevoke(cluster, '/large', nameOf(entries - 1));
+// Four digits stay open: 10,000 names each.
   const pattern = await watch(cluster, 'ls -d /large/n000* /large/n001* | wc -l');
   row('ls -d with 20,000 matches', pattern, pattern.stdout.trim());
   const moved = await watch(cluster, 'mkdir /few; mv /large/n000* /large/n001* /few && ls /few | wc -l');
   row('mv of 20,000 files', moved, moved.stdout.trim());
 
   const wrong = [
+    ...sharing,
     ...(first.stdout === [0, 1, 2].map((number) => `${nameOf(number)}\n`).join('') ? [] : ['ls | head printed the wrong names']),
     ...(first.ms < headMsMax ? [] : [`ls | head took ${first.ms.toFixed(0)} ms`]),
     ...(whole.stdout === `${entries}\n` ? [] : ['the listing is incomplete']),

@@ -8,14 +8,14 @@ import { processClient } from '../support/process-client.ts';
 /** Operations of one call of the client, which cuts them into batches itself. */
 const portion = 20_000;
 
-/** Makes `count` empty directories, which take one operation each, named so that they sort as they were made. */
+/** Makes `count` empty files, which take one operation each, named so that they sort as they were made. */
 export async function fillDirectory(cluster: LiveCluster, path: string, count: number): Promise<void> {
   const { files, close } = processClient(cluster.trackerUrls, { timeoutMs: 600_000 });
   const { signal } = new AbortController();
   try {
     await files.run([{ kind: 'make-directory', path, mode: 0o755, parents: 'make' }], { signal });
     for (let from = 0; from < count; from += portion) {
-      const operations = Array.from({ length: Math.min(portion, count - from) }, (_, at): Operation => ({ kind: 'make-directory', path: `${path}/${nameOf(from + at)}`, mode: 0o755, parents: 'must-exist' }));
+      const operations = Array.from({ length: Math.min(portion, count - from) }, (_, at): Operation => ({ kind: 'publish', path: `${path}/${nameOf(from + at)}`, content: { kind: 'inline', bytes: new Uint8Array(0) }, attributes: {}, parents: 'must-exist' }));
       const refused = (await files.run(operations, { signal })).find((outcome) => !outcome.ok);
       if (refused !== undefined) throw new Error(`a name was refused: ${JSON.stringify(refused)}`);
     }

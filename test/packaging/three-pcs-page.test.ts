@@ -6,20 +6,14 @@ import * as assert from 'uvu/assert';
 
 const page = readFileSync('docs/three-pcs.md', 'utf8');
 
-for (const unit of ['offshore-tracker.service', 'offshore-mount.service']) {
-  test(`the guide writes the options file that ${unit} reads`, () => {
-    const [, file] = /^EnvironmentFile=-?(.*)$/m.exec(readFileSync(`packaging/systemd/${unit}`, 'utf8')) ?? [];
+const unit = readFileSync('packaging/systemd/offshore-mount.service', 'utf8');
 
-    assert.ok(page.includes(`> ${file}`));
-  });
-}
+test('the guide writes the options file that the mount reads', () => {
+  assert.match(page, `> ${/^EnvironmentFile=-?(.*)$/m.exec(unit)?.[1]}`);
+});
 
-test("the mount stops before each of the guide's seeders", () => {
-  const unit = readFileSync('packaging/systemd/offshore-mount.service', 'utf8');
-
-  const seeders = [...unit.matchAll(/offshore-seeder-(\w+)\.service/g)].map(([, name]) => name);
-
-  assert.equal(seeders, page.match(/\w+(?==http:)/g));
+test("the mount stops before the guide's service", () => {
+  assert.match(unit, `After=${/^Started (\S+),/m.exec(page)?.[1]}`);
 });
 
 test.run();

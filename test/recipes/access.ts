@@ -1,4 +1,4 @@
-// The recipes for users, keys and the secret, and for a gateway behind a real nginx that terminates TLS.
+// The recipes for users, keys and the secret, and for a gateway behind nginx and Caddy, which terminate TLS.
 // The spare machine is the user's laptop and the proxy.
 
 import { pathOfProgram } from '../support/installed.ts';
@@ -51,6 +51,7 @@ export async function gateway(site: Site): Promise<void> {
   const login = await site.shell(`offshore key add dav --webdav --json | jq -r '.id + ":" + .secret'`);
   await site.run(site.manual.block('gateway')[2]);
   await checkProxy(site, new URL('https://files.example.org/'), login);
+  await checkCaddy(site, new URL('https://files.example.org/'), login);
   await site.inline('offshore config set gateway https://example.org/files');
   await checkProxy(site, new URL('https://example.org/files/'), login);
   await site.inline('offshore config set console-http on');
@@ -76,13 +77,35 @@ openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=${base.host} -keyout proxy.k
 ${nginx} -c /root/nginx.conf -e /var/log/offshore-nginx.log; cat proxy.pem`,
       site.spare,
     );
-    await site.write('proxy.pem', certificate);
-    const curl = `curl -sS --fail-with-body --cacert proxy.pem --resolve ${base.host}:443:10.0.0.4`;
-    await site.until(`${curl} -u ${login} -T sample ${base.href}dav/${base.host}`);
-    await site.shell(
-      `${curl} "$(offshore share /${base.host} | grep -F ${base.href})" | cmp - sample; ${curl} -L ${base.href}`,
-    );
+    await useProxy(site, { base, login, certificate });
     await site.stop('nginx', site.spare);
     site.manual.passed.add(recipe);
   }
+}
+
+async function checkCaddy(site: Site, base: URL, login: string): Promise<void> {
+  const configuration = site.manual.block('caddy');
+  if (pathOfProgram('caddy') === undefined) return site.manual.skip(configuration, 'caddy is not installed');
+  for (const recipe of configuration) {
+    // No public authority is reachable here, so Caddy uses its own.
+    await site.write('Caddyfile', `{\nlocal_certs\nskip_install_trust\n}\n${recipe.text}`, site.spare);
+    await site.shell('setsid caddy run &>> /var/log/offshore-caddy.log & echo $! > caddy.pid', site.spare);
+    const certificate = await site.until('cat .local/share/caddy/pki/authorities/local/root.crt', site.spare);
+    await useProxy(site, { base, login, certificate });
+    await site.stop('caddy', site.spare);
+    site.manual.passed.add(recipe);
+  }
+}
+
+/** Uploads by WebDAV, downloads by a link, and logs in to the console. */
+async function useProxy(
+  site: Site,
+  { base, login, certificate }: { readonly base: URL; readonly login: string; readonly certificate: string },
+): Promise<void> {
+  await site.write('proxy.pem', certificate);
+  const curl = `curl -sS --fail-with-body --cacert proxy.pem --resolve ${base.host}:443:10.0.0.4`;
+  await site.until(`${curl} -u ${login} -T sample ${base.href}dav/${base.host}`);
+  await site.shell(`${curl} "$(offshore share /${base.host} | grep -F ${base.href})" | cmp - sample; ${curl} -L ${base.href}
+${curl} -c cookies -H 'Origin: ${base.origin}' -d "$(offshore console | cut -d# -f2)" ${base.href}api/login
+${curl} -b cookies ${base.href}files/${base.host} | cmp - sample`);
 }

@@ -1,25 +1,20 @@
-// `npm run prove -- three-pcs` runs the commands of docs/three-pcs.md on three simulated machines and a laptop, and
-// checks their output. One machine is powered off, one fails and is replaced, and a backup on a USB disk is corrupted.
+// `npm run prove -- three-pcs` follows docs/three-pcs.md on three simulated PCs and a laptop, each in its own network
+// namespace. Chromium runs in a further one, as the owner's browser and as a phone. Each PC is powered off in turn, the
+// first is replaced, and a backup on a USB disk is corrupted.
 
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from 'node:tls';
+import * as assert from 'uvu/assert';
 import { shellWord } from '../../src/base/shell-word.ts';
+import { writeRandomFile } from '../cluster/live-cluster.ts';
+import { BrowserTab, launch, phone as phoneOptions } from '../console/browser.ts';
+import { createOwner, logInWithPassword, openLoginLink, saveSecret, takeLink } from '../serve/console-steps.ts';
 import { text, toldOptions } from '../support/told-options.ts';
-import { masked as maskedExample } from '../tour/masks.ts';
-import { Machine } from './home-network.ts';
+import type { Machine } from './home-network.ts';
+import { addresses, Home, log, type Name, page, pcs } from './home.ts';
 import { inIsolatedNetwork } from './isolated-network.ts';
-import { checkKeylessRefused, revokeLaptopKey, revokeReplacedKey, savedKey } from './keys.ts';
-import { type PageBlock, readBlocks } from './page-blocks.ts';
-
-const page = 'docs/three-pcs.md';
-const pcs = ['pc1', 'pc2', 'pc3'] as const;
-const addresses = { pc1: '192.168.1.11', pc2: '192.168.1.12', pc3: '192.168.1.13', laptop: '192.168.1.20' } as const;
-type Name = keyof typeof addresses;
-const names = Object.keys(addresses) as Name[];
-/** The page says "within a minute", but here one host runs all the machines. */
-const retryMsMax = 3 * 60_000;
 
 const { program } = toldOptions(
   { name: 'three-pcs', about: `Runs the commands of ${page} on simulated machines. Requires root.` },
@@ -31,110 +26,6 @@ const { program } = toldOptions(
   },
 );
 
-function log(line: string): void {
-  process.stdout.write(`${new Date().toISOString().slice(11, 19)}  ${line}\n`);
-}
-
-function masked(output: string): string {
-  return maskedExample(output.replace(/leader pc\d/g, 'leader'));
-}
-
-/** Returns the first expected line that is missing or out of order. Extra lines are allowed. */
-function missingLine(expected: string, output: string): string | undefined {
-  const lines = masked(output).split('\n');
-  let at = 0;
-  for (const line of masked(expected).trimEnd().split('\n')) {
-    const found = lines.findIndex((each, number) => number >= at && matchesLine(line, each));
-    if (found < 0) return line;
-    at = found + 1;
-  }
-  return undefined;
-}
-
-/** `…` stands for anything. */
-function matchesLine(pattern: string, output: string): boolean {
-  const parts = pattern.split('…').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  return new RegExp(`^${parts.join('.*')}$`).test(output);
-}
-
-class Home {
-  readonly machines: Readonly<Record<Name, Machine>>;
-  readonly #blocks: readonly PageBlock[];
-  /** The secret and the invitation on the USB stick, as a tar archive in base64. */
-  #stick = '';
-
-  constructor(directory: string) {
-    this.machines = Object.fromEntries(
-      names.map((name) => [name, new Machine(name, addresses[name], directory)]),
-    ) as Record<Name, Machine>;
-    this.#blocks = readBlocks(readFileSync(page, 'utf8'), names);
-  }
-
-  /** Boots a machine with an empty disk, and provides the files that step 1 copies to the stick. */
-  async bootNew(machine: Machine): Promise<void> {
-    await machine.powerOn();
-    // dist/offshore needs the files beside it, so a wrapper stands in for the single executable.
-    const copyProgram =
-      basename(program) === 'offshore'
-        ? `cp -r ${shellWord(dirname(resolve(program)))} /opt/offshore
-printf '#!/bin/sh\\nexec /opt/offshore/offshore "$@"\\n' > offshore-linux-x64`
-        : `cp ${shellWord(resolve(program))} offshore-linux-x64`;
-    await machine.must(`set -e; mkdir -p /run/systemd/system /media/stick; cd /media/stick
-cp ${shellWord(resolve('packaging/systemd'))}/offshore-{tracker,mount}.service .
-${copyProgram}`);
-  }
-
-  /** Runs the blocks of the given steps, only on the machines in `on`. */
-  async runSteps(
-    steps: readonly number[],
-    { when, on = names }: { readonly when?: string; readonly on?: readonly Name[] } = {},
-  ): Promise<void> {
-    const blocks = this.#blocks.filter(
-      (block) =>
-        steps.includes(block.step) && (when === undefined ? block.when.length === 0 : block.when.includes(when)),
-    );
-    if (blocks.length === 0) throw new Error(`${page} has no commands for step ${steps.join(', ')}`);
-    for (const block of blocks)
-      for (const name of on) if (block.machines.includes(name)) await this.#runWithStick(block, this.machines[name]);
-  }
-
-  async #runWithStick(block: PageBlock, machine: Machine): Promise<void> {
-    if (this.#stick !== '') await machine.must(`base64 -d <<< ${this.#stick} | tar -xz -C /media/stick`);
-    await this.#runBlock(block, machine);
-    this.#stick = await machine.must("tar -cz -C /media/stick --exclude='offshore-*' . | base64 -w0");
-  }
-
-  async #runBlock({ line, commands, expected }: PageBlock, machine: Machine): Promise<void> {
-    // Step 2 tells the reader to change this line.
-    const lines = commands.replace('OFFSHORE_ID=pc1', `OFFSHORE_ID=${machine.name}`).trimEnd().split('\n');
-    // Only the command whose output is shown may fail and be retried.
-    const last = expected === undefined ? 'true' : (lines.pop() ?? '');
-    await machine.must(['set -eo pipefail', ...lines].join('\n'));
-    let { code, text: output } = await machine.run(last);
-    const startMs = performance.now();
-    for (;;) {
-      const missing = expected === undefined ? undefined : missingLine(expected.text, output);
-      if (missing === undefined) break;
-      if (expected?.soon !== true || performance.now() - startMs > retryMsMax) {
-        const failure = `exits ${code} and does not print "${missing}"`;
-        throw new Error(`${page}:${line}: ${machine.name} ${failure}:\n${commands}\n${output}\n${await this.logs()}`);
-      }
-      if (code !== 0) log(`${machine.name}: line ${line} exits ${code}, retrying: ${output.trim().split('\n').at(-1)}`);
-      await sleep(1000);
-      ({ code, text: output } = await machine.run(last));
-    }
-    log(`${machine.name}: line ${line}${expected === undefined ? '' : ' has the documented output'}`);
-  }
-
-  async logs(): Promise<string> {
-    const logs = names.map(
-      async (name) =>
-        `--- ${name}\n${(await this.machines[name].run('tail -n 6 /var/log/offshore*.log | cut -c1-400')).text}`,
-    );
-    return (await Promise.all(logs)).join('\n');
-  }
-}
-
 /** Creates awkward names, 3,000 small files and a large file. Few are created through the mount, which is slower. */
 const createTreeScript = `set -e
 mkdir -p /tmp/tree/photos /tmp/tree/empty "/tmp/tree/ odd names"
@@ -142,9 +33,9 @@ cd /tmp/tree/photos
 for folder in $(seq 30); do mkdir $folder; for file in $(seq 100); do echo "$folder $file" > $folder/$file.txt; done; done
 cd "/tmp/tree/ odd names"
 for name in 'with "quotes"' "it's" '-n' 'a\\b' $'tab\\there' $'line\\nbreak' 'ä ö 漢字 🎄' '*' 'trailing ' 'colon: star? <pipe|'; do echo "$name" > "./$name"; done
-offshore sync local:/tmp/tree /home/family
-chown 1000:1000 /cluster/home/family
-cd /cluster/home/family
+chmod 700 /tmp/tree
+offshore sync local:/tmp/tree /home/anna
+cd /cluster/home/anna
 head -c 20000000 /dev/urandom > film.mp4
 ln -s film.mp4 link
 ln film.mp4 same-film.mp4
@@ -152,116 +43,180 @@ rm -r /tmp/tree`;
 
 /** Covers only part of the tree: reading 3,000 small files on a mount takes minutes on a busy machine. */
 const checksumScript =
-  "cd /cluster/home/family && find . -type f -not -path './photos/[123]?/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum";
+  "cd /cluster/home/anna && find . -type f -not -path './photos/[123]?/*' -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum";
 
 const asFirstUser = 'setpriv --reuid=1000 --regid=1000 --clear-groups';
 
-async function prove(home: Home): Promise<void> {
-  const { pc1, pc2, pc3, laptop } = home.machines;
-  for (const name of names) await home.bootNew(home.machines[name]);
-  await home.runSteps([1, 2, 3, 4]);
-  const warnings = await pc1.must('systemd-analyze verify /etc/systemd/system/offshore-*.service');
-  log(`systemd-analyze verify: ${warnings.trim() || 'no warnings'}`);
-  await checkKeylessRefused(
-    laptop,
-    pcs.map((name) => addresses[name]),
-  );
+const [password, safe] = ['correct horse', 'All files are safe, even if 2 disks fail'];
+const consoleOf = (name: Name): string => `https://${addresses[name]}:7200`;
+
+interface Household {
+  readonly home: Home;
+  readonly root: BrowserTab;
+  readonly phone: BrowserTab;
+  readonly directory: string;
+}
+
+async function startFirstPc({ home, root, phone, directory }: Household): Promise<void> {
+  const output = await home.runStep(2, 'pc1');
+  const socket = connect({ host: addresses.pc1, port: 7200, rejectUnauthorized: false });
+  await once(socket, 'secureConnect');
+  assert.match(output, socket.getPeerCertificate().fingerprint256);
+  socket.destroy();
+  await openLoginLink(root, /https\S+setup#\S+/.exec(output)?.[0] ?? '');
+  await saveSecret(root, `${directory}/secret`);
+  await createOwner(root, 'Anna Berg', password);
+  await root.button('Log in on your phone').click();
+  await openLoginLink(phone, await takeLink(root));
+  await upload(phone, `${directory}/first.bin`);
+  await root.waitForText('Every file has only one copy');
+  log(`the phone is logged in at ${phone.page.url()}, and has stored a file with one copy`);
+}
+
+async function addOtherPcs({ home, root, phone }: Household): Promise<void> {
+  await root.page.getByRole('link', { name: 'Add a machine' }).click();
+  for (const name of ['pc2', 'pc3'] as const) {
+    await root.fill({ 'Machine name': name });
+    await runInvitation(home, root, name);
+  }
+  await root.waitForText(safe);
+  await phone.page.getByRole('link', { name: 'first.bin' }).click();
+  const place = await phone.page.getByText(/^Stored on/).innerText();
+  assert.equal(place.match(/pc\d/g)?.sort(), [...pcs]);
+  log(`first.bin: ${place}`);
+  for (const name of pcs)
+    await mustBeRefused(home.machines.laptop, `offshore --tracker http://${addresses[name]}:7001 ls /`);
   log('a machine without a key is refused');
-  await home.runSteps([5]);
-  for (const machine of [laptop, pc3, laptop])
-    await machine.must(`${asFirstUser} sh -c 'echo ${machine.name} >> /cluster/home/family/shared.txt'`);
-  mustEqual(
-    await pc1.must(`${asFirstUser} cat /cluster/home/family/shared.txt`),
-    'laptop\npc3\nlaptop\n',
-    'shared file',
-  );
-  log('the first users of the laptop and the PCs share a file');
-  await pc1.must(createTreeScript);
-  const checksum = await pc1.must(checksumScript);
-  log('a tree of 3,000 files is written');
+  assert.is(await home.machines.pc1.must('systemd-analyze verify /etc/systemd/system/offshore-*.service'), '');
+}
 
-  await pc2.powerOff();
-  await home.runSteps([6], { when: 'off' });
-  mustEqual(await pc3.must(checksumScript), checksum, 'checksum on PC 3 while PC 2 is off');
-  await laptop.must('echo written without PC 2 > /cluster/home/family/meanwhile.txt');
-  await pc2.powerOn();
-  await untilOk(pc1);
-  mustEqual(
-    await retryUntilSuccess(pc2, 'cat /cluster/home/family/meanwhile.txt'),
-    'written without PC 2\n',
-    'file content on PC 2 after its restart',
-  );
-  await laptop.must('rm /cluster/home/family/meanwhile.txt');
-  log('PC 2 was off and is back');
+async function powerOffEachPc({ home, phone, directory }: Household): Promise<void> {
+  for (const [off, other] of [
+    ['pc1', 'pc2'],
+    ['pc2', 'pc3'],
+    ['pc3', 'pc1'],
+  ] as const) {
+    await home.machines[off].powerOff();
+    await phone.page.goto(consoleOf(other));
+    if (other !== 'pc1') await logInWithPassword(phone, 'anna', password);
+    const [download] = await Promise.all([
+      phone.page.waitForEvent('download'),
+      phone.choose('Actions for first.bin', 'Download'),
+    ]);
+    assert.ok(readFileSync(await download.path()).equals(readFileSync(`${directory}/first.bin`)));
+    await upload(phone, `${directory}/without-${off}.bin`);
+    log(`without ${off}, the phone reads first.bin and stores a new file through ${other}`);
+    await phone.navigate('/cluster/');
+    await phone.waitForText('Needs attention');
+    await home.machines[off].powerOn();
+    await phone.page.getByRole('heading', { name: 'Healthy' }).waitFor();
+  }
+}
 
-  const oldKey = await savedKey(pc2);
-  await pc2.powerOff();
-  pc2.wipeDisk();
-  await home.bootNew(pc2);
-  await home.runSteps([1, 2], { on: ['pc2'] });
-  await home.runSteps([7], { when: 'new' });
-  await retryUntilSuccess(pc2, 'findmnt /cluster');
-  await pc2.must("offshore secret status | grep 'number 2: saved'");
-  await revokeReplacedKey([pc2, pc1, pc3], oldKey);
-  await laptop.must(`${asFirstUser} dd if=/dev/urandom of=/cluster/home/family/later bs=1M count=1 conv=fsync`);
-  await pc2.must('rm /cluster/home/family/later');
-  // Power off another machine, so that the cluster depends on the new one.
+async function replaceFirstPc({ home, root, directory }: Household): Promise<void> {
+  const { pc1, laptop } = home.machines;
+  const oldKey = (await pc1.must('cat .config/offshore/clusters/*')).trim();
+  await pc1.powerOff();
+  pc1.wipeDisk();
+  await home.bootNew('pc1');
+  await root.page.goto(consoleOf('pc2'));
+  await root.page.getByText('Log in as root').click();
+  await root.page.locator('[type=file]').setInputFiles(`${directory}/secret`);
+  for (const name of ['Machines', 'Replace machine']) await root.page.getByRole('link', { name, exact: true }).click();
+  await runInvitation(home, root, 'pc1');
+  await root.page.getByRole('link', { name: 'Overview' }).click();
+  await root.button('Replace pc1-disk1').click();
+  await root.button('Replace pc1-disk1', root.page.getByRole('dialog')).click();
+  await root.page.getByRole('link', { name: 'Save the secret' }).click();
+  await saveSecret(root, `${directory}/secret`);
+  await root.waitForText(safe);
+  await mustBeRefused(laptop, `OFFSHORE_KEY=${shellWord(oldKey)} offshore ls /`);
+  log('pc1 died and was replaced, and the root key on its old disk is refused');
+}
+
+async function mountOnLaptop({ home, root, phone }: Household): Promise<void> {
+  const { laptop, pc3 } = home.machines;
+  await root.navigate('/cluster/people');
+  await root.choose('More actions for anna', 'New login link');
+  await root.page.getByText('Log in from a terminal instead').click();
+  await home.runStep(8, 'laptop', await root.page.locator('details pre').innerText());
+  await laptop.must(`${asFirstUser} cp /cluster/home/anna/first.bin /cluster/home/anna/copy.bin`);
+  await laptop.must(createTreeScript);
+  const checksum = await laptop.must(checksumScript);
+  await laptop.must('systemctl stop offshore-mount');
+  // The cluster now depends on the new PC.
   await pc3.powerOff();
-  mustEqual(await pc2.must(checksumScript), checksum, 'checksum on the new PC 2');
+  await laptop.must('systemctl start offshore-mount; until findmnt /cluster; do sleep 1; done');
+  assert.is(await laptop.must(checksumScript), checksum);
   await pc3.powerOn();
-  await untilOk(pc1);
-  log('PC 2 died and was replaced');
+  await laptop.must('systemctl stop offshore-mount');
+  await phone.page.goto(`${consoleOf('pc2')}/account`);
+  await phone.button('Revoke', phone.row('laptop')).click();
+  await phone.button('Revoke key').click();
+  await phone.waitForText('Revoked the key');
+  await mustBeRefused(laptop, 'offshore ls /home/anna');
+  log('the laptop wrote 3,000 files, read them without pc3, and was revoked');
+}
 
+async function backUp({ home }: Household): Promise<void> {
+  const { pc1 } = home.machines;
   await pc1.must('mkdir -p /media/usb');
-  await home.runSteps([8], { when: 'usb' });
-  const damaged = '/media/usb/cluster/home/family/film.mp4';
+  await home.runStep(9, 'pc1');
+  const damaged = '/media/usb/cluster/home/anna/film.mp4';
   await pc1.must(
-    `touch -r ${damaged} /tmp/time; printf X | dd of=${damaged} bs=1 seek=12345678 conv=notrunc status=none; touch -r /tmp/time ${damaged}; rm '/media/usb/cluster/home/family/photos/7/77.txt'`,
+    `touch -r ${damaged} /tmp/time; printf X | dd of=${damaged} bs=1 seek=12345678 conv=notrunc status=none; touch -r /tmp/time ${damaged}; rm '/media/usb/cluster/home/anna/photos/7/77.txt'`,
   );
   const found = await pc1.run('offshore diff offshore:/ local:/media/usb/cluster');
   if (found.code !== 1 || !found.text.includes('film.mp4 differ') || !found.text.includes('77.txt'))
     throw new Error(`the damage was not detected: exit ${found.code}\n${found.text}`);
   log('a changed byte and a missing file on the USB disk were detected');
-
-  // A mount that is stopped without a cluster waits half a minute for it.
-  for (const name of names) await home.machines[name].must('systemctl stop offshore-mount');
-  await revokeLaptopKey({ pc: pc1, laptop });
-  log("the laptop's key was revoked");
-  for (const name of pcs) await home.machines[name].must(`systemctl stop offshore-seeder-${name}`);
-  for (const name of pcs) {
-    const codes = await home.machines[name].must(
-      'systemctl stop offshore-tracker; cat /run/units/offshore-{seeder-*,tracker}.code',
-    );
-    mustEqual(codes, '0\n0\n', `exit codes of the services of ${name}`);
-  }
 }
 
-async function untilOk(machine: Machine): Promise<void> {
-  const endMs = performance.now() + retryMsMax;
-  for (;;) {
-    const { code, text: output } = await machine.run('timeout 60 offshore repair --wait; offshore status');
-    if (code === 0 && /^OK/m.test(output)) return;
-    if (performance.now() > endMs) throw new Error(`the cluster did not recover:\n${output}`);
-  }
+/** Runs the command that the console shows, which must be the one on the page. */
+async function runInvitation(home: Home, root: BrowserTab, name: Name): Promise<void> {
+  await root.button('Create invitation').click();
+  await root.waitForText(`Waiting for ${name}`);
+  const command = await root.page.locator('main pre').innerText();
+  assert.match(readFileSync(page, 'utf8'), `\n${command.replace(/OFSM1\S+/, 'INVITATION')}\n`);
+  await home.machines[name].must(command);
+  await root.waitForText(`${name} has joined`);
+  log(`${name} has joined`);
 }
 
-async function retryUntilSuccess(machine: Machine, command: string): Promise<string> {
-  const endMs = performance.now() + retryMsMax;
-  for (;;) {
-    const { code, text: output } = await machine.run(command);
-    if (code === 0) return output;
-    if (performance.now() > endMs) throw new Error(`${machine.name}: ${command}: ${output}`);
-    await sleep(1000);
-  }
+async function upload(tab: BrowserTab, path: string): Promise<void> {
+  await writeRandomFile(path, 3_000_000);
+  const [chooser] = await Promise.all([tab.page.waitForEvent('filechooser'), tab.button('Upload').tap()]);
+  await chooser.setFiles(path);
+  await tab.waitForText('Uploaded 1 file');
 }
 
-function mustEqual(actual: string, expected: string, what: string): void {
-  if (actual !== expected) throw new Error(`${what}: ${actual}instead of ${expected}`);
+async function mustBeRefused(machine: Machine, command: string): Promise<void> {
+  const { code, text: output } = await machine.run(command);
+  assert.is(code, 6, `${command} must be refused, but exits ${code}:\n${output}`);
 }
 
 await inIsolatedNetwork(
   async (directory) => {
-    await prove(new Home(directory));
+    execFileSync('ip', ['address', 'add', '192.168.1.30/24', 'dev', 'home']);
+    const [home, browser] = [new Home(directory, program), await launch('192.168.1.*')];
+    // Like a person who continues past the warning. `startFirstPc` compares the fingerprint.
+    const open = (options: object) =>
+      BrowserTab.open(browser, consoleOf('pc1'), { ...options, ignoreHTTPSErrors: true });
+    const household = { home, directory, root: await open({}), phone: await open(phoneOptions) };
+    for (const name of [...pcs, 'laptop'] as const) await home.bootNew(name);
+    try {
+      for (const step of [startFirstPc, addOtherPcs, powerOffEachPc, replaceFirstPc, mountOnLaptop, backUp])
+        await step(household);
+    } catch (error) {
+      for (const tab of [household.root, household.phone]) log(JSON.stringify(await tab.page.innerText('body')));
+      log(await home.logs());
+      throw error;
+    }
+    for (const name of pcs)
+      assert.is(
+        await home.machines[name].must('systemctl stop offshore-serve; cat /run/units/offshore-serve.code'),
+        '0\n',
+      );
     log(`all steps of ${page} passed`);
   },
   () => existsSync(program) || spawnSync('npm', ['run', 'build:binary'], { stdio: 'inherit' }).status === 0,

@@ -15,13 +15,11 @@ export interface Fence {
 
 export interface PageBlock extends Pick<Fence, 'line' | 'step'> {
   readonly machines: readonly string[];
-  /** Tags that do not name a machine. They select the situation in which the block runs. */
-  readonly when: readonly string[];
   readonly commands: string;
   readonly expected: { readonly text: string; readonly soon: boolean } | undefined;
 }
 
-export function readBlocks(page: string, machines: readonly string[]): readonly PageBlock[] {
+export function readBlocks(page: string): readonly PageBlock[] {
   const blocks: PageBlock[] = [];
   for (const { line, step, language, tags, text } of readFences(page)) {
     if (language === 'text') {
@@ -32,8 +30,7 @@ export function readBlocks(page: string, machines: readonly string[]): readonly 
       blocks.push({
         line,
         step,
-        machines: tags.filter((tag) => machines.includes(tag)),
-        when: tags.filter((tag) => !machines.includes(tag)),
+        machines: tags,
         commands: text,
         expected: undefined,
       });
