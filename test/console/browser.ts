@@ -142,6 +142,19 @@ export class BrowserTab {
     await session.detach();
   }
 
+  /** Swipes from right to left with one finger. */
+  async swipe(): Promise<void> {
+    const session = await this.page.context().newCDPSession(this.page);
+    for (const [type, ...positions] of [
+      ['touchStart', 240],
+      ['touchMove', 160],
+      ['touchMove', 80],
+      ['touchEnd'],
+    ] as const)
+      await session.send('Input.dispatchTouchEvent', { type, touchPoints: positions.map((x) => ({ x, y: 250 })) });
+    await session.detach();
+  }
+
   /** Lists axe-core's WCAG 2.2 AA and best-practice violations, and reports horizontal overflow. */
   async accessibilityViolations(rules: 'all' | 'colors' = 'all'): Promise<readonly string[]> {
     if (!(await this.page.evaluate("'axe' in window"))) await this.page.evaluate(axe.source);

@@ -140,6 +140,32 @@ test('a thumbnail is readable only by users who can currently read its image', a
   await gateway.expectStatus(200, 'GET', `/files${stored}`, { cookie: cookies.anna });
 });
 
+test("guests and grantees get the owner's thumbnail of a picture in a closed home, and search finds it", async () => {
+  const link = await anna.script(
+    'mkdir /home/anna/g; cd /home/anna/g; echo granted | put - g.jpg; grant view . bob -q; share .',
+  );
+  const jpeg = Buffer.from([0xff, 0xd8, 0xff, 3]);
+  await post(
+    cookies.anna,
+    `thumbnail?path=/home/anna/g/g.jpg&content=${(await stat(cookies.anna, '/home/anna/g/g.jpg')).content}`,
+    jpeg,
+  );
+  const search = async () =>
+    JSON.stringify(
+      await post(cookies.bob, 'search', { path: '/home', words: '.jpg', endings: [], bytesMin: 0, sinceMs: 0 }),
+    ).match(/"\w+\.jpg"/g);
+
+  for (const folder of [new URL(link).pathname, '/files/home/anna/g/'])
+    assert.equal(
+      (await gateway.expectStatus(200, 'GET', `${folder}g.jpg?thumbnail`, { cookie: cookies.bob })).bytes,
+      jpeg,
+    );
+  assert.equal(await search(), ['"g.jpg"']);
+  await anna.must(['grant', 'remove', '/home/anna/g', 'bob']);
+  await gateway.expectStatus(403, 'GET', '/files/home/anna/g/g.jpg?thumbnail', { cookie: cookies.bob });
+  assert.is(await search(), null);
+});
+
 test('an upload neither writes to nor publishes from a staging directory that another user created', async () => {
   const upload = 'cd'.repeat(16);
   const folder = `/.offshore/uploads/~${upload}`;

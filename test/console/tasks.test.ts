@@ -7,6 +7,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { rootOf, ShellUser } from '../access/shell-user.ts';
 import { LiveCluster, scaledBytes, writeRandomFile } from '../cluster/live-cluster.ts';
+import { LinkClient } from '../interfaces/clients/link.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { lanHost, launch, phone, BrowserTab, missingBrowser } from './browser.ts';
 import { paintPhotos, writeDatedFile } from './sample.ts';
@@ -148,6 +149,42 @@ function declareBrowserTests(): void {
     const zip = readFileSync(cluster.path('all.zip'));
     for (const name of ['IMG_2041.jpg', 'IMG_2050.jpg'])
       assert.ok(zip.includes(readFileSync(cluster.path(`Trips/${name}`))), name);
+  });
+
+  test('guests and users move through pictures by key and swipe, in natural order', async () => {
+    const link = await anna.script(
+      'cd /home/anna; mkdir Order; cp Trips/IMG_2041.jpg Order/1.jpg; cd Order; cp 1.jpg 2.jpg; cp 1.jpg 10.jpg; share .',
+    );
+    const mobile = await BrowserTab.open(browser, tab.base, phone);
+    const pageThrough = async (): Promise<void> => {
+      await mobile.pressKeys('ArrowRight');
+      await mobile.page.getByText('2.jpg').filter({ visible: true }).waitFor();
+      await mobile.page.locator('.view img, dialog img').and(mobile.page.getByAltText('2.jpg')).waitFor();
+      await mobile.swipe();
+      await mobile.page.getByText('10.jpg').filter({ visible: true }).waitFor();
+    };
+    await mobile.page.goto(link);
+    assert.match((await mobile.page.getByAltText('1.jpg').getAttribute('src')) ?? '', '?thumbnail');
+    await mobile.page.getByAltText('1.jpg').tap();
+    await pageThrough();
+    await mobile.logIn(anna);
+    await mobile.navigate(`${home}/Order/1.jpg`);
+    await mobile.page.getByRole('link', { name: 'Next' }).waitFor();
+    await pageThrough();
+    await mobile.close();
+  });
+
+  test('the activity says what was received by link, and undoes several changes at once', async () => {
+    await new LinkClient(await anna.script('mkdir /home/anna/Order/in; share --method PUT /home/anna/Order/in')).upload(
+      'scan',
+      'x',
+    );
+    await tab.navigate('/activity/home/anna/Order');
+    for (const text of [/received.*by link/i, 'created the folder “in”'])
+      await tab.row(text).getByRole('checkbox').check();
+    await tab.button('Undo 2 selected').click();
+    await tab.waitForText('Undid 2 changes.');
+    assert.is(await anna.script('ls /home/anna/Order'), '1.jpg\n10.jpg\n2.jpg\n');
   });
 
   test('over plain HTTP on a LAN, an upload waits for a new login and prompts about a name conflict', async () => {

@@ -2,7 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ShellUser } from '../access/shell-user.ts';
+import { rootOf, ShellUser } from '../access/shell-user.ts';
 import { BrowserTab, launch, missingBrowser } from '../console/browser.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { ConsoleClient } from '../interfaces/clients/console.ts';
@@ -180,17 +180,29 @@ test('an ID token is refused if it has expired, or has a wrong nonce, audience, 
   provider.forgery = undefined;
 });
 
-test('in Chromium, a user connects her account at the provider, logs out, and logs in through it', async () => {
+test('in Chromium, root renames the provider, and a user connects her account, logs out, and logs in through it', async () => {
   skipIf(missingBrowser);
   provider.account = { sub: '2' };
   const browser = await launch();
   try {
-    const tab = await (await BrowserTab.open(browser, gateway.url)).logIn(anna);
+    const tab = await (await BrowserTab.open(browser, gateway.url)).logIn(rootOf(cluster));
+    await tab.navigate('/cluster/settings');
+    await tab.button('Change provider').click();
+    await tab.fill({ 'Issuer URL': `${issuer}/wrong`, 'Name on the button': 'Family' });
+    await tab.button('Save').last().click();
+    await tab.page
+      .getByRole('alert')
+      .getByText(/Reason/)
+      .waitFor();
+    await tab.fill({ 'Issuer URL': issuer });
+    await tab.button('Save').last().click();
+    await tab.waitForText('People can log in with Family');
+    await tab.logIn(anna);
     await tab.choose('Account of anna', 'Account');
     await tab.button('Connect').click();
-    await tab.waitForText('You can log in with your Example account');
+    await tab.waitForText('You can log in with your Family account');
     await tab.choose('Account of anna', 'Log out');
-    await tab.button('Continue with Example').click();
+    await tab.button('Continue with Family').click();
     await tab.button('Account of anna').waitFor();
     await tab.close();
   } finally {

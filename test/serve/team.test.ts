@@ -5,6 +5,7 @@ import type { Browser } from 'playwright-core';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { rootOf, ShellUser } from '../access/shell-user.ts';
+import { Receivers } from '../alarms/receivers.ts';
 import { BrowserTab, launch, missingBrowser } from '../console/browser.ts';
 import { writeDatedFile } from '../console/sample.ts';
 import { DavUser } from '../dav/dav-user.ts';
@@ -61,8 +62,48 @@ function declareBrowserTests(): void {
     await anna.page.getByRole('link', { name: 'People' }).click();
     for (const [name, tab] of Object.entries({ ben, clara, dan }))
       await openLoginLink(tab, await invitePerson(anna, name));
+  });
+
+  test('root sets a quota, allows purging, and sends a test alarm', async () => {
+    await anna.button('Edit clara').click();
+    await anna.fill({ 'Quota in GB': '2', 'New group': 'family' });
+    await anna.page.getByLabel(/May delete/).check();
+    await anna.button('Save').click();
+    await anna.row(/clara.*family.*of 2(?:\.0)? GB/).waitFor();
+    const receivers = new Receivers();
+    const { webhook, mail } = await receivers.listen();
+    try {
+      await anna.navigate('/cluster/alarms');
+      await anna.fill({
+        'Webhook URL': webhook.url,
+        Recipients: 'anna@example.org',
+        'Mail server': mail.host,
+        Port: String(mail.port),
+        Username: mail.user,
+        Password: mail.password,
+      });
+      await anna.page.getByLabel('Service').selectOption('json');
+      await anna.button('Send a test').click();
+      // This server offers no STARTTLS, so it must not get the password.
+      await anna.waitForText(/Mail: the test failed.*STARTTLS/);
+      await anna.page.getByLabel('Encryption').selectOption('none');
+      await anna.button('Send a test').click();
+      await receivers.waitFor(/root sent this test/);
+    } finally {
+      receivers.close();
+    }
+  });
+
+  test('the owner logs in with her password, and a member sets one and logs in again', async () => {
     await anna.choose('Account of root', 'Log out');
     await logInWithPassword(anna, 'Anna', 'correct horse');
+    await dan.page.getByRole('link', { name: 'Set a password' }).click();
+    await dan.button('Set a password').click();
+    await dan.fill({ 'New password': 'battery staple', 'Repeat the password': 'battery staple' });
+    await dan.button('Save').click();
+    await dan.waitForText('Saved your password');
+    await dan.choose('Account of dan', 'Log out');
+    await logInWithPassword(dan, 'dan', 'battery staple');
   });
 
   test("two editors add, rename and delete in each other's subfolders of a team folder", async () => {
@@ -117,6 +158,20 @@ function declareBrowserTests(): void {
         /permission.denied/i,
         call,
       );
+  });
+
+  test("a member deletes her own file from the trash forever, but not another member's", async () => {
+    await clara.navigate('/trash');
+    for (const [deletedBy, outcome] of [
+      ['ben', 'Permanently deleted “junk”'],
+      ['clara', /Only root can permanently delete/],
+    ] as const) {
+      await clara.row(`by ${deletedBy}`).getByRole('checkbox').check();
+      await clara.button('Delete forever').click();
+      await clara.button('Delete forever', clara.page.getByRole('dialog')).click();
+      await clara.waitForText(outcome);
+      await clara.row('by ben').waitFor({ state: 'detached' });
+    }
   });
 
   const missingMount = missingForMount();

@@ -116,7 +116,11 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'login --data /var/lib/offshore/tracker': {
     before: 'mkdir -p /var/lib/offshore; ln -sfn ~/disks/tracker-1 /var/lib/offshore/tracker',
   },
-  'user remove alice --transfer-to bob': { before: 'offshore user add bob', after: 'offshore ls /home/bob/alice' },
+  'user remove alice --transfer-to bob': {
+    before: 'offshore user add bob',
+    typed: 'y',
+    after: 'offshore ls /home/bob/alice',
+  },
   'grant edit /home/anna/Photos family': { before: "remote 'user add ben -g family' 'mkdir -p /home/anna/Photos'" },
   'grant view /home/anna/Photos ben': { before: 'offshore mkdir -p /home/anna/Photos' },
   'grant ls /home/anna/Photos': { before: 'offshore mkdir -p /home/anna/Photos', after: 'offshore rm -r /home/anna' },

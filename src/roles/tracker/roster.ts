@@ -103,7 +103,12 @@ export class Roster {
     this.#asking.set(name, this.#clock.monotonicMs());
   }
 
-  isAsking(name: NodeName): boolean {
+  /** The empty disk has been admitted, so it must not be offered for replacement again. */
+  forgetAsking(name: NodeName): void {
+    this.#asking.delete(name);
+  }
+
+isAsking(name: NodeName): boolean {
     const askedMs = this.#asking.get(name);
     return askedMs !== undefined && this.#clock.monotonicMs() - askedMs < limits.suspectMs;
   }

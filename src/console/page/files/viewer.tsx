@@ -1,7 +1,7 @@
 // One file in the whole window: its preview, links to its neighbours, and its details and versions.
 
 import type { ComponentChildren } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { listText, sizeText } from '../../../base/human-format.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -228,7 +228,7 @@ function useNeighbours(folder: string, at: string | undefined, name: string): re
   const [previousUrl, nextUrl] = (position < 0 ? [] : [files[position - 1], files[position + 1]]).map(
     (each) => each && href('browse', childPath(folder, each.name), { at }),
   );
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKey = ({ key, target, altKey }: KeyboardEvent): void => {
       const to =
         key === 'ArrowLeft'

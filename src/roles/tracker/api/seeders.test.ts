@@ -36,6 +36,16 @@ async function deskOf() {
   };
 }
 
+test('a new disk stops being shown as wiped as soon as it is admitted', async () => {
+  const { world, register } = await deskOf();
+  await register('0b'.repeat(16));
+  await world.state.command({ kind: 'remove-seeder', seeder: 1 as never, data: 'lost' });
+
+  assert.match(await register('0b'.repeat(16)), /^200 /);
+
+  assert.not(world.roster.isAsking('s1' as never));
+});
+
 test('an emptied seeder is told the cure as often as it asks, and that is no entry of the log', async () => {
   const { world, register } = await deskOf();
   for (let i = 0; i < 3; i += 1) assert.match(await register('0b'.repeat(16)), /^409 .*offshore seeder replace s1/);

@@ -43,6 +43,7 @@ async function register(c: Context, deps: SeederApiDeps, signal: AbortSignal): P
   const { results } = await deps.proposer.one({ kind: 'register-seeder', ...request, capacityBytes }, signal, 'frees');
   assert(results.kind === 'seeder', 'register-seeder answers with a seeder');
   deps.roster.forgetReports(results.seeder);
+  if (namesake === undefined) deps.roster.forgetAsking(request.name);
   const { index, value } = await readState(deps.raft, signal, (queries) => queries.seeder(results.seeder));
   const seeder = mustExist(value, 'a registered seeder is in the state');
   const cluster = mustExist(deps.raft.status().cluster, 'a running tracker knows its cluster') as ClusterId;
