@@ -60,13 +60,9 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
         0,
         'the level must not be raised while an older tracker is running',
       );
-      for (const command of [
-        'grant view /home/alice ben',
-        'user set ben --quota 1G',
-        'user remove cy --files keep --yes',
-      ])
-        assert.match((await cluster.run(command.split(' '))).stderr, /level|version|upgrade/i, command);
+      await mustRefuseLevel5(cluster, /./);
       await upgrade('tracker-3');
+      await mustRefuseLevel5(cluster, /format.level/);
       await cluster.must(['config', 'set', 'format-level', '5']);
       await mustWork();
       say(await runRandomSteps(stage, [7]));
@@ -79,6 +75,18 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
     await mustBeProtected();
     say('level 5: the links, keys and buckets of level 4 work, and its rules protect them');
   });
+}
+
+async function mustRefuseLevel5(cluster: LiveCluster, reason: RegExp): Promise<void> {
+  for (const command of [
+    'grant view /home/alice ben',
+    'user set ben --quota 1G',
+    'user remove cy --files keep --yes',
+    'share --password /home/alice',
+  ]) {
+    const { code, stderr } = await cluster.run(command.split(' '), { stdin: 'open sesame' });
+    assert.ok(code !== 0 && reason.test(stderr), `${command}: ${stderr}`);
+  }
 }
 
 async function storeAtLevel4(

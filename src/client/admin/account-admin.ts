@@ -1,8 +1,9 @@
 // Port for grants, accounts, machines, and the settings of alarms and OpenID Connect, and its implementation.
 
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { SharedDirectoryInfo } from '../../model/grant.ts';
+import type { SharedDirectoryInfo, SharedDirectoryPage } from '../../model/grant.ts';
 import { type InviteAnswer, inviteAnswer, linkTokenAnswer } from '../../protocol/access-api.ts';
 import {
   type AccountChangeRequest,
@@ -41,13 +42,19 @@ export interface AccountAdmin {
 
 export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
   const change = (route: RouteName) => async (body: unknown, signal: AbortSignal) => {
-    await trackers.mutate(route, body, empty, signal);
+    await trackers.mutate(route, body, empty, signal).catch(explainOldLeader);
   };
   return {
     async *sharedDirectories(signal) {
       let after: Ino | undefined;
       do {
-        const page = await trackers.read('grants', { after }, grantsAnswer, signal);
+        const page = await trackers
+          .read('grants', { after }, grantsAnswer, signal)
+          .catch((error: unknown): SharedDirectoryPage => {
+            // A cluster with an older tracker cannot have grants.
+            if (isOffshoreError(error, 'no-such-route')) return { directories: [] };
+            throw error;
+          });
         yield* page.directories;
         after = page.next;
       } while (after !== undefined);
@@ -55,7 +62,8 @@ export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
     setGrant: change('setGrant'),
     changeAccount: change('changeAccount'),
     countUsage: (signal) => change('countUsage')({}, signal),
-    inviteMachine: (request, signal) => trackers.ask('inviteMachine', request, inviteAnswer, signal),
+    inviteMachine: (request, signal) =>
+      trackers.ask('inviteMachine', request, inviteAnswer, signal).catch(explainOldLeader),
     gatewayUrl: async (signal) => (await trackers.read('gatewayUrl', {}, gatewayUrlAnswer, signal)).url,
     purge: (ino, signal) => change('purge')({ ino }, signal),
     linkToken: async (id, signal) => (await trackers.ask('linkToken', { id }, linkTokenAnswer, signal)).token,
@@ -67,4 +75,13 @@ export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
     alarms: (signal) => trackers.read('alarms', {}, alarmSettings, signal, 'lead'),
     setAlarms: change('setAlarms'),
   };
+}
+
+function explainOldLeader(cause: unknown): never {
+  if (!isOffshoreError(cause, 'no-such-route')) throw cause;
+  throw new OffshoreError(
+    'version-unsupported',
+    { hint: 'Upgrade all trackers.' },
+    { cause, message: 'The leader runs an older version, which does not support this' },
+  );
 }

@@ -81,6 +81,10 @@ export function AddMachine() {
           </p>
         </Card>
       )}
+      <p class="muted">
+        To add a disk to an existing machine, run its setup command again with one more folder. To add a single node,
+        run <code>offshore invite</code>.
+      </p>
     </Page>
   );
 }

@@ -56,7 +56,9 @@ export function Cluster() {
         <Page title={deniedTitle}>
           <Empty icon="lock">
             {user?.key === undefined
-              ? 'This page requires a closed cluster. Run “offshore secure” to close it.'
+              ? path === '/add'
+                ? 'An open cluster needs no invitation. Run “offshore --role=seeder” on the new machine, with the addresses of the trackers.'
+                : 'This page requires a closed cluster. Run “offshore secure” to close it.'
               : 'This page requires root. Log out, and choose “Log in as root”.'}
           </Empty>
         </Page>
