@@ -7,7 +7,7 @@ import { assume, Denied, must, readHistory, Unspecified, AccountView } from './m
 import { GrantRules } from './model/grants.ts';
 import { listByLink, readByLink } from './model/links.ts';
 import { getObject, listObjects, lockedVersions } from './model/s3.ts';
-import { entriesOf, entryAt, isAtOrBelow, type Node } from './model/tree.ts';
+import { entriesOf, type Entry, entryAt, isAtOrBelow, type Node } from './model/tree.ts';
 import { pick, type Scenario } from './scenario.ts';
 import type { Actor } from './environment.ts';
 
@@ -96,6 +96,7 @@ export class Checks {
       ...historyReader.clients.map((client) =>
         this.#readHistory(historyReader, client, old?.path ?? nearbyPath, earlier),
       ),
+      ...(readers === 'every account' ? this.#replacedVersion(descendants) : []),
       ...this.#links(nearbyPath),
       ...this.#noncurrentVersion(pick(rng, [...environment.users, ...keys])),
     ]);
@@ -168,6 +169,20 @@ export class Checks {
       `${account.label} via ${client.name} reads ${path} as of step ${earlier.step}`,
       expect,
       async () => (await client.readAt?.(path, index)) ?? '',
+    );
+  }
+
+  /** All users read an older version of one of the files, which a later grant must not have opened. */
+  #replacedVersion(files: readonly Entry[]): Promise<void>[] {
+    const { rng, history, environment } = this.#scenario;
+    const replaced = files.flatMap(({ path, node }) => {
+      const earlier = history.findLast(({ state }) => (entryAt(state, path)?.node ?? node).content !== node.content);
+      return earlier === undefined ? [] : [{ path, earlier }];
+    });
+    if (replaced.length === 0) return [];
+    const { path, earlier } = pick(rng, replaced);
+    return environment.users.flatMap((user) =>
+      user.clients.map((client) => this.#readHistory(user, client, path, earlier)),
     );
   }
 

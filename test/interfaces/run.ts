@@ -143,14 +143,16 @@ async function runSeed(
 }
 
 export function planStep(scenario: Scenario, at: number): PlannedStep {
+  // The first steps create a link, an older version in a closed directory, and two grants, for later steps to interfere with.
+  const opening = scenario.hasGrants
+    ? [/: share /, /: write "[^"]*\/cy\/(?:a\/b\/)?c"/, /: grant /, /: grant /]
+    : [/: share /];
   for (;;) {
     const state = { ...structuredClone(scenario.state), step: at };
     let step: Step | undefined;
     try {
       step = generateStep(scenario);
-      // The first step always creates a link, and the next two make grants, so that later steps can interfere with them.
-      assume(at > 1 || step.kind.endsWith('share'));
-      assume(at === 1 || at > 3 || !scenario.hasGrants || step.kind.endsWith('grant'));
+      assume(opening[at - 1]?.test(step.text) ?? true);
       const mayRefuse = step.predict(state) === false;
       checkQuotas(scenario.state, state);
       const entries = entriesOf(state);
@@ -162,10 +164,7 @@ export function planStep(scenario: Scenario, at: number): PlannedStep {
       return { step, outcome: { state, mayRefuse } };
     } catch (error) {
       if (error instanceof Denied && step !== undefined) {
-        if (
-          at > (scenario.hasGrants ? 3 : 1) &&
-          scenario.rng() < (step.kind.endsWith('tamper') ? 1 : deniedStepProbability)
-        )
+        if (at > opening.length && scenario.rng() < (step.kind.endsWith('tamper') ? 1 : deniedStepProbability))
           return { step, outcome: error };
       } else if (!(error instanceof Unspecified)) throw error;
     }

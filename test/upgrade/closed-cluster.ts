@@ -70,7 +70,8 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
     await mustWork();
     await cluster.must(['grant', 'view', '/home/alice/shared', 'ben']);
     assert.equal(await new ShellUser(cluster, 'ben').script('cat /home/alice/shared/file'), 'first\n');
-    assert.match((await cluster.must(['user', 'usage'])).stdout, /^alice +6B? /m);
+    // 6 bytes in her home, and 16 in her bucket.
+    assert.match((await cluster.must(['user', 'usage'])).stdout, /^alice +22 /m);
     say('level 5: a directory of level 4 can be shared, and its files are counted');
     await mustBeProtected();
     say('level 5: the links, keys and buckets of level 4 work, and its rules protect them');

@@ -52,6 +52,36 @@ test('the trash, the log and history show a grantee only what existed after the 
   assert.is(await world.read(ben, `${folder}/file`, before), 'permission-denied');
 });
 
+test('a grant on a directory that was already searchable does not open replaced or removed files', async () => {
+  const before = await world.must(
+    ann,
+    mkdir('/team/d'),
+    ...['a', 'b', 'c'].map((name) => put(`/team/d/${name}`, { mode: 0o640 })),
+  );
+  const { ino, version } = await world.queries(ann).stat('/team/d/a', 'never');
+  await world.must(ann, put('/team/d/a'), rm('/team/d/b'));
+
+  await grant('cy', 'view', '/team/d');
+
+  const { entries } = await world.queries(cy).list('/team/d', { limit: 10 }, before);
+  assert.equal(
+    entries.filter(({ node }) => node.contentId !== undefined).map(({ name }) => name),
+    ['c'],
+  );
+  for (const name of ['a', 'b']) {
+    assert.is(await world.read(cy, `/team/d/${name}`, before), 'permission-denied');
+    assert.is(await world.restore(cy, `/team/d/${name}`, before, '/home/cy/copy').catch(() => 'refused'), 'refused');
+  }
+  assert.is((await world.queries(cy).versions('/team/d/a', { limit: 10 })).versions.length, 1);
+  assert.is(
+    await world
+      .queries(cy)
+      .manifest({ kind: 'ino', ino }, { version, fromPage: 0, pages: 1 })
+      .catch(() => 'refused'),
+    'refused',
+  );
+});
+
 test('a restore and its undo keep the current grants, and revive no revoked one', async () => {
   await grant('ben', 'edit');
   await grant('cy', 'view');

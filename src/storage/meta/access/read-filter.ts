@@ -193,10 +193,13 @@ export class ReadFilter {
   /** `directory`: the access to the directory that contained the version. */
   #wasReadable(version: NodeInfo, directory: PathAccess): boolean {
     const { actor, grants } = this.permissions;
-    return (
-      grants === undefined ||
-      permits(actor, withGrant(actor, version, grants.step(version.ino, version, directory)), 'r')
-    );
+    if (grants === undefined) return true;
+    // A grant must cover the place where the version was, and must have been made while the version existed.
+    const accesses = [
+      grants.step(version.ino, version, directory),
+      grants.accessTo(version.ino, version, version.until?.index),
+    ];
+    return accesses.every((access) => permits(actor, withGrant(actor, version, access), 'r'));
   }
 
   /** A grant covers only the versions that still existed when it was made. */
