@@ -151,7 +151,7 @@ function initialState(
   };
   const addFile = (path: string, uid: number, gid: number, fields: Partial<Node> = {}): void =>
     add(path, uid, gid, pick(rng, [0o600, 0o640, 0o660, 0o644, 0o664]), { content: `first ${path}`, ...fields });
-  add('/s3', 0, 0, 0o1777, shared);
+  add('/s3', 0, 0, 0o1777, { isShared: true });
   add(directory, 0, 0, 0o755, shared);
   add(`${directory}/tmp`, 0, 0, 0o1777);
   add(`${directory}/team`, ann, red, 0o2775, { quota: quotaBytes });
