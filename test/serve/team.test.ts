@@ -1,7 +1,7 @@
 // A team's first day in Chromium, without a shell: the setup, a team folder, and revoking access in every interface.
 
 import { readFileSync } from 'node:fs';
-import type { Browser } from 'playwright-core';
+import type { Browser, Route } from 'playwright-core';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { rootOf, ShellUser } from '../access/shell-user.ts';
@@ -83,10 +83,15 @@ function declareBrowserTests(): void {
         Password: mail.password,
       });
       await anna.page.getByLabel('Service').selectOption('json');
+      // The saved settings are reloaded only after the next selection, which they must not override.
+      const reload = new Promise<Route>((resolve) => void anna.page.route('**/api/alarms*', resolve, { times: 1 }));
       await anna.button('Send a test').click();
       // This server offers no STARTTLS, so it must not get the password.
       await anna.waitForText(/Mail: the test failed.*STARTTLS/);
       await anna.page.getByLabel('Encryption').selectOption('none');
+      await (await reload).continue();
+      await anna.page.getByPlaceholder('Unchanged').waitFor();
+      assert.is(await anna.page.getByLabel('Encryption').inputValue(), 'none');
       await anna.button('Send a test').click();
       await receivers.waitFor(/root sent this test/);
     } finally {

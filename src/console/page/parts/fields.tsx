@@ -48,12 +48,18 @@ export function Select({
   readonly options: readonly (readonly [string | number, string])[];
   readonly onChange?: (value: string) => void;
 }) {
+  // A browser selects an option that becomes the default, so a reloaded `value` would override the user's selection.
+  const [selected, setSelected] = useState<string | undefined>(undefined);
+  const select = (next: string): void => {
+    setSelected(next);
+    onChange?.(next);
+  };
   return (
     <label class="field">
       {label}
-      <select name={name} required onChange={({ currentTarget }) => onChange?.(currentTarget.value)}>
+      <select name={name} required onChange={({ currentTarget }) => select(currentTarget.value)}>
         {options.map(([each, text]) => (
-          <option key={each} value={each} {...{ defaultSelected: each === value }}>
+          <option key={each} value={each} {...{ defaultSelected: String(each) === (selected ?? String(value)) }}>
             {text}
           </option>
         ))}
