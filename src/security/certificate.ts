@@ -3,7 +3,6 @@
 // the node list and never expire.
 
 import { createHash, createPublicKey, ECDH, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
-import { isIPv4 } from 'node:net';
 import { isFrontendRole, type NodeRole } from '../model/access.ts';
 
 export interface Subject {
@@ -114,8 +113,9 @@ export function hasKeyIds(pem: string): boolean {
 export function certifiedAddressOf(
   node: { readonly role: NodeRole; readonly url: string } | undefined,
 ): string | undefined {
-  const host = /^http:\/\/([\d.]+):/.exec(node?.url ?? '')?.[1] ?? '';
-  return node !== undefined && isFrontendRole(node.role) && isIPv4(host) ? host : undefined;
+  const host = /^http:\/\/((?:\d+\.){3}\d+):/.exec(node?.url ?? '')?.[1];
+  const isAddress = host?.split('.').every((part) => String(Number(part) % 256) === part);
+  return node !== undefined && isFrontendRole(node.role) && isAddress ? host : undefined;
 }
 
 export function lacksAddress(pem: string, address: string | undefined): boolean {

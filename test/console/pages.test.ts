@@ -234,7 +234,8 @@ function declareBrowserTests(): void {
         await tab.page
           .goto(view.path)
           .then(() => tab.page.locator('h1').waitFor())
-          .then(() => (view.name === 'markdown' ? tab.waitForText('Ferry') : undefined));
+          .then(() => (view.name === 'markdown' ? tab.waitForText('Ferry') : undefined))
+          .then(() => (view.name === 'text' ? tab.waitForText('tomatoes') : undefined));
       return [...sizes].reduce((sum, [url, bytes]) => sum + (before.has(url) ? 0 : bytes), 0);
     };
     const [files, clusterPages, markdown] = [
