@@ -4,6 +4,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { WallMillis } from '../../base/ids.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
+import { homesPath } from '../../model/access.ts';
 import type { AttributeChange, Operation } from '../../model/operation.ts';
 import { mustOk } from '../framework/base-command.ts';
 import { resolveRemote } from '../core/remote-path.ts';
@@ -53,12 +54,19 @@ export class RemoteMaker implements Maker {
     await this.dress([...links], onFailure);
   }
 
-  isDressed({ node, target }: Planned): boolean {
-    return target !== undefined && Object.entries(attributesOf(node)).every(([name, value]) => target[name as keyof AttributeChange] === value);
+  /** What root copies into a home belongs to the home's owner, and must not be given back to root. */
+  #attributesOf(below: string, node: TreeNode): AttributeChange {
+    const { uid, gid, ...others } = attributesOf(node);
+    if (uid !== 0 || !this.pathOf(below).startsWith(`${homesPath}/`)) return attributesOf(node);
+    return { ...others, ...(gid && { gid }) };
+  }
+
+  isDressed({ below, node, target }: Planned): boolean {
+    return target !== undefined && Object.entries(this.#attributesOf(below, node)).every(([name, value]) => target[name as keyof AttributeChange] === value);
   }
 
   dress(planned: readonly Planned[], onFailure: OnFailure): Promise<void> {
-    return this.#each(planned, onFailure, ({ below, node }) => ({ kind: 'set-attributes', path: this.pathOf(below), change: attributesOf(node), follow: followOf(below, node) }));
+    return this.#each(planned, onFailure, ({ below, node }) => ({ kind: 'set-attributes', path: this.pathOf(below), change: this.#attributesOf(below, node), follow: followOf(below, node) }));
   }
 
   lacking({ node, target }: Planned): Labelled['labels'] {

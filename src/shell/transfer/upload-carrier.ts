@@ -20,7 +20,7 @@ export interface UploadCarrierDeps {
   readonly files: RemoteFiles;
   readonly from: TreeSide;
   readonly maker: RemoteMaker;
-  readonly journals: UploadJournals;
+  readonly journals: Pick<UploadJournals, 'source' | 'done'>;
   readonly rng: Rng;
   readonly view: Pick<ProgressView, 'update' | 'finish'>;
   readonly onReceipt: (receipt: Receipt) => Promise<void>;
