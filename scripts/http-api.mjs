@@ -10,6 +10,7 @@ const groups = [
   { title: 'Trackers', roles: 'tracker' },
   { title: 'Seeders', roles: 'seeder' },
   { title: 'Gateways', roles: 'gateway' },
+  { title: 'S3 roles', roles: 's3' },
 ];
 
 const again = {

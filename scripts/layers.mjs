@@ -32,16 +32,18 @@ export const layers = {
   // It runs in browsers, and takes only types from the console's calls.
   page: { imports: [...ground, 'core', 'page', 'src/console/api/'], node: [] },
   s3: { imports: [...ground, 'core', 'client', 'http', 'protocol', 'security', 'async', 'observe'], node: ['crypto', 'zlib'] },
+  backup: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'src/s3/client/'], node: ['crypto', 'zlib'] },
   mount: { imports: [...ground, 'core', 'client', 'protocol', 'async'], node: [] },
-  shell: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
+  // It takes only types from backups and imports, which a port loads on demand.
+  shell: { imports: [...ground, 'core', 'client', 'backup', 'src/s3/import/', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
   // The ports it implements, and the wire's words.
   platform: {
-    imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/transport/stream.ts', 'src/mount/device.ts', 'src/client/read/block-cache.ts'],
+    imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/transport/stream.ts', 'src/mount/device.ts', 'src/backup/target.ts', 'src/backup/store/cipher.ts', 'src/client/read/block-cache.ts'],
     node: 'all',
   },
   // Trackers and seeders serve clients; they are none.
   nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
-  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
+  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'backup', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
   main: { imports: [...ground, 'config', 'any-core', 'roles'], node: ['events'] },
   test: { imports: 'all', node: 'all' },
 };

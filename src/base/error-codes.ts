@@ -84,6 +84,9 @@ export const errorCodes = {
   'unsafe-change': { status: 412, retry: 'never', exit: 7, text: 'This change is unsafe' },
   'log-damaged': { status: 500, retry: 'never', exit: 9, text: 'Raft log damaged', hint: 'Remove this tracker\'s data and run `offshore tracker replace NAME`.' },
   'state-damaged': { status: 500, retry: 'never', exit: 9, text: 'Tracker state damaged', hint: 'The other trackers have the data. Replace this one: `offshore tracker replace NAME`.' },
+  'remote-unavailable': { status: 502, retry: 'later', exit: 5, text: 'The other server or disk is unavailable' },
+  'remote-refused': { status: 424, retry: 'never', exit: 1, text: 'The other server refused the request' },
+  'target-full': { status: 507, retry: 'never', exit: 8, text: 'The backup target is full', hint: 'Earlier backups are intact. Free some space or raise the quota, and the next round continues.' },
   'backup-damaged': { status: 422, retry: 'never', exit: 9, text: 'Backup damaged', hint: 'Nothing was changed. Use another copy of the backup.' },
   'snapshot-gone': { status: 410, retry: 'later', exit: 5, text: 'Snapshot no longer available' },
   // data

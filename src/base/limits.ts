@@ -4,6 +4,7 @@
 
 import { assert } from './assert.ts';
 import { accessLimits } from './limits/access.ts';
+import { backupLimits } from './limits/backup.ts';
 import { bucketLimits } from './limits/buckets.ts';
 import { callLimits } from './limits/calls.ts';
 import { consoleLimits } from './limits/console.ts';
@@ -21,6 +22,7 @@ export { day, GiB, hour, KiB, MiB, minute, second };
 
 export const limits = {
   ...accessLimits,
+  ...backupLimits,
   ...bucketLimits,
   ...callLimits,
   ...consoleLimits,
@@ -677,6 +679,8 @@ export const limits = {
   packsInFlight: 3,
   /** Small local files read at once. */
   smallReadsMax: 16,
+  /** Small files of a download that wait while later large files begin. Beyond that, the walk of the tree waits. */
+  overtakenFilesMax: 32_768,
   /** How long the storage class of new files in a directory is believed, and for how many directories. */
   newFileClassMs: 5 * second,
   newFileClassesKept: 10_000,
@@ -881,6 +885,7 @@ assert(limits.electionTicks >= 5 * limits.heartbeatTicks, 'elections must outlas
 assert(limits.trackerProbeMsMax < limits.nodeProbeMsMax, 'a leader asks the others within the time that a follower waits for its answer');
 assert(limits.changeStepMsMax + limits.trackerFollowsMsMax + 3 * limits.trackerProbeMsMax < limits.trackerMutationMs, 'a change answers before its caller asks another tracker');
 assert(limits.chunkBytesMax % limits.blockBytes === 0, 'a full chunk is a whole number of blocks');
+assert(limits.backupRetiredMs >= 4 * limits.backupRoundMsMax, 'a retired pack outlasts any round that may refer to it');
 assert(limits.packBytesMax >= limits.chunkBytesMax, 'any chunk fits a pack');
 assert(limits.bundleFilesMax <= limits.entryCommandsMax, 'one batch publishes a bundle');
 assert(limits.sharedBodiesMax <= limits.bundleFilesMax && limits.sharedBodyBytesMax <= limits.bundleBytesMax, 'the bodies of a shared call fit one bundle');

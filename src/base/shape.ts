@@ -1,8 +1,7 @@
 // Binary encodings that are declared once for both directions, so that encoder and decoder cannot drift apart. Fields
 // are stored in declaration order, and kinds by their position: append, never reorder (docs/formats.md, "Shapes").
 
-import { fromHex, toHex } from './bytes.ts';
-import { type ByteReader, type ByteWriter, DecodeError } from './codec.ts';
+import { ByteReader, ByteWriter, DecodeError } from './codec.ts';
 
 export interface Shape<Value> {
   readonly write: (writer: ByteWriter, value: Value) => unknown;
@@ -26,7 +25,7 @@ export const blob: Shape<Uint8Array> = {
 
 /** A hex string of exactly this many bytes. */
 export function hexOf(bytes: number): Shape<string> {
-  return { write: (writer, value) => writer.raw(fromHex(value)), read: (reader) => toHex(reader.raw(bytes)) };
+  return { write: (writer, value) => writer.hex(value), read: (reader) => reader.hex(bytes) };
 }
 
 export function oneOf<const Word extends string>(words: readonly Word[]): Shape<Word> {
@@ -114,4 +113,18 @@ export function kinds<Model extends { readonly kind: string }>(
       return { kind, ...shapes.get(kind)?.read(reader) } as Model;
     },
   };
+}
+
+export function encodeShape<Value>(shape: Shape<Value>, value: Value): Uint8Array {
+  const writer = new ByteWriter();
+  shape.write(writer, value);
+  return writer.finish();
+}
+
+/** Throws DecodeError. */
+export function decodeShape<Value>(shape: Shape<Value>, bytes: Uint8Array): Value {
+  const reader = new ByteReader(bytes);
+  const value = shape.read(reader);
+  reader.end();
+  return value;
 }

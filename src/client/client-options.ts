@@ -8,6 +8,7 @@ import type { ChunkHasher } from '../erasure/chunk-hasher.ts';
 import type { ClientLog } from './client-log.ts';
 import type { LogIndex } from '../base/ids.ts';
 import type { ClusterIdentity } from '../rpc/cluster-identity.ts';
+import type { ChunkReaderDeps } from './read/chunk-reader.ts';
 import type { RecentBodies } from './shared/recent-bodies.ts';
 
 export interface OffshoreClientOptions {
@@ -39,4 +40,6 @@ export interface OffshoreClientDeps {
   readonly identity?: ClusterIdentity;
   /** For clients that share calls. One cache serves all clients of a process. */
   readonly recentBodies?: RecentBodies;
+  /** Replaces the seeders, for a client that reads from a backup. */
+  readonly chunkSource?: ChunkReaderDeps['source'];
 }

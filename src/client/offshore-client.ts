@@ -22,6 +22,8 @@ import { type ContentsAnswer, contentsAnswer, type ListAnswer, listAnswer, type 
 import type { WatchAnswer } from '../protocol/watch-api.ts';
 import type { When } from '../model/when.ts';
 import { type AccountAdmin, clusterAccounts } from './admin/account-admin.ts';
+import type { BackupAdmin } from './admin/backup-admin.ts';
+import { clusterBackups } from './admin/backup-requests.ts';
 import { Bandwidth } from './wire/bandwidth.ts';
 import type { ChunkRef } from './core/chunk-standing.ts';
 import { locateChunks } from './health/chunk-locations.ts';
@@ -105,6 +107,7 @@ class OffshoreClient implements ServingFiles {
   readonly shares: Shares;
   readonly access: AccessAdmin;
   readonly accounts: AccountAdmin;
+  readonly backups: BackupAdmin;
   readonly history: FileHistory;
   readonly nodes: NodeSurvey;
   readonly #options: OffshoreClientOptions;
@@ -166,7 +169,7 @@ class OffshoreClient implements ServingFiles {
     const session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal });
     this.trees = new ClusterTrees({ trackers: this.#trackers, session, level, clock, rng });
     const zone = options.zone === undefined ? {} : { zone: options.zone };
-    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, ranges: shares && new SharedRanges(shares), recentBodies: deps.recentBodies, hasher, clock, rng, ...(log === undefined ? {} : { log }) });
+    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, ranges: shares && new SharedRanges(shares), recentBodies: deps.recentBodies, source: deps.chunkSource, hasher, clock, rng, ...(log === undefined ? {} : { log }) });
     this.#bundles = new BundleReader({ layouts: this.#layouts, seeders: this.#seeders, reader: this.#reader, doubts: this.#doubts, hasher, sha256, clock });
     this.#bandwidth = new Bandwidth({ clock });
     this.#downloads = { trackers: this.#trackers, reader: this.#reader, hasher, bandwidth: this.#bandwidth, bundles: this.#bundles };
@@ -182,6 +185,7 @@ class OffshoreClient implements ServingFiles {
         return { copies, lossesSurvived: copies - 1 };
       },
     };
+    this.backups = clusterBackups({ ...uploads, identity, send });
     this.bodies = new SharedBodies(uploads, deps.recentBodies);
     this.#uploads = shares === undefined ? uploads : { ...uploads, bodies: this.bodies };
     const heldClasses = new LeasedFileClass({ trackers: this.#trackers, clock });

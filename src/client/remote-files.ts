@@ -3,6 +3,7 @@
 // Every method throws OffshoreError with a code of the table.
 
 import type { AccountAdmin } from './admin/account-admin.ts';
+import type { BackupAdmin } from './admin/backup-admin.ts';
 import type { ChunkRef } from './core/chunk-standing.ts';
 import type { ChunkId, ContentId, Ino, LogIndex, NodeName } from '../base/ids.ts';
 import type { ManifestEntry } from '../model/manifest.ts';
@@ -306,6 +307,7 @@ export interface RemoteFiles {
   /** Users, keys, invitations and the secret. */
   readonly access: AccessAdmin;
   readonly accounts: AccountAdmin;
+  readonly backups: BackupAdmin;
   /** Who changed what, and how to take it back. */
   readonly history: FileHistory;
   /** Every node by itself. */

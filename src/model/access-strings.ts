@@ -2,8 +2,8 @@
 // Invitations and keys name the trackers and their certificate authority, so that their holder trusts no other machine.
 
 import { fromBase64Url, toBase64Url } from '../base/base64.ts';
-import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
-import { count, hexOf, listOf, oneOf, type Shape, struct, text } from '../base/shape.ts';
+import { DecodeError } from '../base/codec.ts';
+import { count, decodeShape, encodeShape, hexOf, listOf, oneOf, type Shape, struct, text } from '../base/shape.ts';
 import { type Authority, nodeRoles } from './access.ts';
 
 export const inviteeRoles = ['user', ...nodeRoles] as const;
@@ -33,6 +33,9 @@ export interface Credential extends KeyPair {
 
 export const keyIdPattern = /^[A-Z2-7]{20}$/;
 
+/** Of an S3 key, which may come from another system. It cannot contain the separators of an Authorization header. */
+export const accessKeyPattern = /^[^\s\P{ASCII}\p{Cc}/,:=]{3,128}$/u;
+
 export interface AccessStringCodec<Value> {
   format(value: Value): string;
   /** Finds the string in a text such as an email. Undefined if the text contains none, or several different ones. */
@@ -51,8 +54,13 @@ const occurrencesMax = 64;
 
 export const authorityShape = struct<Authority>({ number: count(), key: hexOf(33) });
 
-/** The secret is 32 bytes, as hex digits. */
-export const secretString = accessStringCodec('OFS1.', hexOf(32));
+const [shortSecret, longSecret] = [accessStringCodec('OFS1.', hexOf(32)), accessStringCodec('OFS2.', hexOf(64))];
+
+/** The secret is 32 bytes, as hex digits. The 32 bytes of an inherited lasting key may follow. */
+export const secretString = withParse<string>({
+  format: (hex) => (hex.length === 64 ? shortSecret : longSecret).format(hex),
+  parseAll: (input) => [...shortSecret.parseAll(input), ...longSecret.parseAll(input)],
+});
 
 const invitationFields = {
   name: text,
@@ -78,7 +86,7 @@ export const keyString = accessStringCodec(
 
 /** Lines with one of these strings are kept out of the shell's history. */
 export function containsSecret(line: string): boolean {
-  return /\bOFS[JKM]?1\.[\w-]{20}/.test(line);
+  return /\bOFS[JKM]?[12]\.[\w-]{20}/.test(line);
 }
 
 /** Whether a text has a complete invitation, key or secret, so that no more lines need to be read. */
@@ -90,16 +98,16 @@ export function hasAccessString(input: string): boolean {
 
 function accessStringCodec<Value>(prefix: string, shape: Shape<Value>): AccessStringCodec<Value> {
   const start = new RegExp([...prefix].map((letter) => `[${letter}]`).join(`${gap}?`), 'g');
-  const format = (value: Value): string => {
-    const writer = new ByteWriter();
-    shape.write(writer, value);
-    return prefix + toBase64Url(writer.finish());
-  };
+  const format = (value: Value): string => prefix + toBase64Url(encodeShape(shape, value));
   const parseAll = (input: string): readonly (Value | undefined)[] =>
     input
       .split(start)
       .slice(1, 1 + occurrencesMax)
       .map((rest) => readWrapped(rest, shape));
+  return withParse({ format, parseAll });
+}
+
+function withParse<Value>({ format, parseAll }: Omit<AccessStringCodec<Value>, 'parse'>): AccessStringCodec<Value> {
   return {
     format,
     parseAll,
@@ -129,10 +137,7 @@ function decode<Value>(digits: string, shape: Shape<Value>): Value | undefined {
   const bytes = fromBase64Url(digits);
   if (bytes === undefined) return undefined;
   try {
-    const reader = new ByteReader(bytes);
-    const value = shape.read(reader);
-    reader.end();
-    return value;
+    return decodeShape(shape, bytes);
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

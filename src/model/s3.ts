@@ -4,6 +4,7 @@
 import type { ExtendedAttribute } from './extended-attribute.ts';
 import { textFromBase64, toBase64 } from '../base/base64.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
+import type { GroupedOperation } from './operation.ts';
 
 export const bucketsName = 's3';
 export const bucketsPath = `/${bucketsName}`;
@@ -70,6 +71,8 @@ export interface ObjectRecord extends ObjectMetadata {
   readonly partChecksums?: readonly string[] | undefined;
   /** The multipart upload or SDK request that wrote the object, so that a retry gets the same response. */
   readonly writer?: string | undefined;
+  /** How the object was created, unless by a PUT or a multipart upload. */
+  readonly origin?: 'Copy' | 'Post' | 'Import' | undefined;
   /** The object's version name. */
   readonly version?: string | undefined;
   /** For a key that ends with a slash: its content in base64, and the time it was written. */
@@ -111,6 +114,7 @@ export interface BucketRecord {
   readonly tags?: Pairs | undefined;
   readonly cors?: Xml | undefined;
   readonly lifecycle?: Xml | undefined;
+  readonly notification?: Xml | undefined;
   readonly publicBlock?: Xml | undefined;
   readonly lock?: Xml | undefined;
 }
@@ -180,4 +184,12 @@ export function isWeakened(before: ObjectLock, after: ObjectLock, nowMs: number)
 /** Applies S3's bucket naming rules. */
 export function isBucketName(name: string): boolean {
   return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
+}
+
+/** Creates a private bucket, and `/s3` if it is missing. */
+export function newBucketOperations(name: string): readonly GroupedOperation[] {
+  return [
+    { kind: 'make-directory', path: bucketsPath, mode: 0o1777, parents: 'make' },
+    { kind: 'make-directory', path: `${bucketsPath}/${name}`, mode: 0o2771, parents: 'must-exist' },
+  ];
 }

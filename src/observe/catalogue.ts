@@ -84,6 +84,9 @@ export const events = {
   'relay.failed': { fields: ['seeder', 'chunks', ...failure], about: 'A coordinator could not store a copy on another seeder.' },
   'relay.broken': { fields: ['seeder', 'reason'], about: 'A coordinator sent malformed or truncated frames. It relays over HTTP until it reconnects.' },
   'tracker.unreachable': { fields: ['url', ...failure], about: 'A background task could not reach any tracker and will retry.' },
+  'backup.failed': { fields: ['target', 'reason'], about: 'A round of an off-site backup failed. It is retried.' },
+  'backup.damaged': { fields: ['target', 'objects', 'points'], about: 'Verification found damaged objects in a backup target. `points` could not be repaired.' },
+  'webhook.failed': { fields: ['webhook', 'reason'], about: 'A bucket notification could not be delivered. It stays queued, and is retried.' },
   'duty.failed': { fields: ['duty', ...failure], about: 'One round of a background task failed. The task continues with the next round.' },
 } as const satisfies Record<string, EventRow>;
 
@@ -110,6 +113,8 @@ export const metricRows = {
 
   offshore_raft_term: { kind: 'gauge', role: 'tracker', labels: [], help: 'Current term.' },
   offshore_raft_leader: { kind: 'gauge', role: 'tracker', labels: [], help: '1 on the leader.' },
+  offshore_backup_age_seconds: { kind: 'gauge', role: 'tracker', labels: ['target'], help: 'Age of the newest complete off-site backup, or of the target if it has none.' },
+  offshore_webhook_queued_events: { kind: 'gauge', role: 'tracker', labels: ['webhook'], help: 'Bucket notifications that wait for delivery.' },
   offshore_raft_quiet: { kind: 'gauge', role: 'tracker', labels: [], help: '1 in quiet mode, while nothing is written.' },
   offshore_raft_commit_index: { kind: 'gauge', role: 'tracker', labels: [], help: 'Index of the highest entry known to be committed.' },
   offshore_raft_applied_index: { kind: 'gauge', role: 'tracker', labels: [], help: 'Index of the highest applied entry.' },

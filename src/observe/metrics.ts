@@ -15,6 +15,8 @@ export interface Metrics {
   /** Adds `by` (default 1) to a counter. */
   count<Name extends NamesOf<'counter'>>(name: Name, labels: Labels<Name>, by?: number): void;
   set<Name extends NamesOf<'gauge'>>(name: Name, labels: Labels<Name>, value: number): void;
+  /** Removes all series of a gauge whose labels come and go. */
+  reset?(name: NamesOf<'gauge'>): void;
   observe<Name extends NamesOf<'histogram'>>(name: Name, labels: Labels<Name>, value: number): void;
 }
 
@@ -69,6 +71,10 @@ export async function openMetrics(delays?: TimerDelays): Promise<OpenMetrics> {
     count: add,
     set: add,
     observe: add,
+    reset: (name) => {
+      flush();
+      metricOf(name)?.reset();
+    },
     text: () => {
       flush();
       return registry.metrics();

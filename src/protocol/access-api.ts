@@ -12,7 +12,7 @@ import {
   userNamePattern,
   userNameRule,
 } from '../model/access.ts';
-import { inviteeRoles, keyIdPattern } from '../model/access-strings.ts';
+import { accessKeyPattern, inviteeRoles, keyIdPattern } from '../model/access-strings.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import {
@@ -161,6 +161,16 @@ export type KeyInfo = TypeOf<typeof keyInfo>;
 export const keysAnswer = v.object({ keys: v.array(keyInfo) });
 export type KeysAnswer = TypeOf<typeof keysAnswer>;
 
+/** An S3 key that programs already have. */
+export const importedKey = v.object({
+  accessKey: v.pipe(
+    v.string(),
+    v.regex(accessKeyPattern, 'must be 3 to 128 ASCII characters, without spaces, "/", ",", ":" or "="'),
+  ),
+  secretKey: v.pipe(printable(256), v.minLength(8, 'must have at least 8 characters')),
+});
+export type ImportedKey = TypeOf<typeof importedKey>;
+
 export const addKeyRequest = v.object({
   key: hashedKey,
   user: v.exactOptional(userName),
@@ -170,6 +180,8 @@ export const addKeyRequest = v.object({
   lastsMs: v.exactOptional(durationUpTo(limits.keyMsMax)),
   /** Sent only for an S3 key, because S3 signatures cannot be verified with a hash of the secret. */
   s3Secret: v.exactOptional(v.pipe(v.string(), v.regex(/^[\w-]{40}$/, 'must be 40 base64url characters'))),
+  /** For root: the secret of an imported key. It may be a weak password, so it is valid only for S3, and `key.hash` is unrelated. */
+  importedSecret: v.exactOptional(importedKey.entries.secretKey),
 });
 export type AddKeyRequest = TypeOf<typeof addKeyRequest>;
 

@@ -2,8 +2,10 @@
 
 import * as v from 'valibot';
 import { isHex } from '../base/bytes.ts';
-import type { TypeOf } from './schema/typed.ts';
-import { logIndex } from './schema/values.ts';
+import { limits } from '../base/limits.ts';
+import type { ListedChunk } from '../model/backup.ts';
+import { objectOf, type TypeOf } from './schema/typed.ts';
+import { chunkId, classNumber, flag, hex, logIndex, whole } from './schema/values.ts';
 
 export const backupStart = v.object({
   id: v.string(),
@@ -13,13 +15,44 @@ export const backupStart = v.object({
 });
 export type BackupStart = TypeOf<typeof backupStart>;
 
-export const backupPageQuery = v.object({
-  after: v.optional(
-    v.pipe(
-      v.string(),
-      v.check((text) => isHex(text, text.length) && text.length % 2 === 0, 'must be an even number of hex digits'),
-    ),
+const hexKey = v.pipe(
+  v.string(),
+  v.check((text) => isHex(text, text.length) && text.length % 2 === 0, 'must be an even number of hex digits'),
+);
+
+export const backupPageQuery = v.object({ after: v.optional(hexKey) });
+
+/** `base`: the index of the previous point. */
+export const backupRoundRequest = v.object({ base: v.optional(logIndex) });
+
+export const backupRoundStart = v.object({
+  ...backupStart.entries,
+  wallMs: whole,
+  stateHash: hex(32),
+  secretNumber: whole,
+  /** Absent if the tracker does not know what has changed since `base`. */
+  changes: v.exactOptional(
+    v.object({
+      /** In order. */
+      keys: v.array(hexKey),
+      /** `bookkeeping`: no new point is needed. `skipping`: the chunks must be listed again. */
+      extent: v.picklist(['bookkeeping', 'data', 'skipping']),
+    }),
   ),
 });
+export type BackupRoundStart = TypeOf<typeof backupRoundStart>;
+
+export const backupBlocksRequest = v.object({ id: v.string(), after: v.optional(hexKey), through: v.optional(hexKey) });
+
+const listedChunks = v.array(objectOf<ListedChunk>({ chunk: chunkId, classCode: classNumber, bytes: whole }));
+
+/** The first request selects the list. The chunks in `recheck` are listed too, if they are still referenced. */
+export const backupChunksRequest = v.object({
+  id: v.string(),
+  list: v.picklist(['all', 'changed']),
+  recheck: v.pipe(listedChunks, v.maxLength(limits.backupRecheckedChunksMax)),
+});
+export type BackupChunksRequest = TypeOf<typeof backupChunksRequest>;
+export const backupChunksAnswer = v.object({ chunks: listedChunks, isDone: flag });
 
 export const backupEndRequest = v.object({ id: v.string() });

@@ -35,6 +35,7 @@ const chunks = ['user', 'link', 'seeder'] as const;
 export const routes = {
   healthz: { roles: all, who: anyone, method: 'GET', pattern: '/healthz', about: 'Liveness probe: succeeds if the process responds. It ignores full disks and missing peers, which a restart cannot fix; `/readyz` reports them.' },
   readyz: { roles: all, who: anyone, method: 'GET', pattern: '/readyz', about: 'Readiness probe: succeeds if the node can serve clients. Its disk must be writable, a tracker must know a leader, a seeder must be registered and following the feed, and a gateway must have reached a tracker.' },
+  minioHealth: { roles: ['s3'], who: anyone, method: 'GET', pattern: '/minio/health/:probe', about: 'The probes of MinIO. `live` succeeds if the process responds. `ready` and `cluster` also require a leader.' },
   metrics: { roles: all, who: ['metrics', 'operator'], method: 'GET', pattern: '/metrics', about: 'Returns metrics in the Prometheus text format.' },
   logs: { roles: all, who: operators, method: 'GET', pattern: '/v1/logs', about: 'Returns the latest log records of this process: `level`, `scope=node|cluster`, `limit`. Pass `began` and `after` from the previous response to get only newer records.' },
   day: { roles: all, who: operators, method: 'GET', pattern: '/v1/day', about: 'Returns the requests, bytes, repairs and free space of this process for each minute of the last day.' },
@@ -155,12 +156,21 @@ export const routes = {
   s3Pages: { roles: tracker, who: ['s3-user'], always: true, method: 'POST', pattern: '/v1/s3/pages', about: 'Lists several pages of keys in one call.' },
   s3Keys: { roles: tracker, who: ['s3-user'], always: true, method: 'GET', pattern: '/v1/s3/keys', about: 'Lists a page of keys in S3 order: `bucket`, `prefix`, `delimiter`, `after`, `afterVersion`, `from`, `versions=all`, `limit`.' },
 
+  s3Events: { roles: tracker, who: ['s3-user'], always: true, method: 'GET', pattern: '/v1/s3/events', about: 'Long poll for the events of a bucket after an index: `bucket`, `after`.' },
+  webhooks: { roles: tracker, who: ['user', 's3'], always: true, method: 'GET', pattern: '/v1/webhooks', about: 'Lists the webhooks for bucket notifications. Only root gets their URLs; leader only.' },
+  setWebhook: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/webhooks', about: 'Adds, changes or removes a webhook; leader only.' },
   jobs: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/jobs', about: 'Lists administrative jobs, including finished ones.' },
   startJob: { roles: tracker, who: operators, method: 'POST', pattern: '/v1/jobs', about: 'Starts a job, or returns an equivalent job that is already in progress; leader only.' },
   steerJob: { roles: tracker, who: operators, method: 'POST', pattern: '/v1/jobs/steer', about: 'Pauses, resumes or cancels a job; leader only.' },
 
   beginBackup: { roles: tracker, who: root, method: 'POST', pattern: '/v1/backups', about: 'Pins a consistent view of the current state for a backup.' },
   backupPage: { roles: tracker, who: root, method: 'GET', pattern: '/v1/backups/:id', about: 'Returns a page of a pinned state: `after`. The `offshore-next` header has the cursor for the next page.' },
+  beginBackupRound: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/backups/round', about: 'Pins the current state for an off-site backup, and returns the keys that have changed since the index `base`.' },
+  backupBlocks: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/backups/blocks', about: 'Returns a key range of a pinned state as blocks.' },
+  backupChunks: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/backups/chunks', about: 'Returns the next page of the chunks that the files of a pinned state need.' },
+  backupTargets: { roles: tracker, who: root, always: true, method: 'GET', pattern: '/v1/backup-targets', about: 'Lists the off-site backup targets with their reports, and the skipped directories; leader only.' },
+  changeBackups: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/backup-targets', about: 'Changes a backup target, its report, or the skipped directories; leader only.' },
+  backupAccess: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/backup-targets/access', about: 'Returns the credentials and the key of a backup target, and the cluster secret; leader only.' },
   endBackup: { roles: tracker, who: root, method: 'POST', pattern: '/v1/backups/end', about: 'Releases a pinned state.' },
 
   stateHash: { roles: tracker, who: ['operator', 'tracker'], method: 'GET', pattern: '/v1/state-hash', about: 'Returns the hashes of this tracker\'s state after its latest entries.' },

@@ -212,6 +212,7 @@ const objectRecord = v.object({
   parts: maybe(v.array(v.tuple([whole, v.pipe(whole, v.maxValue(limits.s3PartsMax))]))),
   partChecksums: maybe(v.array(plain)),
   writer: maybe(text),
+  origin: v.fallback(maybe(v.picklist(['Copy', 'Post', 'Import'])), undefined),
   version: maybe(v.pipe(v.string(), v.regex(/^[0-9a-f]{20}(?:\.null)?$/))),
   body: maybe(plain),
   writtenMs: maybe(v.pipe(whole, v.maxValue(8e15))),
@@ -233,6 +234,7 @@ const bucketRecord = v.object({
   tags: maybe(pairs),
   cors: maybe(xml),
   lifecycle: maybe(xml),
+  notification: maybe(xml),
   publicBlock: maybe(xml),
   lock: maybe(xml),
 });

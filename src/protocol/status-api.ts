@@ -1,6 +1,7 @@
 // The cluster status that trackers report, and the build version that every node reports.
 
 import * as v from 'valibot';
+import type { BackupHealth } from '../model/backup.ts';
 import type { Survival } from '../model/survival.ts';
 import { storeCondition, upkeepReport } from './heartbeat-api.ts';
 import { seederState } from './layout-api.ts';
@@ -100,6 +101,20 @@ export const clusterStatus = v.object({
   access: v.exactOptional(v.picklist(['open', 'closed'])),
   /** The number of the secret, and whether its owner has shown a copy of it. */
   secret: v.exactOptional(v.object({ number: whole, copy: v.picklist(['saved', 'unsaved']) })),
+  /** Absent if the cluster cannot have off-site backups: it is open, or below format level 5. */
+  backups: v.exactOptional(
+    v.array(
+      objectOf<BackupHealth>({
+        name: v.string(),
+        state: v.picklist(['ok', 'paused', 'failing']),
+        isOverdue: v.boolean(),
+        completeAgeMs: v.exactOptional(finite),
+        verifiedAgeMs: v.exactOptional(finite),
+      }),
+    ),
+  ),
+  /** The cluster was restored without its seeders, and `backup refill` has not finished. */
+  restoring: v.exactOptional(v.literal(true)),
   /** The whole tree, the root excluded. */
   bytes: whole,
   inodes: whole,

@@ -18,6 +18,8 @@ export interface RoleDeps {
   readonly metrics: OpenMetrics;
   readonly send: Send;
   readonly program: ProgramVersion;
+  /** S3 requests and probes wait for this, so that none finds the first key or bucket missing. */
+  readonly provisioned?: Promise<unknown> | undefined;
 }
 
 export interface RunningRole {

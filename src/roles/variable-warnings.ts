@@ -16,7 +16,15 @@ const foreign = /_(?:SERVICE_HOST|SERVICE_PORT\w*|PORT|PORT_\d+_\w+)$|^OFFSHORE_
 export async function variableWarnings(env: Env, which: 'unknown' | 'misspelt'): Promise<readonly string[]> {
   const variables = Object.keys(env).filter((name) => name.startsWith(prefix) && !foreign.test(name));
   const flags = [...knownFlags(roleNames), ...Object.keys(clusterTable).map((name) => `cluster-${name}`)];
-  const known = new Set([...startVariables, ...[...flags, 'invite', 'cwd'].map(envName)]);
+  const known = new Set([
+    ...startVariables,
+    ...[
+      ...flags,
+      'invite',
+      'cwd',
+      ...['access-key', 'secret-key', 'secret-key-file', 'buckets'].map((name) => `s3-${name}`),
+    ].map(envName),
+  ]);
   if (variables.every((name) => known.has(name))) return [];
   // Loaded lazily: a node does not otherwise need the shell's commands.
   const { allCommands } = await import('../shell/all-commands.ts');

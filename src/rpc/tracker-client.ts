@@ -52,7 +52,7 @@ const backoff: Backoff = { baseMs: 20, capMs: 250 };
 const pastRoutes: readonly RouteName[] = ['node', 'list', 'find', 'manifest'];
 
 /** Those that wait for news. */
-const waitingRoutes: readonly RouteName[] = ['feed', 'watch', 'lease'];
+const waitingRoutes: readonly RouteName[] = ['feed', 'watch', 'lease', 's3Events'];
 
 /** Every tracker answers alike, so nothing is cured by another copy: a leader without space is no space. */
 const ways: readonly RetryWay[] = ['leader', 'later'];

@@ -49,7 +49,7 @@ export interface RequiredAccess {
   readonly opensContent?: boolean;
 }
 
-const conflicts: readonly ErrorCodeName[] = [
+export const conflicts: readonly ErrorCodeName[] = [
   'exists',
   'precondition-failed',
   'not-found',

@@ -38,6 +38,7 @@ export interface S3Cluster {
   /** Undefined when the signature is wrong. Throws `key-refused`. */
   ticket(request: S3TicketRequest, signal: AbortSignal): Promise<S3Ticket | undefined>;
   bucket(name: string, signal: AbortSignal): Promise<S3Place>;
+  webhookNames(signal: AbortSignal): Promise<readonly string[]>;
   /** Returns the uid as text if no user has it. */
   userName(uid: number, signal: AbortSignal): Promise<string>;
   /** The client stays open until it is released. */

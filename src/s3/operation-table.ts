@@ -22,6 +22,7 @@ import { deleteObject, deleteObjects } from './operations/delete-object.ts';
 import { getObject, getObjectAttributes } from './operations/get-object.ts';
 import { listObjects, listVersions } from './operations/list-objects.ts';
 import { listParts, listUploads } from './operations/list-uploads.ts';
+import { listenToBucket } from './operations/listen.ts';
 import * as object from './operations/object-settings.ts';
 import { postObject, putObject } from './operations/put-object.ts';
 import { abortUpload, copyPart, createUpload, uploadPart } from './operations/uploads.ts';
@@ -37,8 +38,10 @@ const bucketOperations: Table = {
   acl: { GET: getBucketAcl, PUT: putBucketAcl },
   cors: settings.cors,
   delete: { POST: deleteObjects },
+  events: { GET: listenToBucket },
   lifecycle: settings.lifecycle,
   location: { GET: getLocation },
+  notification: settings.notification,
   'object-lock': settings.objectLock,
   policy: settings.policy,
   policyStatus: settings.policyStatus,
@@ -50,7 +53,6 @@ const bucketOperations: Table = {
   accelerate: fixedResponse(['AccelerateConfiguration', []]),
   encryption: fixedResponse('ServerSideEncryptionConfigurationNotFoundError'),
   logging: fixedResponse(['BucketLoggingStatus', []]),
-  notification: fixedResponse(['NotificationConfiguration', []]),
   ownershipControls: fixedResponse('OwnershipControlsNotFoundError'),
   replication: fixedResponse('ReplicationConfigurationNotFoundError'),
   requestPayment: fixedResponse(['RequestPaymentConfiguration', [['Payer', 'BucketOwner']]]),
@@ -74,7 +76,6 @@ const unsupported = [
   'abac',
   'analytics',
   'annotation',
-  'events',
   'intelligent-tiering',
   'inventory',
   'metadataConfiguration',

@@ -6,8 +6,9 @@ import type { Clock } from '../base/clock.ts';
 import { memoizeLast3 } from '../base/memoize-last.ts';
 import { limits } from '../base/limits.ts';
 import { FairCache } from '../http/fair-cache.ts';
-import { keyIdPattern } from '../model/access-strings.ts';
+import { accessKeyPattern, keyIdPattern } from '../model/access-strings.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
+import { keyIdOf } from '../security/key-pair.ts';
 import { isSameSecret, signerV4 } from '../security/s3-signature.ts';
 import type { S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
@@ -32,16 +33,21 @@ export class SignatureVerifier {
   /** Throws `SignatureDoesNotMatch`, `InvalidAccessKeyId` or `key-refused`. */
   async verify({ id, day, stringsToSign, signature }: RequestSignature, signal: AbortSignal): Promise<S3Ticket> {
     const { cluster, clock } = this.#deps;
-    if (!keyIdPattern.test(id)) throw new S3Error('InvalidAccessKeyId');
+    if (!accessKeyPattern.test(id)) throw new S3Error('InvalidAccessKeyId');
     const name = cacheKeyOf(id, day?.date, day?.region);
     const cached = this.#cache.get(name);
     const sign = cached !== undefined && cached.untilMs > clock.monotonicMs() ? cached.sign : undefined;
-    for (const text of signature.length > 64 ? [] : stringsToSign) {
-      if (sign !== undefined) {
-        if (cached !== undefined && isSameSecret(signature, sign(text))) return cached.ticket;
-        continue;
-      }
-      const ticket = await cluster.ticket({ id, text, signature, ...(day === undefined ? {} : { day }) }, signal);
+    const texts = signature.length > 64 ? [] : stringsToSign;
+    if (cached !== undefined && sign !== undefined) {
+      if (texts.some((text) => isSameSecret(signature, sign(text)))) return cached.ticket;
+      // Only an imported key can come back with another secret.
+      if (keyIdPattern.test(id)) throw new S3Error('SignatureDoesNotMatch');
+    }
+    for (const text of texts) {
+      const ticket = await cluster.ticket(
+        { id: keyIdOf(id), text, signature, ...(day === undefined ? {} : { day }) },
+        signal,
+      );
       if (ticket === undefined) continue;
       this.#cache.set(
         name,

@@ -27,7 +27,7 @@ export class ClusterSecret {
   readonly #bytes: Buffer;
   readonly #issuer: Issuer;
 
-  /** `hex`: 32 bytes. */
+  /** `hex`: 32 bytes, and optionally a lasting key. */
   constructor(number: number, hex: string) {
     this.#bytes = Buffer.from(hex, 'hex');
     this.#issuer = {
@@ -37,8 +37,12 @@ export class ClusterSecret {
     this.authority = { number, key: compressPublicKey(createPublicKey(this.#issuer.privateKey)) };
   }
 
-  static generate(number: number): ClusterSecret {
-    return new ClusterSecret(number, randomBytes(32).toString('hex'));
+  /** With `predecessor`, the new secret inherits its lasting key. */
+  static generate(number: number, predecessor?: ClusterSecret): ClusterSecret {
+    return new ClusterSecret(
+      number,
+      randomBytes(32).toString('hex') + (predecessor?.lastingKey().toString('hex') ?? ''),
+    );
   }
 
   /** Returns undefined if the text is not a secret. */
@@ -61,6 +65,11 @@ export class ClusterSecret {
    */
   endorse(next: ClusterSecret): Buffer {
     return this.issue(next.#issuer.subject, createPublicKey(next.#issuer.privateKey));
+  }
+
+  /** Opens off-site backups. Rotation passes it on, so that older and newer secrets open the same backups. */
+  lastingKey(): Buffer {
+    return this.#bytes.length > 32 ? this.#bytes.subarray(32) : this.#derive('lasting', 32);
   }
 
   /** Encrypts secrets in the state. */

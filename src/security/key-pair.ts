@@ -2,7 +2,7 @@
 // state stores the SHA-256 of the secret; 240 random bits do not need a slow hash.
 
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
-import type { KeyPair } from '../model/access-strings.ts';
+import { keyIdPattern, type KeyPair } from '../model/access-strings.ts';
 
 const idAlphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 const idLength = 20;
@@ -34,4 +34,11 @@ export function toBearer({ id, secret }: KeyPair): string {
 export function parseBearer(header: string): KeyPair | undefined {
   const [, id, secret] = /^Bearer ([A-Z2-7]{20})\.([\w-]{40})$/.exec(header) ?? [];
   return id === undefined || secret === undefined ? undefined : { id, secret };
+}
+
+/** An S3 access key from another system can have any form. Its key is stored under an id that is derived from it. */
+export function keyIdOf(accessKey: string): string {
+  return keyIdPattern.test(accessKey)
+    ? accessKey
+    : keyPairOf(hash('sha256', `offshore access key ${accessKey}`, 'buffer')).id;
 }

@@ -1,6 +1,8 @@
 // Every command of the shell, in the order that `help` shows them.
 
 import { GrantCommand } from './commands/access/grant.ts';
+import { Webhook } from './commands/access/webhook.ts';
+import { Backup } from './commands/backup/backup.ts';
 import type { ShellCommandClass } from './framework/base-command.ts';
 import { Config } from './commands/cluster/config.ts';
 import { Doctor } from './commands/cluster/doctor.ts';
@@ -90,8 +92,8 @@ export function allCommands(): Registry {
     Ls, Tree, Stat, Find, Du, Df, Quota, Cat, Head, Tail, Preview, Checksum, Diff, Cmp, Watch, Log, Versions, Retention, Grep, Wc, Sort, Uniq, Cut, Tee,
     Put, Get, Sync, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
-    Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Locate, Doctor, Metrics, Logs, Events, Trace,
-    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, Secret, Secure, S3, Console,
+    Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Backup, Locate, Doctor, Metrics, Logs, Events, Trace,
+    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, Secret, Secure, S3, Webhook, Console,
     helpClass(() => classes), Exit, Ping, Pwd, Cd, Lpwd, Lcd, Lls, History, SetCommand, Unset, Env, Alias, Unalias, Echo, Time, Lock, Sleep, Test, True, False, Source, LocalShell, Completion, Clear, Version,
   ];
   return new Registry(classes);

@@ -4,6 +4,7 @@
 import { isOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { allCommands } from './all-commands.ts';
+import { backupConnection } from './backup/backup-connection.ts';
 import { reportWarning } from './framework/base-command.ts';
 import { fromArgv, globMark } from './framework/command-run.ts';
 import { callerWord, completeForCaller } from './completion/complete-for-caller.ts';
@@ -52,11 +53,13 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
     await stderr.write(prompt);
     await stderr.flush();
   } });
-  const session = new ShellSession({
-    trackers: () => findTrackers({ flag: options.tracker, profile: deps.keyTrackers?.()?.join(',') ?? configuration.options.get('tracker') }, io), configuration, env: { ...io.env, ...options.variables },
+  const isQuiet = argv.some((word) => ['-q', '--quiet', '--json'].includes(word));
+  const backup = options.backup && { connect: backupConnection({ ...options.backup, isQuiet }, { sessionOf: () => session, deps }) };
+  const session: ShellSession = new ShellSession({
+    trackers: () => findTrackers({ flag: options.tracker, profile: deps.keyTrackers?.()?.join(',') ?? configuration.options.get('tracker') }, io), configuration, env: { ...(backup && { OFFSHORE_TRANSFERS: String(limits.backupRestoredFilesInFlight) }), ...io.env, ...options.variables },
     localCwd: io.cwd, cwd: configuration.firstDirectory(io.env), stdin, stdout, stderr,
     colour: options.colour, debug: options.debug, failFast: options.failFast, localShell: options.localShell, mode: isInteractive ? 'interactive' : options.mode.kind === 'shell' ? 'script' : 'one-shot',
-  }, deps);
+  }, { ...deps, ...backup });
   const registry = allCommands();
   try {
     const errors = argv.includes('--json') ? 'json' : 'text';

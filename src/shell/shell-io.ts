@@ -7,6 +7,8 @@ import type { RemoteFiles } from '../client/remote-files.ts';
 import type { ProgramVersion } from '../model/program-version.ts';
 import type { TrackerContact } from '../client/wire/tracker-contact.ts';
 import type { Exchange } from '../client/wire/traced-send.ts';
+import type { ImportDeps, ImportOptions } from '../s3/import/import-job.ts';
+import type { BackupTools } from './cluster/backup-tools.ts';
 import type { ZoneOffset } from './core/format.ts';
 import type { Logins } from './cluster/logins.ts';
 
@@ -101,6 +103,8 @@ export interface ShellDeps extends ProgramVersion {
   diskAttributes(): Promise<DiskAttributes | undefined>;
   readonly mounts: LocalMounts;
   readonly logins: Logins;
+  backupTools(): Promise<BackupTools>;
+  importBuckets(options: ImportOptions, deps: Pick<ImportDeps, 'files' | 'listener'> & { readonly trackers: readonly string[] }, signal: AbortSignal): Promise<void>;
   /** Calls `onInterrupt` at every SIGINT until the returned function is called. */
   interrupts(onInterrupt: () => void): () => void;
   /** Stops the process as Ctrl-Z does elsewhere; resolves when it goes on. */

@@ -249,6 +249,7 @@ test('only the expected routes are open to unauthenticated callers', () => {
   const open = [
     'healthz',
     'readyz',
+    'minioHealth',
     'version',
     // This route only upgrades the connection. Each frame is then authorized separately.
     'calls',

@@ -201,11 +201,9 @@ test('a header or parameter that would have no effect is rejected with an error 
   assert.is((await ann.must('GET', '/data/source?12345')).text, 'text');
 });
 
-test('notifications and AssumeRole return 501 with the name of the feature', async () => {
-  for (const path of ['/data?events=a&ping=10&prefix=', '/data?events=a&events=b', '/?events=a']) {
-    const { statusAndCode, text } = await ann.request('GET', path);
-    assert.equal([statusAndCode, text.includes('events')], ['501 NotImplemented', true]);
-  }
+test('listening to all buckets, and AssumeRole, return 501 with the name of the feature', async () => {
+  const listening = await ann.request('GET', '/?events=a');
+  assert.equal([listening.statusAndCode, listening.text.includes('events')], ['501 NotImplemented', true]);
   const { status, text } = await ann.request('POST', '/', { body: 'Action=AssumeRole&Version=2011-06-15' });
   assert.is(status, 501);
   assert.match(text, /<ErrorResponse><Error>.*AssumeRole/);

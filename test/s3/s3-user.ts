@@ -15,6 +15,8 @@ export interface RequestOptions {
   /** Added after the request is signed. */
   readonly unsigned?: Readonly<Record<string, string>>;
   readonly atMs?: number;
+  /** Signs the parameters in the given order, as MinIO's clients do. */
+  readonly isUnsorted?: true;
 }
 
 export interface S3Response {
@@ -98,7 +100,7 @@ export class S3User {
   signed(
     method: string,
     path: string,
-    { headers = {}, body = '', atMs = Date.now() }: RequestOptions,
+    { headers = {}, body = '', atMs = Date.now(), isUnsorted }: RequestOptions,
   ): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
     if (this.key === undefined) return { headers: { ...headers }, next: () => '' };
     const { time, scope } = signingTimeAndScope(atMs);
@@ -120,7 +122,7 @@ export class S3User {
     const canonical = [
       method,
       resource,
-      parameters,
+      isUnsorted ? query : parameters,
       ...names.map((name) => `${name}:${signedHeaders[name]}`),
       '',
       names.join(';'),
@@ -195,7 +197,7 @@ export class S3User {
   async list(bucket: string, { prefix = '', delimiter = '', page = 1000 } = {}): Promise<string[]> {
     const all: string[] = [];
     for (let token: string | undefined = ''; token !== undefined; ) {
-      const query = `list-type=2&encoding-type=url&max-keys=${page}&prefix=${uriEncode(prefix)}&delimiter=${uriEncode(delimiter)}&continuation-token=${token}`;
+      const query: string = `list-type=2&encoding-type=url&max-keys=${page}&prefix=${uriEncode(prefix)}&delimiter=${uriEncode(delimiter)}${token && `&continuation-token=${uriEncode(token)}`}`;
       const { text }: S3Response = await this.must('GET', `/${bucket}?${query}`);
       const keys = [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)].map(([, key = '']) =>
         decodeURIComponent(key),

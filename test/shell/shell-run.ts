@@ -69,6 +69,8 @@ export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interr
     runLocal: options.runLocal ?? refuse,
     diskAttributes: options.diskAttributes ?? (async () => undefined),
     mounts: options.mounts ?? { serve: refuse, detach: refuse, unmount: refuse },
+    backupTools: refuse,
+    importBuckets: refuse,
     logins: { generateKey: refuse, generateSecret: refuse, deriveFromSecret: refuse, readFirstKey: refuse, accept: refuse, check: refuse, save: refuse, remove: refuse, machine: 'test', ...options.logins },
     suspend: options.suspend ?? (async () => undefined),
     interrupts: options.interrupts ?? (() => () => undefined),

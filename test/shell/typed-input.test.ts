@@ -110,10 +110,13 @@ test('--expires accepts weeks and spelled-out units', () =>
   }));
 
 test('a misspelt variable causes a warning, but the variables of other roles, commands and tools do not', async () => {
-  const env = { OFFSHORE_CAPACTY: '1G', OFFSHORE_BACKUP_PLAN: 'x' };
+  const env = { OFFSHORE_CAPACTY: '1G', OFFSHORE_DRILLING_PLAN: 'x' };
   const misspelt = 'unknown variable OFFSHORE_CAPACTY is ignored (did you mean OFFSHORE_CAPACITY?)';
   assert.equal(await variableWarnings(env, 'misspelt'), [misspelt]);
-  assert.equal(await variableWarnings(env, 'unknown'), [misspelt, 'unknown variable OFFSHORE_BACKUP_PLAN is ignored']);
+  assert.equal(await variableWarnings(env, 'unknown'), [
+    misspelt,
+    'unknown variable OFFSHORE_DRILLING_PLAN is ignored',
+  ]);
   const known = [
     'SEEDER_DATA',
     'CLUSTER_BASE_PORT',

@@ -2,6 +2,7 @@
 
 import * as fc from 'fast-check';
 import { limits } from '../../src/base/limits.ts';
+import type { BackupReport, BackupSettings } from '../../src/model/backup.ts';
 import type { JobSpec } from '../../src/model/job.ts';
 import type { ManifestEntry } from '../../src/model/manifest.ts';
 import { type AttributeChange, type BundleChunk, type Expect, type ExtendedChange, type FileContent, isGrouped, type NodeVersion, type Operation, type PublishedPage, type SingleOperation } from '../../src/model/operation.ts';
@@ -112,8 +113,26 @@ const batch = plain<BatchCommand>({ kind: fc.constant('batch'), session: mark, o
 const setting = plain<ConfigSetting>({ name: fc.constantFrom(...configNames), value: text });
 const proof = plain<SettleProof>({ seeder: number, index: number, deletionsPending: number });
 
+const backupSettings = plain<BackupSettings>({
+  name: text, url: text, machine: text, everyMs: number, overdueMs: number, keep: plain({ hourly: number, daily: number, monthly: number }), state: fc.constantFrom('active', 'paused'),
+}, 'machine', 'keep');
+const backupChange = fc.oneof(
+  plain({ kind: fc.constant('set-target'), settings: backupSettings }),
+  plain({ kind: fc.constant('remove-target'), name: text }),
+  plain({ kind: fc.constantFrom('skip', 'unskip'), path: text }),
+  plain({ kind: fc.constant('report'), name: text, report: plain<Pick<BackupReport, 'completeMs' | 'dueMs' | 'failure'>>({ completeMs: number, dueMs: number, failure: text }, 'completeMs', 'failure') }),
+  plain({ kind: fc.constant('finish-restore') }),
+);
+const eventQueueChange = fc.oneof(
+  plain({ kind: fc.constantFrom('add', 'remove'), name: text }),
+  plain({ kind: fc.constant('enqueue'), from: number, to: number, batches: list(plain({ name: text, events: fc.nat(256), json: text }), 3) }),
+  plain({ kind: fc.constant('dequeue'), name: text, before: number }),
+);
+
 const commands: { readonly [Kind in SystemCommand['kind']]: fc.Arbitrary<Of<SystemCommand, Kind>> } = {
   access: plain({ kind: fc.constant('access'), by: requester, change: accessChange }, 'by'),
+  backup: plain({ kind: fc.constant('backup'), change: backupChange }),
+  events: plain({ kind: fc.constant('events'), change: eventQueueChange }),
   found: plain({ kind: fc.constant('found'), cluster: hex(32), level: number, settings: list(setting) }),
   'register-session': plain({ kind: fc.constant('register-session'), user: text }),
   'close-session': plain({ kind: fc.constant('close-session'), session: number }),

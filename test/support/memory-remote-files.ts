@@ -106,6 +106,7 @@ export class MemoryRemoteFiles implements RemoteFiles {
   readonly shares = new MemoryShares();
   readonly access = keylessAccess;
   readonly accounts = keylessAccounts;
+  declare readonly backups: RemoteFiles['backups'];
 
   async stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo> {
     throwIfAborted(signal);

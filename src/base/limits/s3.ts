@@ -20,6 +20,22 @@ export const s3Limits = {
   s3XmlBytesMax: 4 * MiB,
   s3XmlDepthMax: 6,
   s3XmlElementsMax: 100_000,
+  /** Webhooks of a cluster, and notification rules of a bucket. More are refused. */
+  webhooksMax: 32,
+  notificationRulesMax: 32,
+  /** Events that wait for one webhook. Further events are dropped and counted. */
+  webhookQueuedEventsMax: 1_000_000,
+  /** Events in one log entry, and events that are delivered before the queue is shortened. */
+  eventBatchMax: 256,
+  /** The leader collects changes for this long before it turns them into events. */
+  eventRestMs: 200,
+  /** Concurrent requests to one webhook, and the longest pause after a failure. */
+  webhookLanes: 8,
+  webhookRetryMsMax: 30 * second,
+  /** A listener gets at most this many events for one change, such as moving a large directory. */
+  listenedEventsMax: 10_000,
+  /** Keys that `s3 import` copies at once. */
+  importedKeysInFlight: 16,
   /** A longer bucket policy is refused. */
   s3PolicyCharactersMax: 16 * KiB,
   /** Parsed policies that one process caches. Beyond this the cache is cleared. */

@@ -93,7 +93,9 @@ export class ClusterAccess implements AccessAdmin {
   }
 
   addKey(request: AddKeyRequest, signal: AbortSignal): Promise<AddKeyAnswer> {
-    return this.#trackers.ask('addKey', request, addKeyAnswer, signal);
+    // An older leader would ignore `importedSecret`. It refuses an `s3Secret` that does not match.
+    const guard = request.importedSecret !== undefined && { s3Secret: '-'.repeat(40) };
+    return this.#trackers.ask('addKey', { ...request, ...guard }, addKeyAnswer, signal);
   }
 
   async removeKey(id: string, signal: AbortSignal): Promise<RemoveKeyAnswer> {

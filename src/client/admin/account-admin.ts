@@ -1,4 +1,4 @@
-// Port for grants, accounts, machines, and the settings of alarms and OpenID Connect, and its implementation.
+// Port for grants, accounts, machines, and the settings of alarms, webhooks and OpenID Connect, and its implementation.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
@@ -18,6 +18,7 @@ import { alarmSettings, type AlarmSettings } from '../../protocol/alarm-api.ts';
 import { gatewayUrlAnswer, type InviteMachineRequest } from '../../protocol/machine-api.ts';
 import type { RouteName } from '../../protocol/routes.ts';
 import { empty } from '../../protocol/schema/values.ts';
+import { type SetWebhookRequest, type WebhookInfo, webhooksAnswer } from '../../protocol/webhook-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
 export interface AccountAdmin {
@@ -38,6 +39,8 @@ export interface AccountAdmin {
   beginOpenId(redirectUri: string, signal: AbortSignal): Promise<BeginOpenIdAnswer>;
   alarms(signal: AbortSignal): Promise<AlarmSettings>;
   setAlarms(settings: AlarmSettings, signal: AbortSignal): Promise<void>;
+  webhooks(signal: AbortSignal): Promise<readonly WebhookInfo[]>;
+  setWebhook(request: SetWebhookRequest, signal: AbortSignal): Promise<void>;
 }
 
 export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
@@ -74,10 +77,13 @@ export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
       trackers.ask('beginOpenId', { redirectUri }, beginOpenIdAnswer, signal, limits.outboundMs),
     alarms: (signal) => trackers.read('alarms', {}, alarmSettings, signal, 'lead'),
     setAlarms: change('setAlarms'),
+    webhooks: async (signal) =>
+      (await trackers.read('webhooks', {}, webhooksAnswer, signal, 'lead').catch(explainOldLeader)).webhooks,
+    setWebhook: change('setWebhook'),
   };
 }
 
-function explainOldLeader(cause: unknown): never {
+export function explainOldLeader(cause: unknown): never {
   if (!isOffshoreError(cause, 'no-such-route')) throw cause;
   throw new OffshoreError(
     'version-unsupported',

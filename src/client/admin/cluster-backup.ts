@@ -11,8 +11,9 @@ import type { Sha256 } from '../../model/chunk.ts';
 import { BackupWriter } from '../../protocol/backup-file.ts';
 import { headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
-import { type BackupStart, backupStart } from '../../protocol/backup-api.ts';
-import { pathTo } from '../../protocol/routes.ts';
+import { backupStart } from '../../protocol/backup-api.ts';
+import { pathTo, type RouteName } from '../../protocol/routes.ts';
+import type { Schema, TypeOf } from '../../protocol/schema/typed.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { type ClusterStatus, clusterStatus, type TrackerStatus } from '../../protocol/status-api.ts';
 import { mustParse } from '../../protocol/schema/matches-schema.ts';
@@ -36,8 +37,7 @@ export interface BackupPiece {
 }
 
 export async function* backUp(deps: BackupDeps, signal: AbortSignal): AsyncGenerator<BackupPiece, void, undefined> {
-  const status = await deps.trackers.read('status', {}, clusterStatus, signal, 'lead');
-  const { tracker, start } = await begin(inOrder(status), deps, signal);
+  const { tracker, start } = await pinAtTracker({ route: 'beginBackup', body: {}, schema: backupStart }, deps, signal);
   const piece = (bytes: Uint8Array): BackupPiece => ({ tracker: tracker.name, index: start.index, bytes });
   const header = fromBase64(start.header);
   if (header === undefined) throw new OffshoreError('bad-answer', { node: tracker.name });
@@ -53,7 +53,7 @@ export async function* backUp(deps: BackupDeps, signal: AbortSignal): AsyncGener
     yield piece(concatBytes(writer.end()));
   } finally {
     // Its lease would end it too.
-    await ask(post(tracker.url, 'endBackup', { id: start.id }), deps, new AbortController().signal).catch(() => undefined);
+    await postToTracker(tracker.url, 'endBackup', { id: start.id }, deps, new AbortController().signal).catch(() => undefined);
   }
 }
 
@@ -63,12 +63,13 @@ function inOrder({ trackers }: ClusterStatus): readonly TrackerStatus[] {
   return trackers.filter((each) => each.role !== 'unreachable' && each.state !== 'differs').sort((left, right) => rank(left) - rank(right) || (left.lag ?? 0) - (right.lag ?? 0));
 }
 
-async function begin(candidates: readonly TrackerStatus[], deps: BackupDeps, signal: AbortSignal): Promise<{ readonly tracker: TrackerStatus; readonly start: BackupStart }> {
+export async function pinAtTracker<Of extends Schema>(request: { readonly route: RouteName; readonly body: object; readonly schema: Of }, deps: BackupDeps, signal: AbortSignal): Promise<{ readonly tracker: TrackerStatus; readonly start: TypeOf<Of> }> {
+  const candidates = inOrder(await deps.trackers.read('status', {}, clusterStatus, signal, 'lead'));
   let failure: unknown = new OffshoreError('no-leader');
   for (const tracker of candidates) {
     try {
-      const answer = await ask(post(tracker.url, 'beginBackup', {}), deps, signal);
-      return { tracker, start: mustParse(answer, backupStart, tracker.name) };
+      const answer = await postToTracker(tracker.url, request.route, request.body, deps, signal);
+      return { tracker, start: mustParse(answer, request.schema, tracker.name) };
     } catch (error) {
       if (signal.aborted || !isOffshoreError(error)) throw error;
       failure = error;
@@ -77,8 +78,8 @@ async function begin(candidates: readonly TrackerStatus[], deps: BackupDeps, sig
   throw failure;
 }
 
-function post(to: string, route: 'beginBackup' | 'endBackup', body: object): Message {
-  return { to, method: 'POST', path: pathTo(route), headers: { [headerNames.contentType]: jsonType }, body: [encodeJson(body)] };
+export function postToTracker(to: string, route: RouteName, body: object, deps: BackupDeps, signal: AbortSignal): Promise<Answer> {
+  return ask({ to, method: 'POST', path: pathTo(route), headers: { [headerNames.contentType]: jsonType }, body: [encodeJson(body)] }, deps, signal);
 }
 
 async function ask(message: Message, deps: BackupDeps, signal: AbortSignal): Promise<Answer> {

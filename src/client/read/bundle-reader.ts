@@ -71,7 +71,7 @@ export class BundleReader {
     const key = cacheKeyOf(location);
     if (this.#recent?.key === key) return this.#recent.bytes;
     const bytes = await this.#inFlight.run(key, signal, (inner) =>
-      this.#deps.reader.read({ path, storageClass, ...bundle }, inner),
+      this.#deps.reader.read({ path, storageClass, ...bundle, isBundle: true }, inner),
     );
     this.#recent = { key, bytes };
     return bytes;

@@ -28,6 +28,8 @@ import type { SeederClient } from '../wire/seeder-client.ts';
 
 /** A chunk as a manifest names it. */
 export interface ChunkToRead {
+  /** Its reader never changes the bytes or returns them to the pool, so they can be cached. */
+  readonly isBundle?: true;
   readonly path: string;
   readonly storageClass: string;
   readonly chunk: ChunkId;
@@ -45,6 +47,8 @@ export interface ChunkReaderDeps {
   /** Of a client that serves many requests at once. */
   readonly ranges?: SharedRanges | undefined;
   readonly recentBodies?: RecentBodies | undefined;
+  /** Returns verified bytes in place of the seeders. */
+  readonly source?: ((chunk: ChunkToRead, signal: AbortSignal) => Promise<Uint8Array>) | undefined;
 }
 
 /** What the tries for one chunk found. */
@@ -69,6 +73,7 @@ export class ChunkReader {
 
   /** Verified bytes. Throws `chunk-unreachable` when no copy could be read, `chunk-corrupt` when every copy was wrong. */
   async read(chunk: ChunkToRead, signal: AbortSignal): Promise<Uint8Array> {
+    if (this.#deps.source !== undefined) return this.#deps.source(chunk, signal);
     if (this.#deps.ranges !== undefined && chunk.bytes <= limits.bundledBytesMax) {
       const isRight = async (found: Uint8Array): Promise<boolean> => await this.#deps.hasher.name(found) === chunk.chunk;
       const quick = await this.readShared(chunk, { offset: 0, bytes: chunk.bytes }, isRight, signal);
@@ -90,6 +95,7 @@ export class ChunkReader {
    * whole chunk is needed.
    */
   async readBlocks(chunk: ChunkToRead, blocks: ByteSpan, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    if (this.#deps.source !== undefined) return undefined;
     const { layouts, seeders, clock } = this.#deps;
     const storageClass = parseStorageClass(chunk.storageClass);
     try {

@@ -46,6 +46,9 @@ files are stored in the first directory.
 
 ${describe(serveTable)}
 
+OFFSHORE_S3_ACCESS_KEY and OFFSHORE_S3_SECRET_KEY (or OFFSHORE_S3_SECRET_KEY_FILE)
+create an S3 key for root, and OFFSHORE_S3_BUCKETS creates the buckets that it lists.
+
 Examples:
   offshore serve ~/offshore
   sudo offshore service add /mnt/disk1/offshore /mnt/disk2/offshore

@@ -105,7 +105,8 @@ export const trackerTable = {
   advertise: { value: 'URL', about: 'base URL at which nodes and clients reach this tracker (default: its entry in --peers)', parse: parseUrl, need: optional },
   peers: { value: 'NAME=URL,…', about: 'all initial trackers, including this one; must be the same on each. With --join: the existing trackers to contact', parse: parsePeers, need: required },
   join: { value: '', about: 'if the data directory is empty, wait for "offshore tracker add" or "replace" instead of creating a cluster', parse: parseSwitch, need: withDefault('false') },
-  restore: { value: 'FILE', about: 'restore this file from "offshore tracker backup"; all initial trackers need the same file and an empty data directory', parse: parsePath, need: optional },
+  restore: { value: 'FILE', about: 'restore this file from "offshore tracker backup" or "offshore backup fetch"; all initial trackers need the same file and an empty data directory', parse: parsePath, need: optional },
+  seeders: { value: 'STATE', about: 'with --restore: the old seeders still exist (kept), or "offshore backup refill" will fill new ones (lost)', parse: parser((text) => (['kept', 'lost'] as const).find((each) => each === text), 'must be kept or lost'), need: withDefault('kept') },
   keys: { value: 'WHICH', about: 'with --restore: restore all keys in the backup (all), or only root\'s first key (root)', parse: parseKeys, need: withDefault('all') },
   chunks: { value: 'MODE', about: 'for a new closed cluster: send chunks over TLS (tls), or unencrypted if all nodes are on 127.0.0.1 (local)', parse: parser((text) => (['tls', 'local'] as const).find((each) => each === text), 'must be tls or local'), need: withDefault('tls') },
   'require-secret': { value: '', about: 'if the data directory is empty, refuse to start without a secret instead of creating an open cluster', parse: parseSwitch, need: withDefault('false') },
@@ -163,6 +164,7 @@ export const serveTable = {
   name: { value: 'NAME', about: 'name of the first machine of a cluster (default: its host name)', parse: parser((text) => (machineNamePattern.test(text) ? text : undefined), machineNameRule), need: optional },
   capacity: { value: 'SIZE', about: 'maximum space per directory (default: the whole disk)', parse: parser(parseBytes, 'must be a size such as 500G'), need: optional },
   ...httpsRows,
+  restore: { value: 'FILE', about: 'recreate a lost cluster in empty directories, from the file that "offshore backup fetch" wrote', parse: parsePath, need: optional },
   unattended: { value: '', about: 'for services: use no empty directory, because its disk may not be mounted, and print no login link', parse: parseSwitch, need: withDefault('false') },
   'log-level': { ...processTable['log-level'], need: withDefault('warn') },
 } as const satisfies OptionTable;

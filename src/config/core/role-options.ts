@@ -26,6 +26,7 @@ export interface TrackerOptions extends Invited {
   readonly restore?: string;
   /** Absent: all keys of the backup count again. */
   readonly restoredKeys?: 'root';
+  readonly restoredSeeders?: 'lost';
   /** For a cluster that gets its first secret; absent: TLS. */
   readonly chunks?: ChunkTransport;
   /** A file outside the data disk which records that this tracker has run. */
@@ -200,7 +201,8 @@ function readTracker(asked: Asked): ReadRole {
   const advertise = self?.url ?? values.advertise ?? toBaseUrl(listen);
   if (self === undefined && values.advertise === undefined && (isWildcard(listen.host) || listen.port === 0)) return refuse('--advertise', `is required: other machines cannot reach the tracker role at ${advertise}`);
   if (start === 'join' && values.restore !== undefined) return refuse('--restore', 'cannot be used with --join: a joining tracker gets its state from the other trackers');
-  const restore = values.restore === undefined ? {} : { restore: values.restore, ...(values.keys === 'root' ? { restoredKeys: values.keys } : {}) };
+  if (values.seeders === 'lost' && values.restore === undefined) return refuse('--seeders', 'requires --restore');
+  const restore = values.restore === undefined ? {} : { restore: values.restore, ...(values.seeders === 'lost' ? { restoredSeeders: values.seeders } : {}), ...(values.keys === 'root' ? { restoredKeys: values.keys } : {}) };
   const chunks = values.chunks === 'local' ? { chunks: values.chunks } : {};
   const guards = { ...(values['marker-file'] === undefined ? {} : { markerFile: values['marker-file'] }), ...(values['require-secret'] === true ? { requiresSecret: true as const } : {}) };
   const known = start === 'join' ? peers.filter((peer) => peer !== self) : peers;

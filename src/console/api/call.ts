@@ -8,6 +8,7 @@ import { isWellFormed } from '../../base/utf8.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
+import type { TargetAddress } from '../../model/backup.ts';
 import type { MinuteMetrics } from '../../observe/last-day.ts';
 import type { AlarmTestResult } from '../../protocol/alarm-api.ts';
 
@@ -43,6 +44,8 @@ export interface ConsoleCallContext {
     | undefined;
   /** The public key that a copy of a cluster secret stands for. */
   readonly authorityOf: (secret: string) => string | undefined;
+  /** Prepares the location from this gateway's machine, and registers it. */
+  readonly addBackupTarget: (target: TargetAddress & { readonly name: string }) => Promise<unknown>;
   /** Identifies this call's changes in the log. */
   readonly operationId: string;
   readonly generateKey: () => KeyPair & { readonly hash: string };

@@ -6,12 +6,13 @@ import { encodeUtf8 } from '../../base/utf8.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { type HttpRequest, readWholeBody } from '../../http/request.ts';
 import { accountCalls } from './account-calls.ts';
+import { backupCalls } from './backup-calls.ts';
 import { type ConsoleCall, type ConsoleCallContext, type CurrentUser, invalidFieldText } from './call.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import { fileCalls } from './file-calls.ts';
 import { binaryCalls, parseJson, uploadCalls } from './uploads.ts';
 
-export const calls = { ...fileCalls, ...accountCalls, ...clusterCalls, ...uploadCalls };
+export const calls = { ...fileCalls, ...accountCalls, ...clusterCalls, ...backupCalls, ...uploadCalls };
 
 export interface ApiProblem {
   readonly code: string;

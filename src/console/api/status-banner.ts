@@ -22,6 +22,24 @@ export const unreachableBanner: StatusBanner = {
 };
 
 export function statusBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {
+  const [banner, overdue] = [storageBannerOf(status, verdict), overdueBackupText(status)];
+  if (overdue === undefined) return banner;
+  return banner.alarm === 'none' ? { alarm: 'look', text: overdue } : { ...banner, text: `${banner.text} ${overdue}` };
+}
+
+export function overdueBackupText({ backups = [], restoring, leader }: ClusterStatus): string | undefined {
+  const texts = backups
+    .filter(({ isOverdue }) => isOverdue)
+    .map(
+      ({ name, completeAgeMs }) =>
+        `The backup “${name}” ${completeAgeMs === undefined ? 'has not been completed yet' : `is ${durationText(completeAgeMs)} old`}.`,
+    );
+  return texts.length === 0 || restoring || leader === undefined
+    ? undefined
+    : `${texts.join(' ')} The Backups page shows why.`;
+}
+
+function storageBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {
   const isSmall = isHealthySmallCluster(status, verdict);
   if (hasNamesOnOneDisk(status) && (verdict.alarm === 'none' || isSmall))
     return {
@@ -44,6 +62,7 @@ export function userBannerOf(verdict: HealthVerdict | undefined): StatusBanner {
   const texts: Readonly<Record<string, string>> = {
     'NO LEADER': 'Storage is offline. Nothing is lost.',
     'NOT ALL READABLE': 'Some files are not available right now. Nothing is lost.',
+    RESTORING: 'Files are being restored from a backup. Some are not available yet.',
     'DATA LOST': 'Some files are damaged. Contact your administrator.',
     FULL: 'Storage is full. Delete files, or contact your administrator.',
   };
@@ -145,8 +164,10 @@ function mainBanner(status: ClusterStatus, { alarm, word, text }: HealthVerdict)
       );
     case 'DATA LOST':
       return banner(
-        `${sizeOf(rows.filter(({ state }) => state === 'lost'))} of data has no remaining copies. It may still be recoverable from a disk that was removed.`,
+        `${sizeOf(rows.filter(({ state }) => state === 'lost'))} of data has no remaining copies. ${status.backups?.length ? 'To recover it from the backup, run “offshore backup refill”.' : 'It may still be recoverable from a disk that was removed.'}`,
       );
+    case 'RESTORING':
+      return banner('Files are being restored from a backup. If that has stopped, run “offshore backup refill”.');
     case 'FULL':
       return banner('The disks are full, so new files cannot be stored. Delete files, or add a disk.');
     default:

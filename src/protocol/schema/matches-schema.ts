@@ -2,7 +2,7 @@
 // directory. Here a schema is compiled into a predicate once, and the response is used unchanged, including fields that
 // only newer nodes know.
 
-import { assert, unreachable } from '../../base/assert.ts';
+import { unreachable } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { parseJson } from '../problem.ts';
 import type { Answer } from '../send.ts';
@@ -15,7 +15,8 @@ type SupportedSchema = { readonly pipe?: readonly [SupportedSchema, ...Step[]] }
   | { readonly type: 'string' | 'number' | 'boolean' | 'unknown' }
   | { readonly type: 'literal'; readonly literal: unknown }
   | { readonly type: 'picklist'; readonly options: readonly unknown[] }
-  | { readonly type: 'exact_optional'; readonly wrapped: SupportedSchema }
+  | { readonly type: 'tuple'; readonly items: readonly SupportedSchema[] }
+  | { readonly type: 'exact_optional' | 'optional'; readonly wrapped: SupportedSchema }
   | { readonly type: 'array'; readonly item: SupportedSchema }
   | { readonly type: 'object' | 'loose_object'; readonly entries: Readonly<Record<string, SupportedSchema>> }
   | { readonly type: 'lazy'; readonly getter: (input: undefined) => SupportedSchema }
@@ -23,7 +24,7 @@ type SupportedSchema = { readonly pipe?: readonly [SupportedSchema, ...Step[]] }
 );
 type Step =
   | { readonly type: 'safe_integer' | 'finite' | 'check'; readonly requirement: Predicate }
-  | { readonly type: 'min_value' | 'min_length' | 'max_length'; readonly requirement: number }
+  | { readonly type: 'min_value' | 'max_value' | 'min_length' | 'max_length'; readonly requirement: number }
   | { readonly type: 'regex'; readonly requirement: RegExp };
 
 const predicates = new WeakMap<Schema, Predicate>();
@@ -47,7 +48,8 @@ export function matchesSchema<Of extends Schema>(value: unknown, schema: Of): va
 function compile(schema: SupportedSchema): Predicate {
   const first = compileType(schema);
   const steps = stepsOf(schema);
-  if (schema.type === 'number' && steps.some(({ type }) => type === 'safe_integer')) return compileInteger(steps);
+  const isPlainInteger = steps[0]?.type === 'safe_integer' && steps.slice(1).every(({ type }) => type === 'min_value');
+  if (isPlainInteger) return compileInteger(steps);
   const [one, ...more] = steps.map(compileStep);
   if (one === undefined) return first;
   if (more.length === 0) return (value) => first(value) && one(value);
@@ -66,10 +68,6 @@ function compileInteger(steps: readonly Step[]): Predicate {
   const minimum = Math.max(
     ...steps.map((step) => (step.type === 'min_value' ? step.requirement : Number.MIN_SAFE_INTEGER)),
   );
-  assert(
-    steps.every(({ type }) => type === 'safe_integer' || type === 'min_value'),
-    'integers in response schemas may only have a minimum',
-  );
   return (value) => Number.isSafeInteger(value) && (value as number) >= minimum;
 }
 
@@ -81,6 +79,8 @@ function compileStep(step: Step): Predicate {
       return step.requirement;
     case 'min_value':
       return (value) => (value as number) >= step.requirement;
+    case 'max_value':
+      return (value) => (value as number) <= step.requirement;
     case 'regex':
       return (value) => step.requirement.test(value as string);
     case 'max_length':
@@ -110,6 +110,11 @@ function compileType(schema: SupportedSchema): Predicate {
       const { options } = schema;
       return (value) => options.includes(value);
     }
+    case 'tuple': {
+      const tests = schema.items.map(compile);
+      return (value) => Array.isArray(value) && tests.every((test, at) => test(value[at]));
+    }
+    case 'optional':
     case 'exact_optional': {
       const test = compile(schema.wrapped);
       return (value) => value === undefined || test(value);

@@ -2,6 +2,7 @@
 // is declared there, and the compiler rejects a schema that lacks one of its fields or adds one.
 
 import * as v from 'valibot';
+import { OffshoreError } from '../../base/errors.ts';
 
 export type Schema = v.GenericSchema;
 
@@ -12,9 +13,11 @@ type DeepReadonly<Value> = unknown extends Value
   ? Value
   : Value extends string | number | boolean
     ? Value
-    : Value extends readonly (infer Item)[]
-      ? readonly DeepReadonly<Item>[]
-      : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+    : Value extends readonly [string, string]
+      ? readonly [string, string]
+      : Value extends readonly (infer Item)[]
+        ? readonly DeepReadonly<Item>[]
+        : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 
 /** One schema per field, with `exactOptional` for exactly the optional fields. */
 type FieldsOf<Model> = {
@@ -46,4 +49,12 @@ export function kindsOf<Model extends { readonly kind: string }>(kinds: KindsOf<
 /** Casts a schema to a more specific type than it validates, such as a seeder id or a node name. */
 export function typedAs<Value>(schema: v.GenericSchema): v.GenericSchema<Value> {
   return schema as unknown as v.GenericSchema<Value>;
+}
+
+/** Validates a user's input before any request is made. Throws `bad-option`. */
+export function mustBeValid<Value>(schema: v.GenericSchema<Value>, value: Value): Value {
+  const [issue] = v.safeParse(schema, value, { abortEarly: true }).issues ?? [];
+  if (issue === undefined) return value;
+  const field = String(issue.path?.at(-1)?.key ?? 'value').replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  throw new OffshoreError('bad-option', {}, { message: `The ${field === 'url' ? 'address' : field} ${issue.message}` });
 }

@@ -5,6 +5,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { Authority } from '../../model/access.ts';
 import { listPrivate, makePrivate, readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
+import type { SecretAnswer } from '../../protocol/access-api.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 
 export class SecretStore {
@@ -25,7 +26,7 @@ export class SecretStore {
       if (secret === undefined)
         throw new OffshoreError(
           'bad-option',
-          { hint: 'The file must contain a single line that begins with OFS1.' },
+          { hint: 'The file must contain a single line that begins with OFS1 or OFS2.' },
           { message: `${path} does not contain a valid secret` },
         );
       this.#secrets.set(name, secret);
@@ -68,4 +69,18 @@ export class SecretStore {
     writePrivate(`${this.#directory}/${name}`, `${secret.reveal()}\n`);
     this.#secrets.set(name, secret);
   }
+}
+
+/** `backup fetch` writes the secret of a backup beside its file. */
+export function saveFetchedSecret(backupFile: string, { number, secret }: SecretAnswer): void {
+  writePrivate(`${backupFile}.secret`, `secret number ${number}\n${secret}\n`);
+}
+
+export function readFetchedSecret(backupFile: string): ClusterSecret {
+  const text = readPrivate(`${backupFile}.secret`) ?? '';
+  const number = /secret number ([1-9]\d{0,8})\b/.exec(text)?.[1];
+  const secret = number === undefined ? undefined : ClusterSecret.parse(Number(number), text);
+  if (secret !== undefined) return secret;
+  const hint = '`offshore backup fetch` writes two files. Copy both of them.';
+  throw new OffshoreError('no-secret', { hint }, { message: `${backupFile}.secret is missing or damaged` });
 }

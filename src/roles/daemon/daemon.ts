@@ -41,8 +41,10 @@ const exitInsisted = 143;
 type End = { readonly kind: 'signal'; readonly signal: string } | { readonly kind: 'failed'; readonly role: string; readonly error: unknown };
 
 /** A process that is a whole machine outlives its seeders, so that a failed disk takes nothing else down and can be reported. */
-export interface MachineHooks {
+export interface MachineHooks extends Pick<RoleDeps, 'provisioned'> {
   readonly onReady: () => Promise<void>;
+  /** Starts when the machine is ready, and is stopped before its roles. */
+  readonly background: (log: Logger, signal: AbortSignal) => Promise<void>;
 }
 
 /** Runs until it is over; resolves with the exit code. */
@@ -87,7 +89,7 @@ export async function runDaemon(options: ProcessOptions, machine?: MachineHooks)
     const metrics = role === 'tracker' ? withOnBusy(counted, clock, () => tuneCompiler('early')) : counted;
     return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program };
   };
-  const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock, machine })]);
+  const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock, log, machine })]);
   return finish(end, { lifecycle, log, clock, startMs });
 }
 
@@ -97,6 +99,7 @@ function hostNamesOf({ options }: RoleOptions): readonly string[] {
 }
 
 interface Running {
+  readonly log: Logger;
   readonly machine: MachineHooks | undefined;
   /** For the role at this place of the list. */
   readonly depsOf: (at: number) => Promise<RoleDeps>;
@@ -105,7 +108,7 @@ interface Running {
 }
 
 /** Starts all roles, one after the other, and resolves only when one of them fails, at the start or later. */
-function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, machine }: Running): Promise<End> {
+function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, log, machine }: Running): Promise<End> {
   return new Promise((fail) => {
     const ready: Promise<unknown>[] = [];
     let isStopping = false;
@@ -122,7 +125,7 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, m
         return 'failed';
       };
       try {
-        const running = await startRole(each, deps);
+        const running = await startRole(each, { ...deps, provisioned: machine?.provisioned });
         let stopped: Promise<void> | undefined;
         const stop = (): Promise<void> => (stopped ??= within(new AbortController().signal, limits.drainMsMax, clock, (signal) => running.stop(signal)).then(() => deps.log.info('role.stopped', { role })));
         lifecycle.own(id, running, () => {
@@ -145,6 +148,12 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, m
       boundYoungGeneration();
       await Promise.all(ready);
       if (!isStopping) await machine?.onReady();
+      if (isStopping || machine === undefined) return;
+      const stopping = new AbortController();
+      lifecycle.own('background', machine.background(log, stopping.signal), (running) => {
+        stopping.abort();
+        return running;
+      });
     })();
   });
 }

@@ -139,6 +139,8 @@ function callContextOf(
     operationId: randomBytes(16).toString('hex'),
     generateKey: () => ((pair) => ({ ...pair, hash: hashOfSecret(pair.secret) }))(generateAccessKey()),
     authorityOf: (secret) => ClusterSecret.parse(1, secret)?.authority.key,
+    addBackupTarget: async (target) =>
+      (await import('../backup/targets.ts')).addTargetFromConsole(target, files, signal),
     filesAt: async (moment) => {
       if (moment === undefined) return files;
       const historicalFiles = await files.asOf(parsePointInTime(moment), signal);

@@ -42,6 +42,10 @@ export interface Service {
   readonly required: readonly string[];
   readonly optional: readonly string[];
   readonly hasLowPort: boolean;
+  /** Set for a service that runs backups. It may also write to disks below /media and /mnt. */
+  readonly backupDirectories?: readonly string[];
+  /** Set for a client. It must not need quoting. */
+  readonly keyFile?: string;
 }
 
 export function serviceOf(node: NewNode): Service {
@@ -59,10 +63,12 @@ export function serviceOf(node: NewNode): Service {
 
 /** `program`: the command and arguments that start this program. */
 export function serviceText(
-  { description, words, required, optional, hasLowPort }: Service,
+  { description, words, required, optional, hasLowPort, backupDirectories, keyFile }: Service,
   program: readonly string[],
 ): string {
-  const writable = [...required, ...optional.map((path) => `-${path}`)].map(quoted).join(' ');
+  const targets = backupDirectories === undefined ? [] : ['/media', '/mnt', ...backupDirectories];
+  const client = keyFile === undefined ? '' : `\nEnvironment=OFFSHORE_KEY_FILE=${keyFile}\nSuccessExitStatus=143`;
+  const writable = [...required, ...[...optional, ...targets].map((path) => `-${path}`)].map(quoted).join(' ');
   const wantedMounts = optional.length === 0 ? '' : `\nWantsMountsFor=${optional.map(quoted).join(' ')}`;
   const capabilities = hasLowPort ? 'CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE' : '';
   return `[Unit]
@@ -75,7 +81,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=exec
 ExecStart=${[...program, ...words].map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ')}
-Environment=MALLOC_MMAP_THRESHOLD_=33554432 MALLOC_TRIM_THRESHOLD_=134217728 MALLOC_ARENA_MAX=4
+Environment=MALLOC_MMAP_THRESHOLD_=33554432 MALLOC_TRIM_THRESHOLD_=134217728 MALLOC_ARENA_MAX=4${client}
 ReadWritePaths=${writable}
 LimitNOFILE=65536
 TimeoutStopSec=40s

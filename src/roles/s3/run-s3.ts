@@ -8,7 +8,7 @@ import { healthy, unhealthy } from '../../observe/health.ts';
 import { fingerprintHasher } from '../../platform/hashing/fingerprint-hasher.ts';
 import { nodeHasher } from '../../platform/hashing/node-hasher.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
-import { routes } from '../../protocol/routes.ts';
+import { type Route, routes } from '../../protocol/routes.ts';
 import { splitAt } from '../../s3/core/request.ts';
 import { S3Service } from '../../s3/s3-service.ts';
 import { NodeAccess } from '../access/node-access.ts';
@@ -16,6 +16,7 @@ import { NodeIdentity } from '../access/node-identity.ts';
 import { AccessLog } from '../gateway/access-log.ts';
 import { CustomCertificate } from '../gateway/custom-certificate.ts';
 import { createApi } from '../http/api.ts';
+import { answer, mount } from '../http/exchange.ts';
 import { pipelineListener, pipelineServerOptions } from '../http/pipeline-listener.ts';
 import { mountNodeRoutes } from '../http/node-routes.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
@@ -57,6 +58,9 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
       },
     ],
   });
+  mount(app, 'minioHealth', async (c, signal) =>
+    answer(c, { status: c.req.param('probe') === 'live' || (await cluster.hasLeader(signal)) ? 200 : 503 }),
+  );
   const service = new S3Service({ domain }, { ...deps, cluster });
   const first = pipelineListener((incoming) => (isForNode(incoming, domain) ? undefined : service), {
     ...deps,
@@ -90,14 +94,16 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   };
 }
 
-const nodePaths: readonly string[] = Object.values(routes).flatMap(({ roles, pattern }) =>
-  roles.includes('s3') ? [pattern] : [],
+const nodePaths = new Set(
+  Object.values<Route>(routes).flatMap(({ roles, pattern }) =>
+    roles.includes('s3') ? ['live', 'ready', 'cluster'].map((probe) => pattern.replace(':probe', probe)) : [],
+  ),
 );
 
 /** True for a node route such as `/readyz`. With an S3 signature, the same path means the bucket of that name. */
 function isForNode(incoming: IncomingMessage, domain: string | undefined): boolean {
   const { url = '' } = incoming;
-  if (!nodePaths.includes(splitAt(url, '?')[0])) return false;
+  if (!nodePaths.has(splitAt(url, '?')[0])) return false;
   const { authorization = '', host = '' } = incoming.headers;
   return !(
     authorization.startsWith('AWS') ||

@@ -1,16 +1,22 @@
 // The cluster for an S3 role: its own requests to the trackers, and one client for each user that it acts for.
 
+import { orAborted } from '../../async/abort.ts';
 import { Coalesce } from '../../async/coalesce.ts';
+import { within } from '../../async/deadline.ts';
+import type { Clock } from '../../base/clock.ts';
 import { memoizeLast3 } from '../../base/memoize-last.ts';
 import { limits } from '../../base/limits.ts';
+import { explainOldLeader } from '../../client/admin/account-admin.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
 import { RecentBodies } from '../../client/shared/recent-bodies.ts';
+import type { ServingFiles } from '../../client/shared/serving-files.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { usersAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import { type S3Place, type S3Ticket, type S3TicketRequest, s3Place, s3TicketAnswer } from '../../protocol/s3-api.ts';
 import type { Send } from '../../protocol/send.ts';
+import { webhooksAnswer } from '../../protocol/webhook-api.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { S3Identity, S3Client, S3Cluster } from '../../s3/cluster.ts';
@@ -47,22 +53,37 @@ export class ClusterForS3 implements S3Cluster {
   }
 
   async ticket(request: S3TicketRequest, signal: AbortSignal): Promise<S3Ticket | undefined> {
+    await this.#deps.provisioned;
     return (await this.#trackers.ask('s3Ticket', request, s3TicketAnswer, signal)).ticket;
+  }
+
+  /** Whether a linearizable read succeeds promptly. Concurrent probes share one. */
+  hasLeader(signal: AbortSignal): Promise<boolean> {
+    const probe = async (inner: AbortSignal): Promise<void> => {
+      await orAborted(Promise.resolve(this.#deps.provisioned), inner);
+      await this.#fetchUsers(inner);
+    };
+    return within(signal, limits.nodeProbeMsMax, this.#deps.clock, probe).then(
+      () => true,
+      () => false,
+    );
   }
 
   bucket(name: string, signal: AbortSignal): Promise<S3Place> {
     return this.#trackers.read('s3Place', { bucket: name }, s3Place, signal);
   }
 
+  async webhookNames(signal: AbortSignal): Promise<readonly string[]> {
+    return (
+      await this.#trackers.read('webhooks', {}, webhooksAnswer, signal, 'lead').catch(explainOldLeader)
+    ).webhooks.map(({ name }) => name);
+  }
+
   /** A user's name and uid never change, so only an unknown uid causes a request. */
   async userName(uid: number, signal: AbortSignal): Promise<string> {
     const { clock } = this.#deps;
-    if (!this.#users.names.has(uid) && clock.monotonicMs() - this.#users.atMs > limits.s3InfoCacheMs) {
-      await this.#usersFetch.run('users', signal, async (inner) => {
-        const { users } = await this.#trackers.read('users', {}, usersAnswer, inner);
-        this.#users = { names: new Map(users.map((user) => [user.uid, user.name])), atMs: clock.monotonicMs() };
-      });
-    }
+    if (!this.#users.names.has(uid) && clock.monotonicMs() - this.#users.atMs > limits.s3InfoCacheMs)
+      await this.#fetchUsers(signal);
     return this.#users.names.get(uid) ?? String(uid);
   }
 
@@ -72,6 +93,16 @@ export class ClusterForS3 implements S3Cluster {
 
   close(): Promise<void> {
     return this.#clients.close();
+  }
+
+  #fetchUsers(signal: AbortSignal): Promise<void> {
+    return this.#usersFetch.run('users', signal, async (inner) => {
+      const { users } = await this.#trackers.read('users', {}, usersAnswer, inner);
+      this.#users = {
+        names: new Map(users.map((user) => [user.uid, user.name])),
+        atMs: this.#deps.clock.monotonicMs(),
+      };
+    });
   }
 
   #createClient(credential: string): S3Client & { close(): Promise<void> } {
@@ -91,13 +122,8 @@ export class ClusterForS3 implements S3Cluster {
       { trackers },
       { send, clock, rng, hasher, sha256: sha256Of, log, recentBodies: this.#recentBodies },
     );
-    const userTrackers = files.trackerClient;
-    const lookups = new KeyLookupBatcher({ trackers: userTrackers, clock, cache: this.#lookupCache });
-    const listings = new ListingBatcher({ trackers: userTrackers, clock });
     return {
-      files,
-      lookUp: (query, signal) => lookups.find(query, signal),
-      listKeys: (query, signal) => listings.list(query, signal),
+      ...s3ClientOf(files, { clock, cache: this.#lookupCache }),
       close: () => files.close().finally(() => send.close()),
     };
   }
@@ -108,4 +134,17 @@ export class ClusterForS3 implements S3Cluster {
       { ...this.#deps, send, identity: new ClusterIdentity() },
     );
   }
+}
+
+export function s3ClientOf(
+  files: ServingFiles,
+  deps: { readonly clock: Clock; readonly cache: KeyLookupCache },
+): S3Client {
+  const trackers = files.trackerClient;
+  const [lookups, listings] = [new KeyLookupBatcher({ ...deps, trackers }), new ListingBatcher({ ...deps, trackers })];
+  return {
+    files,
+    lookUp: (query, signal) => lookups.find(query, signal),
+    listKeys: (query, signal) => listings.list(query, signal),
+  };
 }

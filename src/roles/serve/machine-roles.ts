@@ -1,10 +1,12 @@
 // Derives the options of a machine's roles: their names, ports and data directories.
 
+import { existsSync } from 'node:fs';
 import type { NodeName } from '../../base/ids.ts';
 import { publicUrlOf, toBaseUrl } from '../../config/core/address.ts';
 import type { RoleOptions, TrackerOptions } from '../../config/core/role-options.ts';
 import { isLocalUrl } from '../../model/access.ts';
 import type { Disk } from './machine-directory.ts';
+import { pendingRestoreOf } from './machine-restore.ts';
 import type { ServeOptions } from './serve-options.ts';
 
 export interface MachineLayout {
@@ -35,10 +37,12 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
   const publicHost =
     options.address !== undefined || isLocalUrl(own.url) || address.includes(':') ? address : '0.0.0.0';
   const frontend = { id, trackers, ...(certificate && { certificate }) };
+  const restore =
+    existsSync(pendingRestoreOf(home)) && ({ restore: pendingRestoreOf(home), restoredSeeders: 'lost' } as const);
   const membership =
     start === 'join'
       ? ({ start, peers, requestsSeat: true } as const)
-      : ({ start: 'found', peers: [own], requiresSecret: true, expectedSeeders: disks.length } as const);
+      : ({ start: 'found', peers: [own], requiresSecret: true, expectedSeeders: disks.length, ...restore } as const);
   return [
     ...(start === 'none'
       ? []

@@ -26,6 +26,7 @@ import { provisionCredentials } from '../local-cluster/node-keys.ts';
 import { isPortFree } from '../local-cluster/node-process.ts';
 import { withTrackers } from './cluster-connection.ts';
 import { type MachineFile, sameDiskWarnings, surveyDirectories, writeMachineFile } from './machine-directory.ts';
+import { checkRestore, stageRestore } from './machine-restore.ts';
 import { type MachineLayout, machineRoles } from './machine-roles.ts';
 import { serveError, type ServeOptions } from './serve-options.ts';
 
@@ -36,6 +37,7 @@ export interface Machine extends MachineLayout {
 
 export async function prepareMachine(options: ServeOptions): Promise<Machine> {
   const { home, file, disks, warnings } = surveyDirectories(options);
+  await checkRestore(home, options);
   const invitation = options.join ? await readMachineInvitation() : undefined;
   const name =
     file?.name ??
@@ -87,7 +89,7 @@ export async function prepareMachine(options: ServeOptions): Promise<Machine> {
     publicUrl: file?.publicUrl,
   });
   if (planned.tracker === 'found' && keyless.length === nodes.length && secrets.newest === undefined)
-    secrets.commit(ClusterSecret.generate(1));
+    secrets.commit((await stageRestore(home, options)) ?? ClusterSecret.generate(1));
   for (const { role, name: node, data } of keyless) {
     const redeemed = invitations.find((each) => each.role === role && each.name === node);
     if (redeemed !== undefined) saveInvitation(data, redeemed);

@@ -6,28 +6,43 @@ import { runDaemon } from '../daemon/daemon.ts';
 import { type Service, serviceText } from '../join/service-unit.ts';
 import { giveToServiceUser, prepareServiceUser, startService, waitUntilReady, whileStopped } from '../join/systemd.ts';
 import { ownProgram } from '../local-cluster/node-process.ts';
+import { provisionS3, readS3Provision } from './first-buckets.ts';
+import { runMachineBackups } from './machine-backups.ts';
 import { surveyDirectories } from './machine-directory.ts';
+import { removePendingRestore } from './machine-restore.ts';
 import { type Machine, prepareMachine } from './prepare-machine.ts';
 import { parseServeOptions, serviceArguments } from './serve-options.ts';
 import { updatePublicUrl, welcomeText } from './welcome.ts';
 
 export async function serve(argv: readonly string[]): Promise<number> {
   const options = parseServeOptions(argv);
+  const provision = readS3Provision(process.env);
   const machine = await prepareMachine(options);
   for (const warning of machine.warnings) warn(warning);
+  let onProvisioned = (): void => undefined;
+  const provisioned =
+    provision &&
+    new Promise<void>((resolve) => {
+      onProvisioned = resolve;
+    });
   const announce = async (): Promise<void> => {
+    removePendingRestore(machine.home);
+    if (provision !== undefined) await provisionS3(machine, provision).catch(warnOf).finally(onProvisioned);
     await updatePublicUrl(machine, options);
     process.stdout.write(await welcomeText(machine, options));
   };
   // A closed pipe must not stop the server.
   process.stdout.on('error', () => undefined);
-  const onReady = () =>
-    announce().catch((error: unknown) => (isOffshoreError(error) ? warn(error.message) : Promise.reject(error)));
-  return runDaemon({ logLevel: options['log-level'], roles: machine.roles }, { onReady });
+  const onReady = () => announce().catch(warnOf);
+  return runDaemon(
+    { logLevel: options['log-level'], roles: machine.roles },
+    { provisioned, onReady, background: (log, signal) => runMachineBackups(machine, log, signal) },
+  );
 }
 
 export async function addServeService(argv: readonly string[]): Promise<number> {
   const options = parseServeOptions(argv.filter((word) => word !== '--dry-run'));
+  const provision = readS3Provision(process.env);
   const { home, file } = surveyDirectories(options);
   const service: Service = {
     name: options['base-port'] === 7000 ? 'offshore-serve.service' : `offshore-serve-${options['base-port']}.service`,
@@ -35,6 +50,7 @@ export async function addServeService(argv: readonly string[]): Promise<number> 
     words: serviceArguments(options),
     required: [home],
     optional: options.directories.filter((directory) => directory !== home),
+    backupDirectories: [],
     hasLowPort: options['base-port'] < 1024,
   };
   if (argv.includes('--dry-run')) {
@@ -51,8 +67,14 @@ export async function addServeService(argv: readonly string[]): Promise<number> 
     service.name,
     machine.roles.flatMap(({ role, options: { advertise } }) => (role === 'seeder' ? [] : [advertise])),
   );
+  if (provision !== undefined) await provisionS3(machine, provision);
   process.stdout.write(`Started ${service.name}, which also starts at boot.\n${await welcomeText(machine, options)}`);
   return 0;
+}
+
+function warnOf(error: unknown): void {
+  if (!isOffshoreError(error)) throw error;
+  warn(error.message);
 }
 
 function warn(text: string): void {

@@ -13,14 +13,13 @@ import { invitationString } from '../../model/access-strings.ts';
 import { isLocalUrl, nobody, rootUser } from '../../model/access.ts';
 import { toLoginCode } from '../../model/console.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
-import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import { certifiedAddressOf, lacksAddress } from '../../security/certificate.ts';
 import { readTrustFile } from '../access/node-identity.ts';
 import { SecretStore } from '../access/secret-store.ts';
 import { updateGatewaySetting } from '../local-cluster/gateway-setting.ts';
 import { storeRootKey } from '../local-cluster/node-keys.ts';
 import { userKeyStore } from '../shell/find-key.ts';
-import { withTrackers } from './cluster-connection.ts';
+import { asRoot, trackerUrlsOf } from './cluster-connection.ts';
 import { readMachineFile, writeMachineFile } from './machine-directory.ts';
 import { machinePublicUrl } from './machine-roles.ts';
 import type { Machine } from './prepare-machine.ts';
@@ -51,6 +50,7 @@ export async function welcomeText(machine: Machine, options: ServeOptions): Prom
     `  Shell    offshore shell --tracker ${trackerUrlsOf(machine)[0]}`,
     '',
   ];
+  if (options.restore !== undefined) lines.push('To bring back the file contents: offshore backup refill TARGET', '');
   if (code !== undefined)
     lines.push(
       'To finish the setup, open this link. It works once, within a day:',
@@ -89,22 +89,6 @@ async function prepareOwner(machine: Machine): Promise<string | undefined> {
     );
     return toLoginCode(mustExist(invitationString.parse(invitation), 'the leader formats invitations'));
   });
-}
-
-/** Returns undefined on a machine without a tracker, which does not have the secret. */
-async function asRoot<Result>(
-  machine: Machine,
-  use: (trackers: TrackerClient, signal: AbortSignal) => Promise<Result>,
-): Promise<Result | undefined> {
-  const secret = new SecretStore(`${machine.home}/tracker`).newest;
-  return (
-    secret &&
-    withTrackers({ trackers: trackerUrlsOf(machine), authority: secret.authority, key: secret.firstKey() }, use)
-  );
-}
-
-function trackerUrlsOf({ roles }: Machine): readonly string[] {
-  return roles.find((each) => each.role === 'gateway')?.options.trackers ?? [];
 }
 
 /** A gateway that is new or has moved gets its certificate from the leader a moment after it starts. */

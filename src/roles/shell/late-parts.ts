@@ -53,7 +53,7 @@ export const runLocal: ShellDeps['runLocal'] = async (...call) => (await import(
 export function lateLogins(load: () => Promise<Omit<Logins, 'machine'>>): Logins {
   return {
     machine: hostname().slice(0, 64) || 'machine',
-    generateKey: async () => (await load()).generateKey(),
+    generateKey: async (...call) => (await load()).generateKey(...call),
     generateSecret: async () => (await load()).generateSecret(),
     deriveFromSecret: async (...call) => (await load()).deriveFromSecret(...call),
     readFirstKey: async (...call) => (await load()).readFirstKey(...call),

@@ -14,7 +14,7 @@ import type { Headers, Send } from '../../protocol/send.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
-import { generateAccessKey, hashOfSecret, toBearer } from '../../security/key-pair.ts';
+import { generateAccessKey, hashOfSecret, keyIdOf, toBearer } from '../../security/key-pair.ts';
 import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
 import { initialTrust, PeerList } from '../access/peer-list.ts';
@@ -27,10 +27,10 @@ export interface LoginDeps {
   readonly rng: Rng;
 }
 
-/** `as`: the uid on whose behalf root's key acts. */
+/** `as`: the uid on whose behalf root's key acts, or `s3` for an import. */
 export function sendWithKey(
   { credential, path }: FoundKey,
-  { trackers, as }: { readonly trackers: readonly string[]; readonly as?: number | undefined },
+  { trackers, as }: { readonly trackers: readonly string[]; readonly as?: number | 's3' | undefined },
   deps: LoginDeps,
 ): HttpSend {
   const list = new PeerList(initialTrust(credential.authority, 'closed'));
@@ -58,9 +58,9 @@ export function machineLogins(
     return use(client).finally(() => send.close());
   };
   return {
-    generateKey: async () => {
+    generateKey: async (accessKey) => {
       const pair = generateAccessKey();
-      return { ...pair, hash: hashOfSecret(pair.secret) };
+      return { ...pair, id: keyIdOf(accessKey ?? pair.id), hash: hashOfSecret(pair.secret) };
     },
     generateSecret: async () => ClusterSecret.generate(1).reveal(),
     deriveFromSecret: async (text, number) => {

@@ -2,6 +2,7 @@
 // into interrupts, and hands over to src/shell.
 
 import { createHash } from 'node:crypto';
+import { mustExist } from '../../base/assert.ts';
 import { limits, second } from '../../base/limits.ts';
 import type { OffshoreClientOptions } from '../../client/client-options.ts';
 import { createOffshoreClient } from '../../client/offshore-client.ts';
@@ -34,7 +35,7 @@ export async function runShellProcess(argv: readonly string[], io: ShellIo = pro
   const hasher = lateHashPool(() => isMount);
   closers.push(() => plain.close(), () => hasher.close());
   const keyDeps = { plain, clock: nodeClock, rng: nodeRng() };
-  const keyedSends = async (key: FoundKey, trackers: readonly string[]): Promise<(as: number | undefined) => Send> => {
+  const keyedSends = async (key: FoundKey, trackers: readonly string[]): Promise<(as: number | 's3' | undefined) => Send> => {
     const { sendWithKey } = await import('./machine-logins.ts');
     return (as) => {
       const send = sendWithKey(key, { trackers, as }, keyDeps);
@@ -60,6 +61,12 @@ export async function runShellProcess(argv: readonly string[], io: ShellIo = pro
       },
     }),
     logins: lateLogins(async () => (await import('./machine-logins.ts')).machineLogins(io.env, keyDeps)),
+    backupTools: async () => (await import('../backup/backup-tools.ts')).backupTools(hasher),
+importBuckets: async (options, given, signal) => {
+      const key = mustExist(await findKey(given.trackers, io.env, { send: plain, clock: nodeClock }), 'the command has checked that root is logged in');
+      const send = (await keyedSends(key, given.trackers))('s3');
+      await (await import('./bucket-import.ts')).runBucketImport(options, { ...given, send, hasher }, signal);
+    },
     variableWarnings: async () => [...await variableWarnings(io.env, 'misspelt'), ...keyWarnings(io.env)],
     keyTrackers: () => keyFromEnvironment(io.env)?.trackers,
     connect: async (trackers, { exchanges, contact, ...options }) => {

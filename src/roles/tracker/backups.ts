@@ -4,20 +4,23 @@ import type { CancelTimer, Clock } from '../../base/clock.ts';
 import { toBase64 } from '../../base/base64.ts';
 import { toHex } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { WallMillis } from '../../base/ids.ts';
+import type { LogIndex, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { encodeBackupHeader } from '../../protocol/backup-file.ts';
-import type { BackupStart } from '../../protocol/backup-api.ts';
+import type { BackupRoundStart, BackupStart } from '../../protocol/backup-api.ts';
 import { decodeClusterConfig } from '../../raft/driver/members/cluster-config.ts';
 import { encodeSnapshotPage } from '../../raft/driver/snapshots/snapshot-page.ts';
 import { hasWitnessedStreams } from '../../storage/meta/claims/journal.ts';
+import type { MetaPin } from '../../storage/meta/snapshot-stream.ts';
 import type { StatePin } from '../../storage/state-machine.ts';
+import { RoundSource } from './backup/round-source.ts';
 import type { StreamRecovery } from './journal/stream-recovery.ts';
-import type { TrackerRaft } from './tracker-raft.ts';
+import { metaMachine, type TrackerRaft } from './tracker-raft.ts';
 
 interface Held {
   readonly pin: StatePin;
   cancelLease: CancelTimer;
+  round?: RoundSource;
 }
 
 export interface BackupPage {
@@ -55,6 +58,25 @@ export class Backups {
     const id = `${index}-${this.#begun}`;
     this.#held.set(id, { pin, cancelLease: this.#lease(id) });
     return { id, index, header: toBase64(header) };
+  }
+
+  /** Like `begin`, for a round of an off-site backup. */
+  async beginRound(base: LogIndex | undefined, signal: AbortSignal): Promise<BackupRoundStart> {
+    const wallMs = Math.max(0, Math.floor(this.#deps.clock.wallMs()));
+    const start = await this.begin(signal);
+    const held = this.#held.get(start.id);
+    const changed = base === undefined || base > start.index ? undefined : metaMachine(this.#deps.raft).keysChangedAfter(base);
+    if (held !== undefined) held.round = new RoundSource((held.pin as MetaPin).reader, changed);
+    return { ...start, wallMs, ...await this.round(start.id).describe() };
+  }
+
+  /** Also renews the lease. */
+  round(id: string): RoundSource {
+    const held = this.#held.get(id);
+    if (held?.round === undefined) throw new OffshoreError('snapshot-gone', { id });
+    held.cancelLease();
+    held.cancelLease = this.#lease(id);
+    return held.round;
   }
 
   async page(id: string, after: Uint8Array | undefined): Promise<BackupPage> {

@@ -7,6 +7,7 @@ import { DecodeError } from '../../base/codec.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { MiB } from '../../base/limits.ts';
 import type { Sha256 } from '../../model/chunk.ts';
+import type { OperationId } from '../../model/operation.ts';
 import { readBackup, type BackupHeader } from '../../protocol/backup-file.ts';
 import type { FoundingBackup } from '../../raft/driver/members/founding-backup.ts';
 import { decodeSnapshotPage, type SnapshotPage } from '../../raft/driver/snapshots/snapshot-page.ts';
@@ -18,6 +19,7 @@ import { accessFact } from '../../storage/meta/core/access/records.ts';
 import type { Command } from '../../storage/meta/core/command.ts';
 import { type TrackerIdentity, missingSecretError } from './access/tracker-identity.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
+import { adaptToLostSeeders } from './backup/lost-seeders.ts';
 
 export interface BackupFileDeps {
   readonly files: FileIo;
@@ -32,6 +34,7 @@ export interface Restore {
   /** The tracker's folder. */
   readonly data: string;
   readonly keys: 'all' | 'root';
+  readonly seeders?: 'lost' | undefined;
 }
 
 /** Checks the whole file. Throws `backup-damaged`, or `not-found`. */
@@ -46,7 +49,8 @@ export async function openBackup(restore: Restore, deps: BackupFileDeps): Promis
   const found = mustExist(header, 'a whole backup has a header');
   const { founding, nextId, index, term } = found;
   // Founders compare this, so all of them end the same keys.
-  const wish = restore.keys === 'all' ? digest : toHex(deps.sha256([encodeUtf8(`${digest} keys=root`)]));
+  const choices = `${restore.keys === 'all' ? '' : ' keys=root'}${restore.seeders === undefined ? '' : ' seeders=lost'}`;
+  const wish = choices === '' ? digest : toHex(deps.sha256([encodeUtf8(digest + choices)]));
   return { digest: wish, founding, nextId, at: { index, term }, load: (folder, progress) => load({ ...restore, digest, header: found, folder, progress }, deps) };
 }
 
@@ -58,7 +62,7 @@ interface Load extends Restore {
 }
 
 /** The state as it was, then one entry that every founder applies alike: what came after the backup counts no more. */
-async function load({ path, data, keys, digest, header, folder, progress }: Load, deps: BackupFileDeps): Promise<void> {
+async function load({ path, data, keys, seeders, digest, header, folder, progress }: Load, deps: BackupFileDeps): Promise<void> {
   const { index, term, config: confState, clusterAge, wallMs } = header;
   const staging = await deps.states.stage(folder, `backup-${digest}`);
   // What a crash left of an earlier attempt.
@@ -78,7 +82,8 @@ async function load({ path, data, keys, digest, header, folder, progress }: Load
     const own = deps.identity?.secrets.newest?.authority;
     const hasSecret = fact !== undefined && own !== undefined && (own.key === fact.authority.key || own.number > fact.authority.number);
     if (fact !== undefined && !hasSecret && (fact.access === 'closed' || own !== undefined)) throw missingSecretError(data, fact.authority.number);
-    const commands: readonly Command[] = [{ kind: 'restored', from: index }, ...(hasSecret ? [{ kind: 'access', change: { kind: 'close-restored', keys } } as const] : [])];
+    if (seeders === 'lost') await adaptToLostSeeders(machine, { wallMs, clusterAge }, digest.slice(0, 32) as OperationId);
+    const commands: readonly Command[] = [{ kind: 'restored', from: machine.progress().index }, ...(hasSecret ? [{ kind: 'access', change: { kind: 'close-restored', keys } } as const] : [])];
     await machine.apply([{ ...progress, data: encodeEntry({ wallMs, clusterAge }, commands.map(encodeCommand)) }]);
   } finally {
     await machine.close();

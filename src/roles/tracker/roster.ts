@@ -108,7 +108,7 @@ export class Roster {
     this.#asking.delete(name);
   }
 
-isAsking(name: NodeName): boolean {
+  isAsking(name: NodeName): boolean {
     const askedMs = this.#asking.get(name);
     return askedMs !== undefined && this.#clock.monotonicMs() - askedMs < limits.suspectMs;
   }

@@ -9,6 +9,9 @@ import type { MetaQueries } from '../../storage/meta/queries.ts';
 
 export type TrackerRaft = RaftNode<readonly CommandResult[]>;
 
+/** All that the routes for reads need. A backup provides it without Raft. */
+export type StateReader = Pick<TrackerRaft, 'readBarrier' | 'useMachine'>;
+
 /** For what the machine has in memory. Its state is read by the functions below. */
 export function metaMachine(raft: Pick<TrackerRaft, 'machine'>): MetaMachine {
   const machine = raft.machine();
@@ -17,7 +20,7 @@ export function metaMachine(raft: Pick<TrackerRaft, 'machine'>): MetaMachine {
 }
 
 /** A linearizable read on any tracker: the barrier first, then the query on the state that is current then. */
-export async function readState<T>(raft: TrackerRaft, signal: AbortSignal, query: (queries: MetaQueries) => Promise<T>): Promise<{ readonly index: LogIndex; readonly value: T }> {
+export async function readState<T>(raft: StateReader, signal: AbortSignal, query: (queries: MetaQueries) => Promise<T>): Promise<{ readonly index: LogIndex; readonly value: T }> {
   const index = await raft.readBarrier(signal);
   const value = await readLocal(raft, query);
   return { index, value };

@@ -35,6 +35,7 @@ import { mountStatusApi } from './api/status.ts';
 import { mountTrackerApi } from './api/trackers.ts';
 import { mountUploadCheckApi } from './api/upload-check.ts';
 import { mountWatchApi } from './api/watch.ts';
+import { measureBackups } from './backup/target-api.ts';
 import { Bundler } from './duties/bundle.ts';
 import { Collector } from './duties/collect.ts';
 import { JobConverter } from './duties/convert.ts';
@@ -55,6 +56,8 @@ import { WakeUps, type WakeUpsDeps } from './duties/wake-ups.ts';
 import { Backups } from './backups.ts';
 import { BundledFileReader } from './bundled-file-reader.ts';
 import { withCure } from './cure.ts';
+import { measureWebhooks } from './events/event-api.ts';
+import { EventQueuer } from './events/event-queuer.ts';
 import { HealthMemo } from './health-memo.ts';
 import { mountJournalApi } from './journal/journal-api.ts';
 import { Replayer } from './journal/replayer.ts';
@@ -115,7 +118,7 @@ export interface RunningTracker {
   readonly ended: Promise<void>;
 }
 
-export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'chunks' | 'requestsSeat' | 'expectedSeeders'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
+export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
   const { clock, log, metrics } = deps;
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((resolve) => {
@@ -124,7 +127,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const failAs = (error: unknown): void => fail(withCure(toError(error), options));
 
   const states = new MetaFolders({ parent: `${options.data}/states`, group: 1, cacheBytes: limits.stateCacheBytes }, { open: deps.openKv, io: deps.files, sha256: deps.sha256, clock });
-  const backup = options.restore === undefined ? {} : { backup: await openBackup({ path: options.restore, data: options.data, keys: options.restoredKeys ?? 'all' }, { ...deps, states }) };
+  const backup = options.restore === undefined ? {} : { backup: await openBackup({ path: options.restore, data: options.data, keys: options.restoredKeys ?? 'all', seeders: options.restoredSeeders }, { ...deps, states }) };
   const observe = raftObserver(log, metrics);
   const wakeUps = new WakeUps({ clock, state: () => stateOf(raft), ...(options.losesWakeUp === undefined ? {} : { isMissed: options.losesWakeUp }) });
   const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data }, {
@@ -165,6 +168,8 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
     new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer, new UsageCounter({ raft, proposer }),
+    new EventQueuer({ raft, proposer }),
+    access.eventSender,
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -247,6 +252,7 @@ function leaderHealth(raft: TrackerRaft): Health {
 function measure(raft: TrackerRaft, deps: RoleDeps): void {
   const status = raft.status();
   deps.metrics.set('offshore_ready', { role: 'tracker' }, leaderHealth(raft).ok ? 1 : 0);
+  if (status.phase === 'running') for (const each of [measureBackups, measureWebhooks]) each(metaMachine(raft).rows, deps);
   deps.metrics.set('offshore_raft_term', {}, status.term);
   deps.metrics.set('offshore_raft_leader', {}, raft.isLeader() ? 1 : 0);
   deps.metrics.set('offshore_raft_quiet', {}, raft.isQuiet ? 1 : 0);

@@ -41,6 +41,14 @@ const schemas = {
       AbortIncompleteMultipartUpload: { DaysAfterInitiation: text },
     },
   },
+  NotificationConfiguration: {
+    'QueueConfiguration*': {
+      Id: text,
+      Queue: text,
+      'Event*': text,
+      Filter: { S3Key: { 'FilterRule*': { Name: text, Value: text } } },
+    },
+  },
   ObjectLockConfiguration: {
     ObjectLockEnabled: text,
     Rule: { DefaultRetention: { Mode: text, Days: text, Years: text } },

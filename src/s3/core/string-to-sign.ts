@@ -170,7 +170,7 @@ function buildV4Signature(
   for (const name of headers.keys()) if (name.startsWith('x-amz-') && !mayBeUnsigned.includes(name)) mustBeSigned(name);
   let lines = '';
   for (const name of names) lines += `${name}:${canonicalValue(headers.get(name) ?? '')}\n`;
-  const rest = `${canonicalQuery(parameters)}\n${lines}\n${signed}\n${payload}`;
+  const rests = canonicalQueries(parameters).map((query) => `${query}\n${lines}\n${signed}\n${payload}`);
   const stamp = `${time}\n${day.date}/${day.region}/s3/aws4_request`;
   const canonicalPath = /^[\w/.~-]*$/.test(path) ? path : encodePath(decode(path));
   const paths = canonicalPath === path ? [path] : [canonicalPath, path];
@@ -179,7 +179,9 @@ function buildV4Signature(
     day,
     signature,
     stamp,
-    stringsToSign: paths.map((each) => `${algorithm}\n${stamp}\n${sha256(`${method}\n${each}\n${rest}`)}`),
+    stringsToSign: paths.flatMap((each) =>
+      rests.map((rest) => `${algorithm}\n${stamp}\n${sha256(`${method}\n${each}\n${rest}`)}`),
+    ),
   };
 }
 
@@ -193,14 +195,14 @@ function canonicalValue(value: string): string {
   return /\s/.test(value) ? value.trim().replace(/[ \t]+/g, ' ') : value;
 }
 
-function canonicalQuery(parameters: S3Request['parameters']): string {
-  if (parameters.length === 0) return '';
-  return parameters
+/** MinIO's clients repeat `events`, and do not sort its values. They sign the parameters in the order that they send. */
+function canonicalQueries(parameters: S3Request['parameters']): readonly string[] {
+  if (parameters.length === 0) return [''];
+  const pairs = parameters
     .filter(([name]) => name !== 'X-Amz-Signature')
-    .map(([name, value]) => `${encode(name)}\0${encode(value)}`)
-    .sort()
-    .join('&')
-    .replaceAll('\0', '=');
+    .map(([name, value]) => `${encode(name)}\0${encode(value)}`);
+  const orders = parameters[0]?.[0] === 'events' ? [pairs.toSorted(), pairs] : [pairs.sort()];
+  return orders.map((order) => order.join('&').replaceAll('\0', '='));
 }
 
 function parseV2Header(request: S3Request, header: string): RequestSignature {
@@ -230,7 +232,7 @@ function parseV2Query(request: S3Request): RequestSignature {
 
 /** Includes every parameter that selects an operation, so that none can be added to a signed request. */
 const v2SignedParameters =
-  /^(?:acl|attributes|cors|delete|encryption|legal-hold|lifecycle|location|logging|notification|object-lock|ownershipControls|partNumber|policy|policyStatus|publicAccessBlock|replication|requestPayment|response-.*|retention|tagging|torrent|uploadId|uploads|versionId|versioning|versions|website)$/;
+  /^(?:acl|attributes|cors|delete|encryption|events|legal-hold|lifecycle|location|logging|notification|object-lock|ownershipControls|partNumber|policy|policyStatus|publicAccessBlock|replication|requestPayment|response-.*|retention|tagging|torrent|uploadId|uploads|versionId|versioning|versions|website)$/;
 
 function v2StringsToSign(request: S3Request, time: string): readonly string[] {
   const { method, path, parameters, bucket, key, style } = request;

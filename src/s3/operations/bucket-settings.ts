@@ -14,6 +14,7 @@ import { checkDocument } from '../core/documents.ts';
 import { type S3Code, S3Error } from '../core/errors.ts';
 import type { KeyState } from '../core/key-state.ts';
 import { pathIn } from '../core/keys.ts';
+import { checkNotifications } from '../core/notifications.ts';
 import { bucketTagsMax, parseTagging, toTagXml } from '../core/object-metadata.ts';
 import { checkLifecycle } from '../core/lifecycle.ts';
 import { defaultRetention } from '../core/lock-rules.ts';
@@ -120,6 +121,20 @@ export const cors: S3Methods = {
     },
   ),
   DELETE: deleteHandler({ cors: undefined }),
+};
+
+export const notification: S3Methods = {
+  GET: getHandler(({ settings }) => settings.notification ?? ['NotificationConfiguration', []]),
+  PUT: putHandler(
+    ok,
+    async (call) => {
+      const xml = await readConfiguration(call, 'NotificationConfiguration');
+      if (childrenOf(xml).length === 0) return undefined;
+      checkNotifications(xml, await call.cluster.webhookNames(call.signal));
+      return xml;
+    },
+    (xml) => ({ notification: xml }),
+  ),
 };
 
 /** Terraform polls until it reads back the value that it sent in this header, or the default value. */

@@ -74,6 +74,7 @@ export async function copyObject(call: S3Call): Promise<HttpReply> {
         throw new S3Error('BadDigest', `The ${algorithm} checksum does not match the source`);
       const record = {
         ...metadata,
+        origin: 'Copy' as const,
         etag: etagOf(source.version),
         parts: sourceRecord.parts,
         partChecksums: keepsChecksum ? sourceRecord.partChecksums : undefined,

@@ -17,7 +17,7 @@ import { encode, objectUrl } from '../core/request.ts';
 import { toByteString, type RequestSignature, readCredential } from '../core/string-to-sign.ts';
 import { checkHeaders } from '../core/unsupported-headers.ts';
 import { readXml } from '../read-xml.ts';
-import type { ObjectMetadata } from '../../model/s3.ts';
+import type { ObjectMetadata, ObjectRecord } from '../../model/s3.ts';
 import { authorizeCreate } from './new-object.ts';
 import { payloadOf, putPlain, type ReceivedBody } from './plain-put.ts';
 import { checkWrite, sourceOf, store } from './store.ts';
@@ -72,7 +72,7 @@ export async function postObject(call: S3Call): Promise<HttpReply> {
   const rawBody = { headers, body: enforceSizeRange(file.content, range), signing: undefined };
   const stored = await put(
     { ...call, ticket, rawBody, request: { ...request, key, headers } },
-    { ...parseObjectMetadata(headers), ...tags },
+    { ...parseObjectMetadata(headers), ...tags, origin: 'Post' },
   );
   const redirect = fields.get('success_action_redirect') ?? fields.get('redirect') ?? '';
   const redirectQuery = `bucket=${encode(request.bucket)}&key=${encode(key)}&etag=${encode(stored['etag'] ?? '')}`;
@@ -103,7 +103,7 @@ export async function postObject(call: S3Call): Promise<HttpReply> {
 
 async function put(
   call: S3Call,
-  metadata: ObjectMetadata,
+  metadata: ObjectMetadata & Pick<ObjectRecord, 'origin'>,
   received?: ReceivedBody,
 ): Promise<NonNullable<HttpReply['headers']>> {
   const { headers, nowMs } = call.request;

@@ -10,7 +10,8 @@ export interface GeneratedKey extends KeyPair {
 }
 
 export interface Logins {
-  generateKey(): Promise<GeneratedKey>;
+  /** With `accessKey`, the id is the one under which that S3 key is stored. */
+  generateKey(accessKey?: string): Promise<GeneratedKey>;
   /** Generates the secret for a new cluster, as a string. */
   generateSecret(): Promise<string>;
   /** Derives the authority and root's first key from a secret. Returns undefined if the text is not a secret. */

@@ -3,6 +3,8 @@
 export interface ShellArguments {
   readonly tracker: string | undefined;
   readonly profile: string | undefined;
+  /** Commands read this backup instead of a cluster. */
+  readonly backup?: { readonly target: string; readonly point: string | undefined };
   readonly colour: 'auto' | 'always' | 'never';
   readonly debug: 'off' | 'stacks';
   readonly failFast: 'on' | 'off';
@@ -27,6 +29,8 @@ runs one command.
 
   --tracker URL,URL    tracker addresses (for the default, see help config)
   --profile NAME       use this profile in your configuration file (help config)
+  --backup TARGET      read an off-site backup instead of a cluster (help backup)
+  --point NUMBER|TIME  with --backup: read this point instead of the newest
   -c COMMAND           run this command; can be repeated
   -f FILE              run the commands in this file
   -e, --fail-fast      stop at the first command that fails
@@ -44,10 +48,10 @@ Examples:
 
 /** Options of the shell itself, for TAB. */
 export const shellOptions = [
-  '--allow-local-shell', '--color', '--debug', '--fail-fast', '--help', '--json', '--profile', '--quiet', '--retries', '--timeout', '--tracker', '--verbose',
+  '--allow-local-shell', '--backup', '--color', '--debug', '--fail-fast', '--help', '--json', '--point', '--profile', '--quiet', '--retries', '--timeout', '--tracker', '--verbose',
 ] as const;
 
-const valued = ['--tracker', '--profile', '--color', '--timeout', '--retries', '-c', '-f'] as const;
+const valued = ['--tracker', '--backup', '--point', '--profile', '--color', '--timeout', '--retries', '-c', '-f'] as const;
 /** In a one-shot only these are ours: `ls -f` and `head -c` are the command's, and so is `--json`. */
 const oursEverywhere = ['--tracker', '--profile', '--color', '--debug', '--fail-fast'] as const;
 
@@ -60,6 +64,8 @@ class Reader {
   readonly #argv: readonly string[];
   #tracker: string | undefined;
   #profile: string | undefined;
+  #backup: string | undefined;
+  #point: string | undefined;
   #colour: ShellArguments['colour'] = 'auto';
   #debug: ShellArguments['debug'] = 'off';
   #failFast: ShellArguments['failFast'] = 'off';
@@ -83,7 +89,7 @@ class Reader {
         break;
       }
       const name = word.startsWith('--') ? word.split('=', 1)[0] ?? word : word;
-      const isOurs = kind === 'one-shot' ? oursEverywhere.some((each) => each === name) : word.startsWith('-');
+      const isOurs = kind === 'one-shot' ? oursEverywhere.some((each) => each === name) || (name === '--point' && this.#backup !== undefined) : word.startsWith('-');
       if (isOurs) at += this.#option(name, { bound: word.includes('=') && name !== word ? word.slice(name.length + 1) : undefined, next: this.#argv[at + 1] });
       else if (kind === 'unknown' && word === 'shell') kind = 'shell';
       else if (kind === 'shell') this.#problem = { kind: 'wrong', message: `unexpected argument '${word}'` };
@@ -94,10 +100,12 @@ class Reader {
     }
     if (this.#problem !== undefined) return this.#problem;
     if (kind === 'one-shot' && (this.#commands.length > 0 || this.#file !== undefined)) return { kind: 'wrong', message: '-c and -f cannot be combined with a command' };
+    if (this.#point !== undefined && this.#backup === undefined) return { kind: 'wrong', message: '--point requires --backup' };
     return {
       kind: 'ok',
       arguments: {
         tracker: this.#tracker, profile: this.#profile, colour: this.#colour, debug: this.#debug, failFast: this.#failFast, localShell: this.#localShell, variables: this.#variables,
+        ...(this.#backup === undefined ? {} : { backup: { target: this.#backup, point: this.#point } }),
         mode: kind === 'one-shot' ? { kind: 'one-shot', words } : { kind: 'shell', commands: this.#commands, file: this.#file },
       },
     };
@@ -110,6 +118,8 @@ class Reader {
     if (isValued && text === undefined) this.#problem = { kind: 'wrong', message: `${name} needs a value` };
     switch (name) {
       case '--tracker': this.#tracker = text; break;
+      case '--backup': this.#backup = text; break;
+      case '--point': this.#point = text; break;
       case '--profile': this.#profile = text; break;
       case '--color': this.#setColour(text ?? ''); break;
       case '--timeout': this.#variables['OFFSHORE_TIMEOUT'] = text ?? ''; break;

@@ -9,4 +9,5 @@ export const startVariables: readonly string[] = [
   'OFFSHORE_TRACKER',
   'OFFSHORE_PROFILE',
   'OFFSHORE_DISKS',
+  'OFFSHORE_SECRET_FILE',
 ];

@@ -3,6 +3,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { second } from '../../base/limits.ts';
+import { backupAgeText } from '../../model/backup.ts';
 import { parseStorageClass } from '../../model/storage-class.ts';
 import { lossesPromised, type Survival } from '../../model/survival.ts';
 import type { ClassHealth, ClusterStatus, RepairQueue } from '../../protocol/status-api.ts';
@@ -24,6 +25,7 @@ export function headlineOf(status: ClusterStatus): Headline {
   if (status.leader === undefined) {
     return { alarm: 'act', word: 'NO LEADER', text: leaderless(status), exit: exitStatus.unavailable };
   }
+  if (status.restoring) return { alarm: 'act', word: 'RESTORING', text: 'files can be read once their contents have arrived from the backup. To start or resume that: offshore backup refill', exit: exitStatus.failed };
   const shortage = storageShortage(status);
   const blocked = shortage === undefined ? listed(blockedClasses(status) ?? [], '. ') : '. New files cannot be stored';
   const lost = bytesIn(status, 'lost');
@@ -72,6 +74,14 @@ export function classLines(health: ClassHealth): readonly string[] {
   const verdict = health.belowClass > 0 ? `${counted(health.belowClass, 'partition has', 'partitions have')} too few copies` : 'not checked yet';
   const rows = health.survival.map((row) => ['', tellSurvival(row), counted(row.partitions, 'partition', 'partitions'), size(row.bytes), row.state !== 'unknown' && isShort(health, row) ? 'too few copies' : '']);
   return [`${health.storageClass}: ${verdict}${states.length === 0 ? '' : ` (${states.join(', ')})`}; ${total}`, ...toTable(rows, ['left', 'left', 'right', 'right', 'left'])];
+}
+
+export function backupLines({ backups }: ClusterStatus): readonly string[] {
+  if (backups?.length === 0) return ['NO BACKUP: a fire or theft would take all copies (offshore backup --help)'];
+  return (backups ?? []).map((each) => {
+    const state = { ok: '', paused: '; paused', failing: '; the last round failed' }[each.state];
+    return `${each.isOverdue ? 'BACKUP OVERDUE' : 'backup'} ${each.name}: ${backupAgeText(each)}${state}${each.isOverdue || state !== '' ? ' (offshore backup ls)' : ''}`;
+  });
 }
 
 export function repairLine({ chunks, bytes, remainingMs }: RepairQueue): string | undefined {

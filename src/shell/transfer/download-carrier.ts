@@ -37,14 +37,18 @@ export class DownloadCarrier implements Carrier {
   }
 
   async carry(files: AsyncIterable<Planned>, tell: Tell): Promise<void> {
-    await forEachLimit(inGroups(files), this.#options.transfers, async (group, signal) => {
+    let groupsRunning = 0;
+    const groups = overlapped(inGroups(files), () => groupsRunning < this.#options.transfers / 4);
+    await forEachLimit(groups, this.#options.transfers, async (group, signal) => {
       const jobs = group.map((file): Job => ({
         file, path: this.#deps.from.pathOf(file.below), node: file.node as NodeInfo, to: this.#deps.maker.pathOf(file.below),
         existing: this.#options.existing === 'replace' && file.target === undefined ? 'new' : this.#options.existing,
       }));
       const [only, ...others] = jobs;
-      if (only !== undefined && others.length === 0) await this.#each(only, signal, tell, fetchFile);
-      else await this.#group(jobs, signal, tell);
+      if (only !== undefined && others.length === 0) return this.#each(only, signal, tell, fetchFile);
+      groupsRunning += 1;
+      await this.#group(jobs, signal, tell);
+      groupsRunning -= 1;
     }, this.#deps.signal);
   }
 
@@ -104,6 +108,24 @@ function unlessAborted(signal: AbortSignal): (error: unknown) => undefined {
     if (signal.aborted || !isOffshoreError(error)) throw error;
     return undefined;
   };
+}
+
+/** Small files keep the processor busy, and large files the network and the disk. Large files overtake groups, so that both run at once. */
+async function* overlapped(groups: AsyncIterable<readonly Planned[]>, needsGroup: () => boolean): AsyncGenerator<readonly Planned[]> {
+  const waiting: (readonly Planned[])[] = [];
+  let waitingFiles = 0;
+  for await (const group of groups) {
+    if (group.length > 1) {
+      waiting.push(group);
+      waitingFiles += group.length;
+    }
+    while (waiting[0] !== undefined && (needsGroup() || waitingFiles > limits.overtakenFilesMax)) {
+      waitingFiles -= waiting[0].length;
+      yield* waiting.splice(0, 1);
+    }
+    if (group.length === 1) yield group;
+  }
+  yield* waiting;
 }
 
 /** Small files together, in the order they come; a large one alone. */

@@ -13,6 +13,7 @@ import { parentOf } from '../core/remote-path.ts';
 import { checked, errnoOf, guarded, readFully } from '../files/local-files.ts';
 import { applyAttributes, type PosixAttributes } from './local-attributes.ts';
 import { placeLocal, type Existing } from './place-local.ts';
+import { type FileCalls, quickCallsOf } from './quick-calls.ts';
 
 /** Room that the rest of a partial file's name takes at most. */
 const suffixBytes = 48;
@@ -30,6 +31,7 @@ export class PartialFile {
   readonly #target: string;
   readonly #path: string;
   readonly #handle: fs.FileHandle;
+  readonly #calls: FileCalls;
   #bytes: number;
   #state: 'open' | 'placed' = 'open';
   /** Written since the last early sync. */
@@ -41,6 +43,7 @@ export class PartialFile {
     this.#target = target;
     this.#path = path;
     this.#handle = handle;
+    this.#calls = quickCallsOf(handle, path);
     this.#bytes = bytes;
     underWay.add(baseName(path));
   }
@@ -67,7 +70,7 @@ export class PartialFile {
   /** Several at once, in any order. */
   async write(offset: number, part: Uint8Array): Promise<void> {
     await guarded(this.#target, async () => {
-      for (let at = 0; at < part.length;) at += (await this.#handle.write(part, at, part.length - at, offset + at)).bytesWritten;
+      for (let at = 0; at < part.length;) at += (await this.#calls.write(part, at, part.length - at, offset + at)).bytesWritten;
     });
     this.#bytes = Math.max(this.#bytes, offset + part.length);
     this.#unsynced += part.length;
@@ -86,7 +89,7 @@ export class PartialFile {
   async place({ bytes, existing, ...worn }: PlaceOptions): Promise<string> {
     return guarded(this.#target, async () => {
       if (bytes !== this.#bytes) await this.#handle.truncate(bytes);
-      await applyAttributes(this.#handle, worn);
+      await applyAttributes(this.#calls, worn);
       await this.#synced;
       await this.#handle.sync();
       const placed = await placeLocal(this.#path, this.#target, existing);

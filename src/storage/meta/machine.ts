@@ -11,7 +11,9 @@ import type { Sha256 } from '../../model/chunk.ts';
 import { singlesOf } from '../../model/operation.ts';
 import type { Kv, KvWrite } from '../kv/kv.ts';
 import type { CommittedEntry, StateMachine, StatePin, StateProgress, StateWrite } from '../state-machine.ts';
+import { ChangedKeys } from './backup/changed-keys.ts';
 import { applyEntry } from './core/apply.ts';
+import { backupsFact } from './core/backup/records.ts';
 import { ChangeCounts } from './core/change-counts.ts';
 import type { CommandResult, Entry } from './core/command.ts';
 import { decodeEntry } from './core/codec/command-codec.ts';
@@ -92,6 +94,8 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   /** Evaluated on the current state. */
   #anticipated: Promise<Evaluated | undefined> | undefined;
   #isApplying = false;
+  /** Only while the cluster has a backup target. */
+  #changedKeys: ChangedKeys | undefined;
   /** While a group is written, the store may be ahead of `#progress`. */
   #isWriting = false;
   #progress: StateProgress;
@@ -160,6 +164,11 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
       return this.#spareDraft.get(table, name);
     },
   };
+
+  /** The keys of the rows that have changed after `index`, if they are known. */
+  keysChangedAfter(index: LogIndex): readonly Key[] | undefined {
+    return this.#changedKeys?.after(index);
+  }
 
   stats(): MachineStats {
     return this.#stats;
@@ -288,6 +297,8 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     for (const { key } of changes) this.changeCounts.record(key);
     if (this.changeCounts.of([treeLeasesFact]) !== leaseChanges) this.#treeLeases = draft.get(treeLeasesFact, 'only') ?? [];
     this.#emptyScans.record(changes.map(({ key }) => key), progress.index);
+    this.#changedKeys = draft.get(backupsFact, 'only')?.targets.length ? this.#changedKeys ?? new ChangedKeys(this.#progress.index) : undefined;
+    this.#changedKeys?.record(changes, progress.index);
     this.#progress = progress;
     this.#marks.push({ index: progress.index, hash: this.#hash.total() });
     if (this.#marks.length > limits.stateMarksMax) this.#marks.shift();

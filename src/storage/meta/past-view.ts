@@ -74,7 +74,7 @@ export function mustKnowNames({ view, at, memory }: PastView, directory: Ino): v
 }
 
 /** Everything since then is known, unless more versions of a file were made than are kept. */
-function horizonOf(view: PinnedView): LogIndex {
+export function horizonOf(view: PinnedView): LogIndex {
   const { prunedThrough, reapedThrough } = view.get(collectionFact, 'only') ?? noCollection;
   return Math.max(prunedThrough, reapedThrough) as LogIndex;
 }

@@ -3,6 +3,7 @@
 import { afterPrefix } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, LogIndex } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
 import type { KvReader } from '../kv/kv.ts';
 import { keyHeads } from './core/draft.ts';
 import { bodyAt, fromBytes, toBytes } from './core/records/key.ts';
@@ -90,4 +91,15 @@ export function clockOf(view: Rows): ClusterAge {
 /** Throws `starting` while the state has not been founded. */
 export function mustBeFounded(view: Rows): void {
   if (view.get(foundedFact, 'only') === undefined) throw new OffshoreError('starting');
+}
+
+/** All rows of the range, in ascending order. */
+export async function* scanPages<K, V>(view: PinnedView, table: Table<K, V>, range: Omit<ScanRange, 'order'>): AsyncGenerator<readonly ScannedRow<V>[], void, undefined> {
+  for (let rest = range; ;) {
+    const rows = await view.scan(table, rest, limits.backupListedRowsMax);
+    const last = rows.at(-1);
+    if (last === undefined) return;
+    yield rows;
+    rest = { ...range, from: bodyBehind(last.body) };
+  }
 }

@@ -44,7 +44,7 @@ import { type ReclaimableHistory, reclaimableHistory } from './query-reclaimable
 import { watched, type WatchRequest } from './query-watch.ts';
 import * as past from './query-past.ts';
 import { type AppliedRows, tryOnApplied } from './applied-view.ts';
-import { pastView } from './past-view.ts';
+import { horizonOf, pastView } from './past-view.ts';
 import type { PinnedView } from './pinned-view.ts';
 import type { SharedViews } from './shared-view.ts';
 import { log, type LogQuery, versions } from './query-log.ts';
@@ -144,6 +144,11 @@ export class MetaQueries {
   /** The newest entry that counts for a moment that somebody named; `pruned` when it lies before what is remembered. */
   indexOf(when: When): Promise<LogIndex> {
     return this.#at((view) => past.indexOf(view, when));
+  }
+
+  /** History is complete from this index on. */
+  historyHorizon(): Promise<LogIndex> {
+    return this.#at((view) => Promise.resolve(horizonOf(view)));
   }
 
   /** Files in the tree whose content id starts with `prefix` (hex), in order of id; a file once per id. */

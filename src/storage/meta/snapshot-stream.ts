@@ -4,7 +4,7 @@
 import { compareBytes, equalBytes } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { Kv, KvEntry, KvPin, KvWrite } from '../kv/kv.ts';
+import type { Kv, KvEntry, KvPin, KvReader, KvWrite } from '../kv/kv.ts';
 import type { StagedPart, StatePin, StateProgress, StateStaging } from '../state-machine.ts';
 import { type Bookmark, toBookmarkWrite } from './bookmark.ts';
 import { keyHeads } from './core/draft.ts';
@@ -17,10 +17,15 @@ import { loadSums } from './stored-hash.ts';
 /** Reading and packing a page holds the thread of a tracker that serves clients: a few milliseconds at this size. */
 const pageEntriesMax = 4096;
 
-export function pinState(kv: Kv, state: { readonly group: number; readonly progress: StateProgress }): StatePin {
+export interface MetaPin extends StatePin {
+  readonly reader: KvReader;
+}
+
+export function pinState(kv: Kv, state: { readonly group: number; readonly progress: StateProgress }): MetaPin {
   const pin: KvPin = kv.pin();
   return {
     progress: state.progress,
+    reader: pin,
     page: (after, bytesMax) => pin.page(after === undefined ? {} : { from: behind(after) }, { entries: pageEntriesMax, bytes: bytesMax }),
     release: () => pin.release(),
   };
@@ -114,7 +119,7 @@ function damaged(reason: string): OffshoreError {
   return new OffshoreError('state-damaged', { reason });
 }
 
-function behind(key: Uint8Array): Uint8Array {
+export function behind(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;

@@ -7,6 +7,7 @@ import { href, route } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { AddMachine } from './add-machine.tsx';
 import { Alarms } from './alarms.tsx';
+import { Backups } from './backups.tsx';
 import { AuditLog, Events } from './events.tsx';
 import { Load } from './load.tsx';
 import { Machines } from './machines.tsx';
@@ -20,13 +21,19 @@ const pages: Readonly<Record<string, FunctionComponent>> = {
   '/machines': Machines,
   '/add': AddMachine,
   '/people': People,
+  '/backups': Backups,
   '/alarms': Alarms,
   '/events': Events,
   '/load': Load,
   '/audit': AuditLog,
   '/settings': Settings,
 };
-const rootPages: Readonly<Record<string, string>> = { '/setup': 'Setup', '/add': 'Add a machine', '/alarms': 'Alarms' };
+const rootPages: Readonly<Record<string, string>> = {
+  '/setup': 'Setup',
+  '/add': 'Add a machine',
+  '/backups': 'Backups',
+  '/alarms': 'Alarms',
+};
 const monitoringPages = [
   ['/events', 'Events'],
   ['/load', 'Load'],

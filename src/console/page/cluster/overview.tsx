@@ -13,6 +13,7 @@ import { allPeople } from '../state/people.ts';
 import { href } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
+import { BackupSummary } from './backups.tsx';
 import { showReplaceDialog } from './disk-dialog.tsx';
 import { MachineCard } from './machine-card.tsx';
 import { useMachines } from './machine-list.ts';
@@ -97,6 +98,23 @@ export function Overview() {
           <MachineCard key={machine.name} machine={machine} />
         ))}
       </div>
+      {clusterStatus.backups !== undefined && (
+        <Card
+          title="Backups"
+          description={clusterStatus.backups.length === 0 && 'There is no copy outside the building.'}
+          actions={
+            currentUser.value?.name === 'root' && (
+              <a class="button" href={href('cluster', '/backups')}>
+                {clusterStatus.backups.length === 0 ? 'Set up a backup' : 'Details'}
+              </a>
+            )
+          }
+        >
+          {clusterStatus.backups.map((health) => (
+            <BackupSummary key={health.name} health={health} />
+          ))}
+        </Card>
+      )}
       {allPeople().length > 0 && <SpaceByPerson totalBytes={usedBytes + (item?.freeBytes ?? 0)} />}
       <Card title="Background tasks">
         <p class="muted">
@@ -163,6 +181,7 @@ function problemsOf({
   classes,
   secret,
   access,
+  restoring,
 }: Status): readonly (readonly [string, ComponentChildren?])[] {
   const machinesLink = (
     <a class="button" href={href('cluster', '/machines')}>
@@ -175,7 +194,7 @@ function problemsOf({
     </a>
   );
   const problems: (readonly [string, ComponentChildren?])[] = [];
-  if (classes.some(({ survival }) => survival.some(({ state, bytes }) => state === 'lost' && bytes > 0)))
+  if (!restoring && classes.some(({ survival }) => survival.some(({ state, bytes }) => state === 'lost' && bytes > 0)))
     problems.push([
       'Some data has no remaining copies. Bring all available disks back online.',
       <Button key="files" onClick={() => showFilesAtRisk([])}>

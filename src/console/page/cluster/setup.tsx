@@ -25,7 +25,7 @@ export function Setup() {
   return (
     <Page
       title="Welcome to OFFSHORE"
-      description="Five steps to storage that is safe and shared. You can return here from the Overview."
+      description="Six steps to storage that is safe and shared. You can return here from the Overview."
     >
       <ol class="setup">
         <Step
@@ -77,6 +77,15 @@ export function Setup() {
         >
           <a class="button" href={href('cluster', '/alarms')}>
             Set up alarms
+          </a>
+        </Step>
+        <Step
+          title="Add a backup"
+          isDone={Boolean(status.value?.backups?.length)}
+          text="Keep an encrypted copy elsewhere, in case of a fire or theft."
+        >
+          <a class="button" href={href('cluster', '/backups')}>
+            Set up a backup
           </a>
         </Step>
       </ol>

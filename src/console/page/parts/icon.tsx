@@ -39,6 +39,7 @@ const strokes = {
   warning: 'M12 4l9 16H3zM12 10v4M12 17h.010',
   gauge: 'M5 19a9 9 0 1 1 14 0zM12 14l4-5',
   machine: 'M4 4h16v7H4zM4 13h16v7H4zM8 7.500h.010M8 16.500h.010',
+  cloud: 'M7 19a4.500 4.500 0 0 1-.500-9 6 6 0 0 1 11.500 1 4 4 0 0 1-1 8z',
   bell: 'M5 17l1.500-3v-4a5.500 5.500 0 0 1 11 0v4l1.500 3zM10 20.500h4',
   chart: 'M3 12h4l3-7 4 14 3-7h4',
   settings: 'M4 7h8M16 7h4M16 4v6M4 17h4M12 17h8M8 14v6',

@@ -15,6 +15,7 @@ export const managePages = [
   ['/', 'Overview', 'gauge'],
   ['/machines', 'Machines', 'machine'],
   ['/people', 'People', 'person'],
+  ['/backups', 'Backups', 'cloud'],
   ['/alarms', 'Alarms', 'bell'],
   ['/events', 'Monitoring', 'chart'],
   ['/settings', 'Settings', 'settings'],

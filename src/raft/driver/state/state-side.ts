@@ -82,7 +82,7 @@ export class StateSide<Result> {
       this.state.use(async () => {
         const pin = await this.pin();
         await new Promise<void>((left) => {
-          resolve({ progress: pin.progress, page: (after, bytesMax) => pin.page(after, bytesMax), release: () => pin.release().finally(left) });
+          resolve({ ...pin, page: (after, bytesMax) => pin.page(after, bytesMax), release: () => pin.release().finally(left) });
         });
       }).catch(reject);
     });

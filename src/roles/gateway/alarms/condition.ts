@@ -1,7 +1,12 @@
 // Reduces the cluster's status to the condition that alarms report, and decides when a change has lasted long enough.
 
 import { crc32 } from 'node:zlib';
-import { isHealthySmallCluster, statusBannerOf, unreachableBanner } from '../../../console/api/status-banner.ts';
+import {
+  isHealthySmallCluster,
+  overdueBackupText,
+  statusBannerOf,
+  unreachableBanner,
+} from '../../../console/api/status-banner.ts';
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { headlineOf } from '../../../shell/reports/health-text.ts';
 import type { AlarmMessage } from './deliver.ts';
@@ -18,6 +23,7 @@ const titles: Readonly<Record<string, string>> = {
   'NO LEADER': 'Storage is offline',
   'NOT ALL READABLE': 'Some files are unavailable',
   'DATA LOST': 'Data was lost',
+  RESTORING: 'Files are being restored',
   FULL: 'Storage is full',
 };
 
@@ -32,7 +38,16 @@ export function observe(status: ClusterStatus | undefined): Observation | undefi
   const { word } = verdict;
   const banner = statusBannerOf(status, verdict);
   const text = `${banner.text}\n\n${word}: ${verdict.text}`;
-  if (word === 'OK' || isHealthySmallCluster(status, verdict))
+  const isHealthy = word === 'OK' || isHealthySmallCluster(status, verdict);
+  const overdue =
+    (overdueBackupText(status) && status.backups?.flatMap(({ name, isOverdue }) => (isOverdue ? [name] : [])).join()) ??
+    '';
+  if (isHealthy && overdue !== '')
+    return {
+      condition: `BACKUP OVERDUE ${crc32(overdue)}`,
+      message: { severity: 'warning', title: 'A backup is overdue', text: banner.text },
+    };
+  if (isHealthy)
     return { condition: 'OK', message: { severity: 'resolved', title: 'Storage is healthy again', text: banner.text } };
   if (word === 'CHECKING' && verdict.exit === 0) return undefined;
   const message = {
@@ -51,7 +66,7 @@ export function observe(status: ClusterStatus | undefined): Observation | undefi
     .map(({ name }) => name)
     .sort()
     .join();
-  return { condition: `${word === 'CHECKING' ? 'DEGRADED' : word} ${crc32(names)}`, message };
+  return { condition: `${word === 'CHECKING' ? 'DEGRADED' : word} ${crc32(names + overdue)}`, message };
 }
 
 export class ConditionTimer {

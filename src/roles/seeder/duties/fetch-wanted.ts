@@ -36,6 +36,8 @@ export class WantedFetcher {
   #restUntilMs = 0;
   /** Until then nothing is: the disk had no room. */
   #fullUntilMs = 0;
+  /** After a restore, every chunk is missing. Further failures are logged at debug level until then. */
+  #quietUntilMs = 0;
 
   constructor(options: { readonly self: () => SeederId }, deps: FetcherDeps) {
     this.#self = options.self;
@@ -114,7 +116,9 @@ export class WantedFetcher {
       found = await source.find(wanted, layout, signal);
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
-      log.warn('chunk.fetch-failed', { chunk: wanted.chunk, ...errorFields(error) });
+      const isRepeated = (error.code === 'chunk-missing' || error.code === 'chunk-unreachable') && startMs < this.#quietUntilMs;
+      if (!isRepeated) this.#quietUntilMs = startMs + limits.fetchRestMsMax;
+      log[isRepeated ? 'debug' : 'warn']('chunk.fetch-failed', { chunk: wanted.chunk, ...errorFields(error) });
       return undefined;
     }
     // That may have taken long. What is stored after a list settled without this seeder would stay: it was released before.

@@ -169,6 +169,6 @@ function secretFileOf(tracker: { readonly secretFile?: string | undefined } | un
   return tracker?.secretFile === undefined ? {} : { secretFile: tracker.secretFile };
 }
 
-function toSecretResponse(secret: ClusterSecret): SecretAnswer {
+export function toSecretResponse(secret: ClusterSecret): SecretAnswer {
   return { number: secret.authority.number, secret: secret.reveal() };
 }

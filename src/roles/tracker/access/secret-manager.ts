@@ -18,6 +18,7 @@ import { linksToSweep } from '../../../storage/meta/access/lists.ts';
 import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/change.ts';
 import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
 import type { VaultName } from '../../../storage/meta/core/accounts/records.ts';
+import { backupsFact } from '../../../storage/meta/core/backup/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import type { Duty } from '../duties/duty.ts';
 import type { Proposer } from '../proposer.ts';
@@ -183,7 +184,10 @@ export class SecretManager implements Duty {
       rotation.why === 'planned' && rotation.fact.secret !== 'exposed'
         ? identity?.secrets.all.find(({ authority }) => authority.number === number)
         : undefined;
-    const next = candidate ?? ClusterSecret.generate(number);
+    // Older programs cannot parse a secret with a lasting key, so only clusters that use backups get one.
+    const keepsLastingKey = rotation.why === 'planned' && this.#rows().get(backupsFact, 'only') !== undefined;
+    const isReusable = !keepsLastingKey || candidate?.lastingKey().equals(old.lastingKey());
+    const next = (isReusable && candidate) || ClusterSecret.generate(number, keepsLastingKey ? old : undefined);
     identity?.secrets.addCandidate(next);
     const { members, voters, id } = raft.status();
     const acknowledged = await Promise.all(

@@ -13,6 +13,9 @@ import { mountLinkSecretsApi } from '../accounts/link-secrets.ts';
 import { mountOpenIdApi } from '../accounts/openid-api.ts';
 import { PasswordChecker } from '../accounts/password-checker.ts';
 import { mountShareApi } from '../api/shares.ts';
+import { mountBackupTargetApi } from '../backup/target-api.ts';
+import { mountEventApi } from '../events/event-api.ts';
+import { EventSender } from '../events/event-sender.ts';
 import { mountMachineInvitations } from '../machines/machine-invitations.ts';
 import { mountSeatApi } from '../machines/seats.ts';
 import type { Proposer } from '../proposer.ts';
@@ -44,6 +47,8 @@ export interface TrackerAccess {
   readonly gate: TrackerGate;
   readonly credentialManager: CredentialManager;
   readonly secretManager: SecretManager;
+  /** It is created here, because it needs the vault. */
+  readonly eventSender: EventSender;
   /** A client for the trackers that are known now. */
   readonly trackers: () => TrackerClient;
   mount(app: Hono): void;
@@ -77,6 +82,7 @@ export function createTrackerAccess(
     read: (read) => readLocal(raft, (queries) => queries.pinned(read)),
     clock: deps.clock,
   });
+  const eventSender = new EventSender({ ...deps, vault });
   const seederTrust = new SeederTrust(deps);
   const mount = (app: Hono): void => {
     const accountDeps = { ...deps, secretManager, owners, vault, gate, passwords: new PasswordChecker(deps) };
@@ -86,11 +92,13 @@ export function createTrackerAccess(
     mountSeatApi(app, accountDeps);
     mountOpenIdApi(app, accountDeps);
     mountAlarmApi(app, accountDeps);
+    mountEventApi(app, accountDeps, eventSender);
+    mountBackupTargetApi(app, accountDeps);
     mountShareApi(app, accountDeps);
     mountLinkSecretsApi(app, accountDeps);
     mountNodesApi(app, { ...deps, secretManager, list, seederTrust });
     mountS3Api(app, { ...deps, s3Secrets });
     mountSecretApi(app, { ...deps, secretManager, credentialManager, gate, clientOf, seederTrust });
   };
-  return { gate, credentialManager, secretManager, trackers, mount };
+  return { gate, credentialManager, secretManager, eventSender, trackers, mount };
 }

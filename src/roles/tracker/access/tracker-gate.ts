@@ -123,6 +123,7 @@ export class TrackerGate implements Gate {
   }
 
   #authenticateUser(bearer: string, as: string | undefined): RouteCaller | undefined {
+    if (as === 's3') return this.#authenticateImport(bearer);
     const machine = this.#machine();
     const cached = machine && as === undefined ? this.#bearerCache.get(machine, bearer) : undefined;
     if (cached !== undefined) return cached;
@@ -146,6 +147,16 @@ export class TrackerGate implements Gate {
     // Keys with an expiry are not cached, so that they are refused as soon as they expire.
     if (as === undefined && row.ends === undefined) this.#bearerCache.set(bearer, caller);
     return caller;
+  }
+
+  /** `s3 import` manages versions as an S3 role does. That gives root no new power, since root can invite such a role. */
+  #authenticateImport(bearer: string): RouteCaller | undefined {
+    const [caller, rows] = [this.#authenticateUser(bearer, undefined), this.#rows()];
+    if (caller === undefined || rows === undefined) return undefined;
+    if (caller.by === undefined || !caller.parties.includes('root'))
+      throw new OffshoreError('permission-denied', { hint: 'Only root can import buckets.' });
+    const by: Requester = { kind: 's3', id: caller.by.id, as: 'caller' };
+    return { ...caller, parties: ['s3-user'], by, actor: mustActor(rows, by, this.#now()), isMediated: true };
   }
 
   #authenticateLink(

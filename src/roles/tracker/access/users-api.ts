@@ -110,7 +110,7 @@ function describeCaller(c: Context, view: PinnedView): MeAnswer {
   };
 }
 
-function listUsers(view: PinnedView, reader: Actor | undefined, vault: Vault): UsersAnswer {
+export function listUsers(view: PinnedView, reader: Actor | undefined, vault: Vault): UsersAnswer {
   const { users: all = [], groups = [] } = view.get(accountsFact, 'only') ?? {};
   const groupNames = new Map(groups.map(({ id, name }) => [id, name]));
   return {
@@ -232,10 +232,14 @@ async function addKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): Prom
     lastsMs,
     user = mustActorOf(c).name,
     scopes: requestedScopes,
-    s3Secret,
+    importedSecret,
+    s3Secret: ownSecret,
     ...key
   } = await readJson(c, addKeyRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
+  if (importedSecret !== undefined && !isUnrestrictedRoot(mustActorOf(c)))
+    throw new OffshoreError('permission-denied', { hint: 'Only root can import a key.' });
+  const s3Secret = importedSecret ?? ownSecret;
   if (s3Secret !== undefined) await ensureBucketsDirectory(deps, signal);
   const scopes: Scope[] = [];
   for (const { path, rights } of requestedScopes) {
@@ -259,7 +263,7 @@ async function addKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): Prom
     },
   ];
   if (s3Secret !== undefined) {
-    if (!matchesSecretHash(key.key.hash, s3Secret))
+    if (importedSecret === undefined && !matchesSecretHash(key.key.hash, s3Secret))
       throw new OffshoreError('bad-request', { field: 's3Secret', problem: 'does not match the key' });
     changes.push({
       kind: 'keep-s3-secret',

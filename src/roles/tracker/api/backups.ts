@@ -4,7 +4,9 @@ import type { Context, Hono } from 'hono';
 import { fromHex } from '../../../base/bytes.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { backupEndRequest, backupPageQuery } from '../../../protocol/backup-api.ts';
+import { encodeShape } from '../../../base/shape.ts';
+import { stateBlockPageShape } from '../../../model/backup.ts';
+import { backupBlocksRequest, backupChunksRequest, backupEndRequest, backupPageQuery, backupRoundRequest } from '../../../protocol/backup-api.ts';
 import { bytesType, headerNames } from '../../../protocol/headers.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 import { answer, answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
@@ -21,6 +23,20 @@ export function mountBackupApi(app: Hono, backups: Backups, noteDeed: (by: Reque
   mount(app, 'endBackup', async (c, signal) => {
     await backups.end((await readJson(c, backupEndRequest, limits.jsonBodyBytesMax, signal)).id);
     return answerJson(c, {});
+  });
+  mount(app, 'beginBackupRound', async (c, signal) => {
+    const { base } = await readJson(c, backupRoundRequest, limits.jsonBodyBytesMax, signal);
+    return answerJson(c, await backups.beginRound(base, signal));
+  });
+  mount(app, 'backupBlocks', async (c, signal) => {
+    const request = await readJson(c, backupBlocksRequest, limits.jsonBodyBytesMax, signal);
+    const [after, through] = [request.after, request.through].map((key) => (key === undefined ? undefined : fromHex(key)));
+    const body = encodeShape(stateBlockPageShape, await backups.round(request.id).blocks({ after, through }));
+    return answer(c, { status: 200, headers: { [headerNames.contentType]: bytesType }, body: [body] });
+  });
+  mount(app, 'backupChunks', async (c, signal) => {
+    const request = await readJson(c, backupChunksRequest, limits.jsonBodyBytesMax, signal);
+    return answerJson(c, await backups.round(request.id).nextChunks(request));
   });
   mount(app, 'backupPage', (c) => page(c, backups));
 }

@@ -7,14 +7,14 @@ import { type FindAnswer, findQuery } from '../../../protocol/find-api.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
 import { RequestSlots } from '../shares/request-slots.ts';
-import { readState, type TrackerRaft } from '../tracker-raft.ts';
+import { readState, type StateReader } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { searchTree } from '../tree-search.ts';
 import { holderOf } from './holder.ts';
 import { queriesForCaller } from '../access/route-helpers.ts';
 
 export interface FindApiDeps {
-  readonly raft: TrackerRaft;
+  readonly raft: StateReader;
   readonly recalls: Pick<TreeRecalls, 'read'>;
   readonly clock: Clock;
 }

@@ -11,14 +11,14 @@ import {
 import { hex, readHex } from '../../../storage/meta/core/records/key.ts';
 import type { PathLookup, Footprint } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
-import { readState, type TrackerRaft } from '../tracker-raft.ts';
+import { readState, type StateReader } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { queriesForCaller } from '../access/route-helpers.ts';
 import { holderOf } from './holder.ts';
 
 type Recalls = Pick<TreeRecalls, 'read'>;
 
-export function mountHistoryApi(app: Hono, deps: { readonly raft: TrackerRaft; readonly recalls: Recalls }): void {
+export function mountHistoryApi(app: Hono, deps: { readonly raft: StateReader; readonly recalls: Recalls }): void {
   mount(app, 'moment', (c, signal) => moment(c, deps.raft, signal));
   mount(app, 'log', (c, signal) => log(c, deps.recalls, signal));
   mount(app, 'versions', (c, signal) => versions(c, deps.recalls, signal));
@@ -27,7 +27,7 @@ export function mountHistoryApi(app: Hono, deps: { readonly raft: TrackerRaft; r
   mount(app, 'undo', (c, signal) => undo(c, deps.recalls, signal));
 }
 
-async function moment(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
+async function moment(c: Context, raft: StateReader, signal: AbortSignal): Promise<Response> {
   const when = toWhen(readQuery(c, momentQuery));
   const { index, value } = await readState(raft, signal, async (queries) => {
     const at = await queries.indexOf(when);
@@ -72,7 +72,7 @@ function reachOf(path: string | undefined, extent: PathLookup['extent']): Footpr
   return path === undefined ? 'everywhere' : { looks: [{ path, follow: 'never', extent }] };
 }
 
-async function snapshots(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
+async function snapshots(c: Context, raft: StateReader, signal: AbortSignal): Promise<Response> {
   const { index, value } = await readState(raft, signal, (queries) => queries.snapshots());
   return answerJson(c, { index, snapshots: value } satisfies SnapshotsAnswer);
 }

@@ -16,7 +16,7 @@ import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
 import type { BundledFileReader } from '../bundled-file-reader.ts';
-import { readState, type TrackerRaft } from '../tracker-raft.ts';
+import { readState, type StateReader } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { mapLimit } from '../../../async/for-each-limit.ts';
@@ -25,7 +25,7 @@ import { queriesForCaller } from '../access/route-helpers.ts';
 import { editLocksQuery } from '../../../protocol/console-api.ts';
 
 export interface NamespaceApiDeps {
-  readonly raft: TrackerRaft;
+  readonly raft: StateReader;
   readonly recalls: Pick<TreeRecalls, 'read'>;
   readonly bundled: Pick<BundledFileReader, 'read'>;
 }
@@ -152,13 +152,13 @@ async function contents(c: Context, { recalls }: NamespaceApiDeps, signal: Abort
   return answerJson(c, { index, matches: value } satisfies ContentsAnswer);
 }
 
-async function quotas(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
+async function quotas(c: Context, raft: StateReader, signal: AbortSignal): Promise<Response> {
   const { path } = readQuery(c, maybePathQuery);
   const { index, value } = await readState(raft, signal, (queries) => queriesForCaller(c, queries).quotas(path));
   return answerJson(c, { index, quotas: value } satisfies QuotasAnswer);
 }
 
-async function retentions(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
+async function retentions(c: Context, raft: StateReader, signal: AbortSignal): Promise<Response> {
   const { path, plan, ageMs, versions } = readQuery(c, retentionsQuery);
   const { actor } = frameOf(c).caller;
   const isPlanned = plan !== undefined && path !== undefined && (actor === undefined || isUnrestrictedRoot(actor));
@@ -171,7 +171,7 @@ async function retentions(c: Context, raft: TrackerRaft, signal: AbortSignal): P
   return answerJson(c, { index, ...value } satisfies RetentionsAnswer);
 }
 
-async function locks(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
+async function locks(c: Context, raft: StateReader, signal: AbortSignal): Promise<Response> {
   const { path } = readQuery(c, maybePathQuery);
   const { index, value } = await readState(raft, signal, (queries) => queriesForCaller(c, queries).locks(path));
   return answerJson(c, { index, locks: value } satisfies LocksAnswer);

@@ -11,6 +11,7 @@ import { pathTo } from '../../../protocol/routes.ts';
 import type { Message, Send } from '../../../protocol/send.ts';
 import { type ClusterStatus, type SeederStatus, statusQuery } from '../../../protocol/status-api.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
+import { backupStatusOf } from '../backup/target-api.ts';
 import { placesOf } from '../core/seeder-plan.ts';
 import type { HealthMemo } from '../health-memo.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
@@ -80,6 +81,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       repair: deps.roster.repairQueue(),
       access: fact?.access ?? 'open',
       ...(fact === undefined ? {} : { secret: { number: fact.authority.number, copy: fact.secret === 'saved' ? 'saved' : 'unsaved' } }),
+      ...await queries.pinned(async (view) => backupStatusOf(view, Math.floor(deps.clock.wallMs()))),
       ...totals.tree,
     };
   });

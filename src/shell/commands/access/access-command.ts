@@ -7,7 +7,9 @@ import type { AccessAdmin } from '../../../client/admin/access-admin.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
+import type { Input } from '../../streams/input.ts';
 import { readPasted } from '../../text/pasted-text.ts';
+import { progressMode, ProgressView } from '../../ui/progress.ts';
 
 export interface Subcommand {
   /** The syntax as shown in the help: `add NAME`. Upper-case words are operands, and those in brackets are optional. */
@@ -21,6 +23,7 @@ export abstract class AccessCommand extends ShellCommand {
   static override readonly side = 'none';
 
   words = Option.Rest({ name: '[SUBCOMMAND]' });
+  #view: ProgressView | undefined;
 
   protected async access(): Promise<AccessAdmin> {
     return (await this.remote()).access;
@@ -78,13 +81,48 @@ export abstract class AccessCommand extends ShellCommand {
     return ms;
   }
 
+  /** Where the answers to prompts come from. */
+  protected get answers(): Input {
+    return this.run.stdin.isTerminal ? this.session.options.stdin : this.run.stdin;
+  }
+
+  /** Shows the progress of a transfer on a terminal. `bytesTotal` may grow. */
+  protected async withProgress<Result>(
+    label: string,
+    work: (show: (progress: { readonly bytesDone: number; readonly bytesTotal?: number }) => void) => Promise<Result>,
+  ): Promise<Result> {
+    const mode = progressMode({
+      option: undefined,
+      quiet: this.quiet,
+      verbose: this.verbose,
+      isTerminal: this.run.stderr.isTerminal,
+    });
+    const view = new ProgressView(
+      { label: this.run.name, expected: {}, mode: mode ?? 'none' },
+      { sink: this.run.stderr, clock: this.session.deps.clock },
+    );
+    this.#view = view;
+    return work((progress) => view.update({ path: label, bytesShared: 0, chunksDone: 0, ...progress })).finally(() =>
+      view.close(),
+    );
+  }
+
+  protected override async beforeMessage(): Promise<void> {
+    await this.#view?.clear();
+  }
+
   /** Reads from the terminal or a pipe, so that the secret does not appear in `ps`. */
   protected async readSecret(what: string): Promise<string> {
-    const { stdin } = this.run;
-    const input = stdin.isTerminal ? this.session.options.stdin : stdin;
-    const text = await readPasted(input, `Paste ${what}: `, this.signal);
+    const text = await readPasted(this.answers, `Paste ${what}: `, this.signal);
     if (text === '') throw new OffshoreError('bad-option', {}, { message: `Expected ${what} on standard input` });
     return text;
+  }
+
+  /** For a secret that has no recognizable form. */
+  protected async readLine(label: string): Promise<string> {
+    const line = (await this.answers.nextLine({ prompt: `${label}: `, signal: this.signal }))?.trim();
+    if (line) return line;
+    throw new OffshoreError('bad-option', {}, { message: `Expected the ${label.toLowerCase()} on standard input` });
   }
 
   protected async isConfirmed(question: string, yes: boolean): Promise<boolean> {

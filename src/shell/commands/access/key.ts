@@ -5,7 +5,8 @@ import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Right, rights } from '../../../model/access.ts';
 import { keyIdPattern, keyString } from '../../../model/access-strings.ts';
-import type { KeyInfo } from '../../../protocol/access-api.ts';
+import { importedKey, type KeyInfo } from '../../../protocol/access-api.ts';
+import { mustBeValid } from '../../../protocol/schema/typed.ts';
 import { Option } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
@@ -25,6 +26,7 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
     examples: [
       ['for a backup program', 'key add backup --path /backups --rights list,write'],
       ['for restic, rclone or aws', 'key add restic --s3'],
+      ['keep a key from MinIO, as root', 'key add --access-key nextcloud --user alice < secret.txt'],
       ['for Finder or a phone', 'key add finder --webdav --path /photos'],
       ['read-only access for a month', 'key add --path /photos --rights read,list --expires 30d'],
       ["list another user's keys, as root", 'key ls --user alice'],
@@ -41,6 +43,9 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
   s3 = Option.Boolean('--s3', false, {
     description: 'add: create an S3 key and print it as AWS environment variables',
   });
+  accessKey = Option.String('--access-key', {
+    description: 'add: import this S3 key; its secret is read from standard input (root only)',
+  });
   webdav = Option.Boolean('--webdav', false, {
     description: 'add: print the key as a user name and password for WebDAV clients',
   });
@@ -50,7 +55,7 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
       throw new UsageProblem('--path, --rights and --expires apply only to key add');
     return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
-      { form: 'add [NAME]', run: (name = 'program') => this.#add(name) },
+      { form: 'add [NAME]', run: (name = this.accessKey?.slice(0, 64) ?? 'program') => this.#add(name) },
       { form: 'remove ID', run: (id) => this.#remove(id) },
     ]);
   }
@@ -80,17 +85,35 @@ Revocation takes effect immediately on trackers, and within 15 minutes on seeder
         : this.pathOptions.map((path) => this.remotePath(this.literal(path)));
     const lifetime =
       this.expires === undefined ? {} : { lastsMs: this.mustDuration('--expires', this.expires, limits.keyMsMax) };
-    const { id, secret, hash } = await this.session.deps.logins.generateKey();
+    const { accessKey } = this;
+    if (accessKey !== undefined && (use === 'metrics' || this.webdav))
+      throw new UsageProblem('an imported key is valid only for S3');
+    const imported =
+      accessKey === undefined
+        ? undefined
+        : mustBeValid(importedKey, { accessKey, secretKey: await this.readLine('Secret key') });
+    const { id, secret, hash } = await this.session.deps.logins.generateKey(accessKey);
+    const s3 = imported === undefined ? this.s3 && { s3Secret: secret } : { importedSecret: imported.secretKey };
     const owner = this.#user === undefined ? {} : { user: this.#user };
     const scopes = paths.map((path) => ({ path, rights: granted ?? rights }));
     const { user, authority, trackers, endsMs } = await (await this.access())
-      .addKey(
-        { key: { id, hash }, ...owner, name, use, scopes, ...lifetime, ...(this.s3 ? { s3Secret: secret } : {}) },
-        this.signal,
-      )
+      .addKey({ key: { id, hash }, ...owner, name, use, scopes, ...lifetime, ...s3 }, this.signal)
       .catch((error: unknown) => {
-        throw withScopePath(error, paths);
+        if (imported === undefined || !isOffshoreError(error, 'exists')) throw withScopePath(error, paths);
+        throw new OffshoreError(
+          'exists',
+          { hint: `To replace it, first run: key remove ${id}` },
+          { message: `The access key ${accessKey} already exists` },
+        );
       });
+    if (imported !== undefined) {
+      if (imported.secretKey.length < 16)
+        await this.warn('this secret key is short enough to be guessed. Replace it when you can');
+      return this.reportSuccess(
+        { type: 'key-imported', id, accessKey, user, name, endsMs },
+        `Imported the S3 key ${accessKey} for ${user}, as key ${id}`,
+      );
+    }
     const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
     if (this.json)
       return this.jsonLine({ type: 'key', id, user, name, key, ...(this.s3 || this.webdav ? { secret } : {}), endsMs });

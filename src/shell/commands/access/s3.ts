@@ -9,29 +9,35 @@ import {
   bucketsPath,
   hasAttribute,
   isBucketName,
+  newBucketOperations,
   s3Attributes,
   toAttribute,
 } from '../../../model/s3.ts';
 import { bucketRecordOf } from '../../../protocol/s3-api.ts';
 import { UsageProblem } from '../../failure.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
-import { AccessCommand } from './access-command.ts';
+import { S3Import } from './s3-import.ts';
 
-export class S3 extends AccessCommand {
+export class S3 extends S3Import {
   static override readonly names = ['s3'];
   static readonly help = {
     category: 'Access',
-    description: 'List, create and configure S3 buckets',
+    description: 'List, create, import and configure S3 buckets',
     details: `s3 [ls]                    list the buckets that you can read
 s3 add BUCKET              create the directory /s3/BUCKET, writable by you and its group
 s3 public BUCKET read|off  allow or deny anonymous reads of world-readable objects
 s3 etag BUCKET md5|fast    choose how the ETags of new objects are computed
+s3 import URL [BUCKET]     copy https://HOST/BUCKET, or all buckets of https://HOST (root only)
+
+An import keeps ETags, dates, metadata, tags, locks and bucket settings. Repeat it to copy what has
+changed. The source's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a prompt.
 An object is world-readable if it has the ACL public-read or a mode such as 644. A bucket policy can allow anonymous requests even when public is off.
 Fast ETags skip MD5, which is most of the work of an upload. Uploads that send Content-MD5 are still hashed.
 S3 clients sign requests with a key from \`key add --s3\`. Objects are ordinary files: use \`rm -r\` to remove a bucket, and \`chgrp -R\` to share it with a team.`,
     examples: [
       ['create a bucket', 's3 add backups'],
       ['publish all world-readable objects', 's3 public media read'],
+      ['move in from MinIO', 's3 import --versions https://minio.example.org/photos'],
     ],
   } as const;
 
@@ -39,6 +45,7 @@ S3 clients sign requests with a key from \`key add --s3\`. Objects are ordinary 
     return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
       { form: 'add BUCKET', run: (name) => this.#add(name) },
+      { form: 'import URL [BUCKET]', run: (url, name) => this.importFrom(url, name) },
       {
         form: 'public BUCKET read|off',
         run: (name, mode) => this.#set(name, { open: parseToggle(mode, 'read', 'off') ? true : undefined }),
@@ -80,10 +87,7 @@ S3 clients sign requests with a key from \`key add --s3\`. Objects are ordinary 
 
   async #add(name: string): Promise<void> {
     const path = pathOf(name);
-    await this.#run(path, [
-      { kind: 'make-directory', path: bucketsPath, mode: 0o1777, parents: 'make' },
-      { kind: 'make-directory', path, mode: 0o2771, parents: 'must-exist' },
-    ]);
+    await this.#run(path, newBucketOperations(name));
     await this.reportSuccess({ type: 'bucket-added', name, path }, `Created bucket ${name} at ${path}`);
   }
 

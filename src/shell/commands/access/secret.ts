@@ -66,7 +66,7 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
     if (copy === undefined)
       throw new OffshoreError(
         'bad-option',
-        { hint: 'A secret is one line that begins with OFS1.' },
+        { hint: 'A secret is one line that begins with OFS1 or OFS2.' },
         { message: 'The input is not a valid secret' },
       );
     await (await this.access()).checkSecret(copy.authority.key, this.signal);

@@ -3,12 +3,13 @@
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { second } from '../../../base/limits.ts';
 import { hasNamesOnOneDisk, historyBytes } from '../../../client/admin/usable-space.ts';
+import { exitStatus } from '../../failure.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { wrapWords } from '../../../base/wrap-words.ts';
 import { fitTable } from '../../core/fit-table.ts';
 import { counted, formatSize } from '../../core/format.ts';
 import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
-import { classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
+import { backupLines, classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
 import { byName, trackerRow } from '../../reports/tracker-rows.ts';
 
 export class Status extends ShellCommand {
@@ -18,7 +19,8 @@ export class Status extends ShellCommand {
     category: 'Cluster',
     description: 'Show the leader, all nodes, and how safe the data is',
     details: `The headline reports the most serious problem. If the cluster does not require authentication, an OPEN warning precedes it.
-Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer copies than its storage class requires, 5 if there is no leader, 9 if data is lost.`,
+Exit status: 0 if the cluster is healthy, 1 if a node is down, a backup is overdue, or data has fewer
+copies than its storage class requires, 5 if there is no leader, 9 if data is lost.`,
     examples: [
       ['refresh every two seconds', 'status --watch'],
     ],
@@ -36,7 +38,7 @@ Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer 
       const status = await remote.status(this.signal);
       if (this.json) await this.jsonLine(status);
       else await this.#show(status);
-      if (!this.watch) return headlineOf(status).exit;
+      if (!this.watch) return headlineOf(status).exit || (status.backups?.some(({ isOverdue }) => isOverdue) ? exitStatus.failed : exitStatus.ok);
       await this.run.stdout.flush();
       await this.session.sleep(2 * second, this.signal);
     }
@@ -56,6 +58,7 @@ Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer 
     if (status.seeders.length === 1) await tell('ONE COPY: there is only one disk, and all files are lost if it fails. Add a machine, or keep a backup');
     else if (hasNamesOnOneDisk(status)) await tell(`ONE COPY of the names: all files are lost if the disk of tracker ${status.trackers[0]?.name} fails. Add machines, or run: tracker backup FILE`);
     if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
+    for (const line of backupLines(status)) await tell(line);
     const repair = repairLine(status.repair);
     if (repair !== undefined) await tell(repair);
     await this.line(`cluster ${status.cluster.slice(0, 12)}  leader ${status.leader ?? this.paint('none', 'red')}  index ${status.index}`);

@@ -34,7 +34,7 @@ export abstract class RestoreCommand extends ShellCommand {
     const remote = await this.remote();
     // A time before the cluster existed reads as an empty root. It is a typo, not a request to remove everything.
     if (path === '/' && when.kind === 'time' && (await (await remote.asOf(when, this.signal)).stat(path, 'never', this.signal)).ctimeMs > when.wallMs) throw new OffshoreError('not-found', { path });
-if (mode === 'plan') return target === path ? this.differences(path, { before: { kind: 'now' }, after: when }) : this.#planBeside(what);
+    if (mode === 'plan') return target === path ? this.differences(path, { before: { kind: 'now' }, after: when }) : this.#planBeside(what);
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
     const { nodes } = await remote.history.copy({ path, when }, target, {
       signal: this.signal, times: 'kept', replace: 'allowed', operationId: this.run.operationId,

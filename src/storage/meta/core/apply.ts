@@ -7,6 +7,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import type { Sha256 } from '../../../model/chunk.ts';
 import { digestSalt } from '../../../model/inventory-digest.ts';
+import { applyBackupChange } from './backup/apply.ts';
 import { collectNow, condemn, forgetCondemned } from './content/collect.ts';
 import type { CommandResult, Entry, SystemCommand } from './command.ts';
 import { type Context, Refusal, type Steps } from './context.ts';
@@ -27,6 +28,7 @@ import { clockFact, foundedFact, settingsFact } from './records/records-facts.ts
 import { relocate } from './content/relocate.ts';
 import { restored } from './restored.ts';
 import { labelSeeder, registerSeeder, removeSeeder } from './placement/seeders.ts';
+import { changeEventQueues } from './s3/event-queues.ts';
 import { closeSession, expireSessions, registerSession } from './sessions.ts';
 import { defaultSettings } from './settings.ts';
 import { renewShareKey } from './shares.ts';
@@ -128,6 +130,8 @@ function applySystem(context: Context, command: Exclude<SystemCommand, { kind: '
     case 'recover-stream': return recoverStream(context, command);
     case 'renew-share-key': return renewShareKey(context, command);
     case 'access': return applyAccess(context, command);
+    case 'backup': applyBackupChange(context, command.change); return { kind: 'done' };
+    case 'events': changeEventQueues(context, command.change); return { kind: 'done' };
     case 'set-config': return setConfig(context, command.setting);
     case 'raise-level': return raiseLevel(context, command.level);
     case 'restored': return restored(context, command.from);

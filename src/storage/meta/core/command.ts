@@ -8,10 +8,12 @@ import type { JobProgress, JobSpec } from '../../../model/job.ts';
 import type { SeederState } from '../../../model/layout.ts';
 import type { BundleChunk, FileContent, Operation, OperationId, Outcome } from '../../../model/operation.ts';
 import type { ClassCode } from '../../../model/storage-class.ts';
+import type { BackupChange } from './backup/records.ts';
 import type { Since } from './records/record-parts.ts';
 import type { ContentNumber, DirentName, HistoryName } from './records/records-names.ts';
 import type { ReplacedFile } from './retention/retention.ts';
 import type { TransientFile } from './history/thinning.ts';
+import type { EventQueueChange } from './s3/event-queues.ts';
 import type { ConfigName } from './settings.ts';
 import type { Requester } from '../../../model/access.ts';
 import type { WitnessedStream } from '../../../model/tree-lease.ts';
@@ -158,6 +160,10 @@ export type SystemCommand =
   | { readonly kind: 'renew-share-key'; readonly replaces: number; readonly secret: string }
   /** Users, keys, nodes, links, the secret. `by`: absent for the cluster's own changes. Level 4. */
   | { readonly kind: 'access'; readonly by?: Requester; readonly change: AccessChange }
+  /** Level 5. */
+  | { readonly kind: 'backup'; readonly change: BackupChange }
+  /** Level 5. */
+  | { readonly kind: 'events'; readonly change: EventQueueChange }
   | { readonly kind: 'set-config'; readonly setting: ConfigSetting }
   | { readonly kind: 'raise-level'; readonly level: number }
   /** Never proposed: trackers that begin with a backup apply it to the state as of `from`, before their log begins. */

@@ -33,6 +33,8 @@ export function levelOf(command: Command): number {
     case 'expire-leases':
       return 3;
     case 'recover-stream':
+    case 'backup':
+    case 'events':
       return 5;
     case 'access':
       return levelOfAccessChange(command.change);

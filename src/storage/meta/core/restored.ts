@@ -36,7 +36,7 @@ export function mayHoldLostChunks(context: Context, seeder: SeederId): void {
   });
 }
 
-function allSeeders(context: Context): readonly SeederId[] {
+export function allSeeders(context: Context): readonly SeederId[] {
   const next = mustExist(context.draft.get(allocatorsFact, 'only'), 'a founded state has allocators').seeder;
   const ids = Array.from({ length: next - 1 }, (_, i) => (i + 1) as SeederId);
   return ids.filter((id) => context.draft.get(seederTable, id)?.state !== 'removed' && context.draft.get(seederTable, id) !== undefined);

@@ -7,7 +7,9 @@ import { OffshoreError } from '../../../../base/errors.ts';
 import type { ChunkId, ClusterAge, ClusterId, Incarnation, Ino, JobId, LogIndex, NodeName, PageId, SeederId, SessionId, WallMillis } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { FileContent, OperationId } from '../../../../model/operation.ts';
+import { backupChangeShape } from '../backup/records.ts';
 import type { BatchCommand, Command, ConfigSetting, CondemnItem, Entry, LayoutMove, RecoverStreamCommand, RemovedTree, SettleItem, SettleProof, SystemCommand } from '../command.ts';
+import { eventQueueChangeShape } from '../s3/event-queues.ts';
 import { readContent, writeContent } from './content-codec.ts';
 import { readOperation, writeOperation } from './operation-codec.ts';
 import { readClassCode, readHexField, readHexText, readSigned, readSince, readVariant, writeHex, writeSigned, writeSince } from '../records/record-parts.ts';
@@ -27,7 +29,7 @@ const commandKinds = [
   'forget-condemned', 'expire-uploads', 'trim-feed', 'set-config', 'raise-level', 'restored', 'remove-seeder', 'label-seeder', 'prune', 'reap', 'collect-now',
   'start-job', 'steer-job', 'note-job', 'convert', 'split', 'forget-kept',
   'expire-locks', 'renew-share-key', 'give-up', 'thin', 'relocate', 'recall-leases', 'expire-leases', 'batch-of-holder', 'access', 'batch-of-user',
-  'recover-stream',
+  'recover-stream', 'backup', 'events',
 ] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user')[];
 
 const maybeAsker = maybe(requesterShape);
@@ -169,6 +171,8 @@ function writeSystem(writer: ByteWriter, command: SystemCommand): void {
       return;
     case 'recall-leases':
     case 'expire-leases': writeEach(writer, command.tops, (top) => writer.varint(top)); return;
+    case 'backup': backupChangeShape.write(writer, command.change); return;
+    case 'events': eventQueueChangeShape.write(writer, command.change); return;
     case 'recover-stream': recoveryShape.write(writer, command); return;
     case 'expire-locks': writeEach(writer, command.paths, (path) => writer.text(path)); return;
     case 'renew-share-key': writeHex(writer.varint(command.replaces), command.secret); return;
@@ -234,6 +238,8 @@ function readSystem(reader: ByteReader, kind: SystemCommand['kind']): SystemComm
     }
     case 'recall-leases':
     case 'expire-leases': return { kind, tops: reader.list(1, () => reader.varint() as Ino) };
+    case 'backup': return { kind, change: backupChangeShape.read(reader) };
+    case 'events': return { kind, change: eventQueueChangeShape.read(reader) };
     case 'recover-stream': return { kind, ...recoveryShape.read(reader) };
     case 'expire-locks': return { kind, paths: reader.list(1, () => reader.text()) };
     case 'renew-share-key': return { kind, replaces: reader.varint(), secret: readHexField(reader, 32) };

@@ -4,6 +4,7 @@
 import { limits } from '../../../../base/limits.ts';
 import type { CommandResult } from '../command.ts';
 import type { Context } from '../context.ts';
+import { awaitsEvents } from '../s3/event-queues.ts';
 import { forgetChange } from './note-change.ts';
 import type { Since } from '../records/record-parts.ts';
 import { changeTable, type ChangeRow } from '../records/records-change.ts';
@@ -25,7 +26,7 @@ export function prune(context: Context, changes: readonly Since[], age: 'kept' |
   let released = 0;
   for (const change of changes) {
     const row = draft.get(changeTable, change);
-    if (row === undefined || !isOld(context, row, age)) continue;
+    if (row === undefined || !isOld(context, row, age) || awaitsEvents(draft, change)) continue;
     if (released >= limits.entryChunkRefsMax) break;
     const isKept = age === 'kept' && isKeptLonger(draft, change, row, context);
     if (isKept && change.index <= prunedThrough) continue;

@@ -6,6 +6,7 @@ import { limits } from '../../../../base/limits.ts';
 import type { CommandResult, RemovedTree } from '../command.ts';
 import { releaseContent } from '../content/contents.ts';
 import type { Context } from '../context.ts';
+import { awaitsEvents } from '../s3/event-queues.ts';
 import { forgetSharing } from '../sharing/grants.ts';
 import { indexRules } from './history.ts';
 import { isHeldByEarlier, otherNames, saveNames } from '../namespace/names.ts';
@@ -29,7 +30,7 @@ export function reap(context: Context, trees: readonly RemovedTree[]): CommandRe
   let released = 0;
   for (const tree of trees) {
     if (released >= limits.entryChunkRefsMax) break;
-    if (draft.get(detachedTable, tree) === undefined) continue;
+    if (draft.get(detachedTable, tree) === undefined || awaitsEvents(draft, tree.since)) continue;
     const isOver = isPruned(draft, tree);
     if (!isOver && !isShortLived(draft, tree, context)) continue;
     let work = 0;

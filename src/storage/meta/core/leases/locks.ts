@@ -45,6 +45,11 @@ export function expireLocks(context: Context, paths: readonly string[]): Command
   return { kind: 'counted', accepted, skipped: paths.length - accepted };
 }
 
+/** For a lock whose holder is known to be gone. */
+export function breakLock(context: Context, path: string): void {
+  keep(context, path, []);
+}
+
 function present(context: Context, path: string): readonly LockHold[] {
   const isFreed = ({ owner }: LockHold): boolean => context.level >= 5 && isAbandoned(context.draft, { resource: 'lock', id: owner, path }, leaderTimeOf(context));
   return (context.draft.get(lockTable, path) ?? []).filter((hold) => hold.renewed + limits.lockLeaseMs > context.age && !isFreed(hold));

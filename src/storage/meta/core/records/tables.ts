@@ -66,6 +66,8 @@ export const tableNumbers = {
   deedRing: 57,
   profile: 58,
   vault: 59,
+  backupReport: 60,
+  eventQueue: 61,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;

@@ -1,0 +1,95 @@
+// Selects a point, and reads its state and its chunks. Nothing here writes to the target.
+
+import { OffshoreError } from '../../base/errors.ts';
+import type { ChunkId } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import { LruCache } from '../../base/lru-cache.ts';
+import { shellWord } from '../../base/shell-word.ts';
+import type { ChunkToRead } from '../../client/read/chunk-reader.ts';
+import type { StateBlock } from '../../model/backup.ts';
+import { serialOf } from '../store/objects.ts';
+import { type BlockRef, listPointNames, type Point, readBlockRefs, readPoints } from '../store/points.ts';
+import type { Repository } from '../store/repository.ts';
+
+/** `time`: the newest point at or before it. Complete points are preferred, except for `number`. */
+export type PointChoice =
+  { readonly kind: 'number'; readonly number: number } | { readonly kind: 'time'; readonly wallMs: number };
+
+export interface SelectedPoint {
+  readonly point: Point;
+  /** An incomplete point that would otherwise have been selected. */
+  readonly newer: Point | undefined;
+}
+
+export async function selectPoint(
+  repository: Repository,
+  choice: PointChoice,
+  signal: AbortSignal,
+): Promise<SelectedPoint> {
+  const names = await listPointNames(repository, signal);
+  await repository.index.refresh(signal);
+  let newer: Point | undefined;
+  for await (const point of readPoints(
+    repository,
+    names.filter((name) => choice.kind === 'time' || serialOf(name) === choice.number),
+    signal,
+  )) {
+    if (choice.kind === 'time' && point.wallMs > choice.wallMs) continue;
+    if (point.missingBytes === 0) return { point, newer };
+    newer ??= point;
+  }
+  if (newer !== undefined) return { point: newer, newer: undefined };
+  const { url } = repository.target;
+  if (names.length === 0)
+    throw new OffshoreError(
+      'not-found',
+      {},
+      { message: `The backup in ${url} has no point yet: its first round has not finished` },
+    );
+  throw new OffshoreError('not-found', { hint: listHint(url) }, { message: `The backup in ${url} has no such point` });
+}
+
+/** Yields the blocks in key order. Throws `backup-damaged` if one is lost. */
+export async function* readPointState(
+  repository: Repository,
+  point: Point,
+  signal: AbortSignal,
+): AsyncGenerator<StateBlock, void, undefined> {
+  const damaged = () =>
+    new OffshoreError(
+      'backup-damaged',
+      { hint: `Select an earlier one with --point. ${listHint(repository.target.url)}` },
+      { message: `Both copies of some metadata of point ${serialOf(point.name)} are lost` },
+    );
+  const refs = await readBlockRefs(repository, point, signal);
+  if (refs === undefined) throw damaged();
+  let position = 0;
+  for await (const { bytes } of repository.readMetadata(
+    refs.map(({ id }) => id),
+    signal,
+  )) {
+    if (bytes === undefined) throw damaged();
+    yield { ...(refs[position++] as BlockRef), rows: bytes };
+  }
+}
+
+function listHint(url: string): string {
+  return `To list the points: offshore backup points ${shellWord(url)}`;
+}
+
+/** For a client's `chunkSource`. The files of a bundle share its download. */
+export function chunkSourceOf(
+  repository: Repository,
+): (chunk: ChunkToRead, signal: AbortSignal) => Promise<Uint8Array> {
+  const recent = new LruCache<ChunkId, Uint8Array>(limits.backupCacheBytes, { weightOf: ({ length }) => length });
+  return async ({ path, chunk, bytes, isBundle }, signal) => {
+    const found = (isBundle && recent.get(chunk)) ?? (await repository.read({ id: chunk, bytes }, signal));
+    if (found === undefined) {
+      const hint =
+        'Its directory was skipped, the point is incomplete, or the target is damaged. Other files are not affected.';
+      throw new OffshoreError('backup-damaged', { path, hint }, { message: 'The content is missing from the backup' });
+    }
+    if (isBundle) recent.set(chunk, found);
+    return found;
+  };
+}

@@ -1,0 +1,61 @@
+// Stores the chunks that a cluster lacks from a backup: after a restore without seeders, or after `DATA LOST`. It can be
+// interrupted and repeated. The seeders verify each chunk against its id.
+
+import { forEachLimit } from '../../async/for-each-limit.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import { countText } from '../../base/human-format.ts';
+import { limits } from '../../base/limits.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import { type ListedChunk, seedersNeededFor } from '../../model/backup.ts';
+import { fromClassCode } from '../../model/storage-class.ts';
+import type { Repository } from '../store/repository.ts';
+
+export interface RefillResult {
+  readonly storedBytes: number;
+  /** Neither the cluster nor the backup has these. */
+  readonly missingBytes: number;
+}
+
+export async function refillCluster(
+  {
+    files,
+    repository,
+    onProgress,
+  }: { readonly files: RemoteFiles; readonly repository: Repository; readonly onProgress: (bytesDone: number) => void },
+  signal: AbortSignal,
+): Promise<RefillResult> {
+  const { backups } = files;
+  const { seeders, restoring } = await files.status(signal);
+  const seedersUp = seeders.filter(({ state }) => state === 'up').length;
+  await repository.index.refresh(signal);
+  let [storedBytes, missingBytes, seedersNeeded] = [0, 0, 0];
+  const isStorable = ({ classCode }: ListedChunk): boolean => {
+    const needed = seedersNeededFor(fromClassCode(classCode));
+    seedersNeeded = Math.max(seedersNeeded, needed);
+    return needed <= seedersUp;
+  };
+  const store = async (listed: ListedChunk, inner: AbortSignal): Promise<void> => {
+    const bytes = await repository.read({ id: listed.chunk, bytes: listed.bytes }, inner);
+    if (bytes === undefined) missingBytes += listed.bytes;
+    else {
+      await backups.storeChunk(listed, bytes, inner);
+      storedBytes += listed.bytes;
+      onProgress(storedBytes);
+    }
+  };
+  await backups.withState(undefined, signal, async (state) => {
+    for await (const page of state.chunks({ list: 'all', recheck: [] }))
+      await forEachLimit(
+        await backups.lackingChunks(page.filter(isStorable), signal),
+        2 * limits.backupChunksInFlight,
+        store,
+        signal,
+      );
+  });
+  if (seedersNeeded > seedersUp) {
+    const message = `Some files require ${countText(seedersNeeded, 'seeder')}, but ${countText(seedersUp, 'is', 'are')} up`;
+    throw new OffshoreError('too-few-copies', { hint: 'Add disks, and run this command again.' }, { message });
+  }
+  if (restoring) await backups.change({ kind: 'finish-restore' }, signal);
+  return { storedBytes, missingBytes };
+}

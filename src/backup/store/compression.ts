@@ -1,0 +1,50 @@
+// Compresses blobs where that pays off. Photos, videos and archives are recognized from a sample, and left alone.
+
+import { brotliCompress, brotliCompressSync, brotliDecompress, brotliDecompressSync, constants } from 'node:zlib';
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+
+export interface EncodedBlob {
+  /** 0: unchanged. 1: Brotli. */
+  readonly codec: number;
+  readonly bytes: Uint8Array;
+}
+
+export async function compress(bytes: Uint8Array): Promise<EncodedBlob> {
+  if (looksRandom(bytes)) return { codec: 0, bytes };
+  const options = { chunkSize: bytes.length + 1024, params: { [constants.BROTLI_PARAM_QUALITY]: 1 } };
+  const packed =
+    bytes.length <= limits.backupInlineBytesMax
+      ? brotliCompressSync(bytes, options)
+      : await inThread((done) => brotliCompress(bytes, options, done));
+  return packed.length < 0.9 * bytes.length ? { codec: 1, bytes: packed } : { codec: 0, bytes };
+}
+
+/** `expectedBytes` saves copying. */
+export async function decompress({ codec, bytes }: EncodedBlob, expectedBytes = 0): Promise<Uint8Array> {
+  if (codec === 0) return bytes;
+  if (codec !== 1) throw new OffshoreError('version-unsupported', { codec });
+  const options = { chunkSize: Math.max(expectedBytes + 64, 2 * bytes.length) };
+  const isSmall = Math.max(bytes.length, expectedBytes) <= limits.backupInlineBytesMax;
+  const plain = isSmall
+    ? brotliDecompressSync(bytes, options)
+    : await inThread((done) => brotliDecompress(bytes, options, done));
+  return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
+}
+
+function inThread(start: (done: (error: Error | null, result: Buffer) => void) => void): Promise<Buffer> {
+  return new Promise((resolve, reject) => start((error, result) => (error === null ? resolve(result) : reject(error))));
+}
+
+/** Whether two sampled bytes are equal about as rarely as in random data. */
+function looksRandom(bytes: Uint8Array): boolean {
+  const counts = new Uint16Array(256);
+  let [samples, equalPairs] = [0, 0];
+  for (let at = 0; at < bytes.length; at += (bytes.length >> 12) | 1) {
+    const byte = bytes[at] as number;
+    equalPairs += counts[byte] as number;
+    counts[byte] = (counts[byte] as number) + 1;
+    samples += 1;
+  }
+  return 256 * equalPairs < 0.6 * samples * samples;
+}

@@ -1,0 +1,103 @@
+// The work on one target while its lock is held: rounds, verifying and pruning, each with its report to the trackers.
+
+import type { Clock } from '../base/clock.ts';
+import { limits } from '../base/limits.ts';
+import type { BackupAdmin } from '../client/admin/backup-admin.ts';
+import { type BackupSettings, unreadableText } from '../model/backup.ts';
+import type { BackupReportUpdate } from '../protocol/backup-target-api.ts';
+import { type RoundOptions, type RoundResult, runBackupRound } from './round/round.ts';
+import type { KeyMaterial } from './store/keys.ts';
+import { listPointNames } from './store/points.ts';
+import type { Repository } from './store/repository.ts';
+import { pruneBackup, type PruneResult, sizeOfPacks } from './upkeep/prune.ts';
+import { surveyPoints } from './upkeep/survey.ts';
+import { damagedPointsOf, verifyBackup, type VerifyResult } from './upkeep/verify.ts';
+
+export interface TargetJobDeps extends KeyMaterial {
+  readonly settings: BackupSettings;
+  readonly repository: Repository;
+  readonly cluster: BackupAdmin;
+  readonly clock: Clock;
+  /** The leader's wall time. */
+  readonly nowMs: () => number;
+  /** Aborts when the lock is lost. */
+  readonly signal: AbortSignal;
+}
+
+export class TargetJob {
+  /** What the running round has yet to copy. */
+  missingBytes: number | undefined;
+  readonly #deps: TargetJobDeps;
+
+  constructor(deps: TargetJobDeps) {
+    this.#deps = deps;
+  }
+
+  /** A busy cluster may collect a chunk before it is copied. A second round is shorter, and no longer needs that chunk. */
+  async backUp(onProgress?: RoundOptions['onProgress']): Promise<RoundResult> {
+    const { settings, repository, secret, nowMs, signal } = this.#deps;
+    const options: RoundOptions = {
+      ...this.#deps,
+      secret: { number: secret.authority.number, secret: secret.reveal() },
+      onProgress: (progress) => {
+        this.missingBytes = Math.max(0, progress.bytesTotal - progress.bytesDone);
+        onProgress?.(progress);
+      },
+    };
+    let result = await runBackupRound(options);
+    for (let round = 1; result.outcome === 'unreadable' && round < limits.backupCatchUpRoundsMax; round += 1) {
+      const next = await runBackupRound(options);
+      result = { ...next, uploadedBytes: result.uploadedBytes + next.uploadedBytes };
+    }
+    const { outcome, missingBytes, wallMs, stateMs } = result;
+    this.missingBytes = undefined;
+    const pauseMs = Math.max(
+      settings.everyMs,
+      Math.min(Math.round(limits.backupPauseFactor * stateMs), limits.backupRoundMsMax),
+    );
+    await this.report({
+      ...(missingBytes === 0 && { completeMs: wallMs }),
+      dueMs: nowMs() + (outcome === 'out-of-time' ? 0 : pauseMs),
+      storedBytes: sizeOfPacks(repository.index.packs),
+      missingBytes,
+      failure: outcome === 'unreadable' ? unreadableText(missingBytes) : '',
+    });
+    if (settings.keep !== undefined) await repository.index.compact('small', signal);
+    return result;
+  }
+
+  /** If points have lost data, a round follows, which stores again what the cluster still has. */
+  async verify(readShare: number): Promise<VerifyResult> {
+    const { repository, key, secret, nowMs, signal } = this.#deps;
+    let result = await verifyBackup(repository, { key, secret, readShare, mode: 'repair' }, signal);
+    if (result.damagedPoints.length > 0) {
+      await this.backUp();
+      const names = await listPointNames(repository, signal);
+      result = { ...result, damagedPoints: damagedPointsOf(names, await surveyPoints(repository, names, signal)) };
+    }
+    await this.report({ verifiedMs: nowMs(), damagedPoints: result.damagedPoints.length });
+    return result;
+  }
+
+  /** Returns undefined for a target that keeps everything. */
+  async prune(extent: 'repack' | 'delete'): Promise<PruneResult | undefined> {
+    const {
+      settings: { keep },
+      repository,
+      nowMs,
+      signal,
+    } = this.#deps;
+    const result =
+      keep && (await pruneBackup(repository, { keep, nowMs: nowMs(), repacks: extent === 'repack' }, signal));
+    await this.report({
+      ...(extent === 'repack' && { prunedMs: nowMs() }),
+      ...(result && { storedBytes: sizeOfPacks(repository.index.packs) }),
+    });
+    return result;
+  }
+
+  report(report: BackupReportUpdate, signal = this.#deps.signal): Promise<void> {
+    const { cluster, settings, nowMs } = this.#deps;
+    return cluster.change({ kind: 'report', name: settings.name, report: { ...report, activeMs: nowMs() } }, signal);
+  }
+}

@@ -1,0 +1,64 @@
+// Limits on off-site backups, and on requests to other S3 servers.
+
+import { day, hour, KiB, MiB, minute, second } from './measures.ts';
+
+export const backupLimits = {
+  /** Targets and skipped directories of a cluster. More are refused with `too-many`. */
+  backupTargetsMax: 16,
+  backupSkippedMax: 256,
+  backupEveryMsDefault: 15 * minute,
+  backupOverdueMsDefault: 2 * day,
+  /** The pause between two rounds is at least this multiple of the time that reading the state took. */
+  backupPauseFactor: 10,
+  /** How often a runner looks for due targets, and how long it waits after a failed round at most. */
+  backupPollMs: 10 * second,
+  backupRetryMs: 2 * minute,
+  /** A runner renews its pinned state, and reports its progress, this often. */
+  backupRenewMs: 20 * second,
+  /** A round stops copying chunks after this time, and writes an incomplete point. */
+  backupRoundMsMax: 6 * hour,
+  /** Rounds that follow each other at once, because chunks were garbage-collected during the previous round. */
+  backupCatchUpRoundsMax: 3,
+  /** A retired pack is deleted after this time. A round that has taken half of it writes no point. */
+  backupRetiredMs: 1 * day,
+  backupVerifyMs: 1 * day,
+  backupPruneMs: 7 * day,
+  /** The share of the packs that is read before each automatic pruning. */
+  backupSampleShare: 0.01,
+  /** A tracker remembers this many changed keys, up to twice as many. After more, a round reads the whole state. */
+  backupChangedKeysMax: 32_768,
+  /** Incremental rounds only add to the list of chunks. It is rebuilt after this time, or if more chunks are missing. */
+  backupRelistMs: 1 * day,
+  backupRecheckedChunksMax: 10_000,
+  /** The mean size of a block of the state. */
+  backupBlockBytes: 12 * KiB,
+  /** The mean number of entries in a list of blocks, and in a list of chunks. */
+  backupListedBlocks: 96,
+  backupListedChunks: 1024,
+  /** The rows that a tracker examines for one page of the list of chunks. */
+  backupListedRowsMax: 1000,
+  /** A pack is uploaded once it has this size. Further blobs wait while this many packs are in memory. */
+  backupPackBytes: 16 * MiB,
+  backupPackBuffersMax: 3,
+  /** Packs and index objects below this size are merged once there are more than this many. */
+  backupSmallObjectBytes: 1 * MiB,
+  backupSmallObjectsMax: 16,
+  /** Concurrent reads of chunks, and concurrent small requests. */
+  backupChunksInFlight: 4,
+  backupRequestsInFlight: 16,
+  /** The default of `--transfers` with `--backup`. */
+  backupRestoredFilesInFlight: 8,
+  /** Blobs are read in groups of this many. Blobs that are at most this far apart share a request. */
+  backupReadBlobsMax: 512,
+  backupReadGapBytesMax: 128 * KiB,
+  /** For the lists that a runner reads again, and for the bundles and blocks that a restore reads again. */
+  backupCacheBytes: 16 * MiB,
+  /** Larger blobs are compressed on another thread. */
+  backupInlineBytesMax: 64 * KiB,
+
+  /** A request to another S3 server fails if no byte moves for this long, and is attempted this often. */
+  remoteIdleMsMax: 60 * second,
+  remoteAttemptsMax: 6,
+  /** The largest response that is held in memory. */
+  remoteResponseBytesMax: 64 * MiB,
+} as const;

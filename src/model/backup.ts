@@ -1,0 +1,191 @@
+// Off-site backups as the trackers, the runner and the user interfaces know them: targets, their reports, and what a
+// tracker lists for a round (src/backup/DESIGN.md).
+
+import { OffshoreError } from '../base/errors.ts';
+import { countText, durationText, sizeText } from '../base/human-format.ts';
+import type { ChunkId } from '../base/ids.ts';
+import { limits } from '../base/limits.ts';
+import { blob, count, hexOf, listOf, maybe, type Shape, struct } from '../base/shape.ts';
+import { type ClassCode, type StorageClass, widthOf } from './storage-class.ts';
+
+/** For how many hours, days and months the last point is kept. */
+export interface KeepPolicy {
+  readonly hourly: number;
+  readonly daily: number;
+  readonly monthly: number;
+}
+
+export const defaultKeepPolicy: KeepPolicy = { hourly: 24, daily: 30, monthly: 12 };
+
+export interface BackupSettings {
+  readonly name: string;
+  /** An absolute path, or the URL of a bucket with an optional prefix. */
+  readonly url: string;
+  /** The host name of the machine on which a directory was added. Other machines are not expected to have it. */
+  readonly machine?: string;
+  readonly everyMs: number;
+  readonly overdueMs: number;
+  /** Absent: nothing is ever deleted from the target. */
+  readonly keep?: KeepPolicy;
+  readonly state: 'active' | 'paused';
+}
+
+/** A target that is added again keeps its schedule, and what it keeps. */
+export function newTargetSettings(
+  { name, url, machine }: Required<Pick<BackupSettings, 'name' | 'url' | 'machine'>>,
+  old: BackupSettings | undefined,
+): BackupSettings {
+  const { everyMs, overdueMs, keep } = old ?? {
+    everyMs: limits.backupEveryMsDefault,
+    overdueMs: limits.backupOverdueMsDefault,
+    keep: defaultKeepPolicy,
+  };
+  return {
+    name,
+    url,
+    ...(!isBucketUrl(url) && { machine }),
+    everyMs,
+    overdueMs,
+    ...(keep && { keep }),
+    state: 'active',
+  };
+}
+
+/** Times are wall times of the trackers. */
+export interface BackupReport {
+  readonly addedMs: number;
+  /** The newest complete point had every change up to this time. */
+  readonly completeMs?: number;
+  /** When a runner last reported. */
+  readonly activeMs?: number;
+  readonly dueMs?: number;
+  readonly verifiedMs?: number;
+  readonly prunedMs?: number;
+  readonly storedBytes?: number;
+  /** The bytes of chunks that the current or last round has not stored. */
+  readonly missingBytes?: number;
+  /** Points that were complete, and have lost data since. */
+  readonly damagedPoints?: number;
+  /** Why the last round failed. Empty if it succeeded. */
+  readonly failure?: string;
+}
+
+export interface ConfiguredTarget {
+  readonly settings: BackupSettings;
+  readonly report: BackupReport;
+}
+
+export function mustFindTarget(targets: readonly ConfiguredTarget[], name: string): ConfiguredTarget {
+  const found = targets.find(({ settings }) => settings.name === name);
+  if (found !== undefined) return found;
+  const hint = 'To list the targets: offshore backup ls';
+  throw new OffshoreError('not-found', { hint }, { message: `There is no backup target named ${name}` });
+}
+
+/** The part of a report that every user may see. */
+export interface BackupHealth {
+  readonly name: string;
+  readonly state: 'ok' | 'paused' | 'failing';
+  readonly isOverdue: boolean;
+  readonly completeAgeMs?: number;
+  readonly verifiedAgeMs?: number;
+}
+
+export function backupHealthOf(target: BackupSettings, report: BackupReport, nowMs: number): BackupHealth {
+  const { addedMs, completeMs, verifiedMs, failure } = report;
+  return {
+    name: target.name,
+    state: target.state === 'paused' ? 'paused' : failure ? 'failing' : 'ok',
+    isOverdue: nowMs - (completeMs ?? addedMs) > target.overdueMs,
+    ...(completeMs !== undefined && { completeAgeMs: Math.max(0, nowMs - completeMs) }),
+    ...(verifiedMs !== undefined && { verifiedAgeMs: Math.max(0, nowMs - verifiedMs) }),
+  };
+}
+
+export function backupAgeText({ completeAgeMs, verifiedAgeMs }: BackupHealth): string {
+  if (completeAgeMs === undefined) return 'no complete backup yet';
+  const verified = verifiedAgeMs === undefined ? '' : `, verified ${durationText(verifiedAgeMs)} ago`;
+  return `complete as of ${durationText(completeAgeMs)} ago${verified}`;
+}
+
+/** What root should know about a target, besides its age. */
+export function backupNotices({ settings, report }: ConfiguredTarget, nowMs: number): readonly string[] {
+  const { addedMs, activeMs = addedMs, dueMs = 0, failure, missingBytes = 0, damagedPoints = 0 } = report;
+  if (settings.state === 'paused') return ['Paused: nothing new is backed up.'];
+  const isUnattended = !failure && nowMs - Math.max(activeMs, dueMs) > 3 * limits.backupRenewMs;
+  return [
+    ...(failure
+      ? [`The last round failed: ${failure}`]
+      : missingBytes > 0
+        ? [`${sizeText(missingBytes)} left to upload.`]
+        : []),
+    ...(isUnattended ? ['No runner is working on this target. Start one with: offshore backup run'] : []),
+    ...(damagedPoints > 0
+      ? [`Damage in the target has cost some files of ${countText(damagedPoints, 'older point')}.`]
+      : []),
+  ];
+}
+
+export function unreadableText(bytes: number): string {
+  return `${sizeText(bytes)} of data could not be read from the seeders. Everything else was backed up`;
+}
+
+/** For another S3 server. */
+export interface RemoteCredentials {
+  readonly accessKey: string;
+  readonly secretKey: string;
+  readonly sessionToken?: string;
+  readonly region?: string;
+  /** PEM certificates to trust instead of the public authorities. */
+  readonly ca?: string;
+}
+
+export interface TargetAddress {
+  readonly url: string;
+  readonly credentials?: RemoteCredentials;
+}
+
+export function isBucketUrl(url: string): boolean {
+  return /^[a-z][\w+.-]*:/i.test(url);
+}
+
+/** Consecutive rows of the state. */
+export interface StateBlock {
+  readonly lastKey: Uint8Array;
+  /** What its rows add to the state hash, as 32 hex digits. */
+  readonly sum: string;
+  readonly rows: Uint8Array;
+}
+
+export interface StateBlockPage {
+  readonly blocks: readonly StateBlock[];
+  /** The key after which the range continues. */
+  readonly next?: Uint8Array;
+}
+
+export const blockRowsShape = listOf(struct({ key: blob, value: blob }));
+
+export const stateBlockPageShape = struct<StateBlockPage>({
+  blocks: listOf(struct<StateBlock>({ lastKey: blob, sum: hexOf(16), rows: blob })),
+  next: maybe(blob),
+});
+
+export interface ListedChunk {
+  readonly chunk: ChunkId;
+  readonly classCode: ClassCode;
+  readonly bytes: number;
+}
+
+export const chunkListShape = listOf(
+  struct<ListedChunk>({ chunk: hexOf(32) as unknown as Shape<ChunkId>, classCode: count(), bytes: count() }),
+);
+
+/** A restore can put copies on one seeder, from which they spread when more join. It cannot do that with shards. */
+export function seedersNeededFor(storageClass: StorageClass): number {
+  return storageClass.kind === 'ec' ? widthOf(storageClass) : 1;
+}
+
+/** The lock of a target's runner. Only root can lock a path whose directory does not exist. */
+export function backupLockPath(name: string): string {
+  return `/.offshore/backups/${name}`;
+}

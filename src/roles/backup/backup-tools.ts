@@ -1,0 +1,67 @@
+// The shell's backup port. Reading a point needs most of a tracker's code, so that is loaded only on demand.
+
+import {
+  addTarget,
+  mustAllowBackups,
+  openConfigured,
+  type OpenedBackup,
+  openWithSecret,
+} from '../../backup/open-backup.ts';
+import { selectPoint } from '../../backup/restore/read-point.ts';
+import { refillCluster } from '../../backup/restore/refill.ts';
+import { BackupRunner } from '../../backup/runner.ts';
+import { serialOf } from '../../backup/store/objects.ts';
+import { listPointNames, type Point, readPoints } from '../../backup/store/points.ts';
+import { verifyBackup } from '../../backup/upkeep/verify.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
+import { expectBodies } from '../../platform/expect-bodies.ts';
+import type { BackupReader, BackupTools, PointInfo } from '../../shell/cluster/backup-tools.ts';
+import { backupDeps } from './targets.ts';
+
+/** A shell keeps its runner, and with it the index of each target, between commands. */
+const runners = new WeakMap<RemoteFiles, BackupRunner>();
+
+export function backupTools(hasher: ChunkHasher): BackupTools {
+  expectBodies();
+  const readerOf = ({ repository, ...keys }: OpenedBackup): BackupReader => ({
+    async *points(signal) {
+      for await (const point of readPoints(repository, await listPointNames(repository, signal), signal))
+        yield pointInfoOf(point);
+    },
+    async load(choice, signal) {
+      const [{ point, newer }, { loadPoint }] = await Promise.all([
+        selectPoint(repository, choice, signal),
+        import('./load-point.ts'),
+      ]);
+      return {
+        ...pointInfoOf(point),
+        newer: newer && pointInfoOf(newer),
+        ...(await loadPoint({ repository, point, hasher }, signal)),
+      };
+    },
+    verify: (readShare, signal) => verifyBackup(repository, { ...keys, readShare, mode: 'report' }, signal),
+    refill: (files, onProgress, signal) => refillCluster({ files, repository, onProgress }, signal),
+  });
+  return {
+    machine: backupDeps.machine,
+    async add(files, settings, askCredentials, signal) {
+      await mustAllowBackups(files, signal);
+      const { credentials } = await askCredentials();
+      return addTarget({ settings, ...(credentials && { credentials }) }, { ...backupDeps, files }, signal);
+    },
+    runner(files) {
+      const runner = runners.get(files) ?? new BackupRunner({ ...backupDeps, files });
+      runners.set(files, runner);
+      return runner;
+    },
+    openConfigured: (access) => readerOf(openConfigured(access, backupDeps)),
+    openWithSecret: async (address, askSecret, signal) =>
+      readerOf(await openWithSecret(address, askSecret, backupDeps, signal)),
+    installService: async (...call) => (await import('./backup-service.ts')).installBackupService(...call),
+  };
+}
+
+function pointInfoOf({ name, index, wallMs, missingBytes }: Point): PointInfo {
+  return { number: serialOf(name), index, wallMs, missingBytes };
+}

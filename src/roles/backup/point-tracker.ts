@@ -1,0 +1,88 @@
+// Serves a client's reads from the state of a backup, in the same process. It mounts the tracker's own routes, so every
+// command that only reads works as it does on a cluster.
+
+import { mustExist } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import { rootUser } from '../../model/access.ts';
+import { openLog } from '../../observe/log.ts';
+import { noMetrics } from '../../observe/metrics.ts';
+import type { LayoutAnswer } from '../../protocol/layout-api.ts';
+import { toProblemAnswer } from '../../protocol/problem.ts';
+import type { Send } from '../../protocol/send.ts';
+import { accessFact } from '../../storage/meta/core/access/records.ts';
+import { foundedFact } from '../../storage/meta/core/records/records-facts.ts';
+import type { MetaMachine } from '../../storage/meta/machine.ts';
+import { createApi } from '../http/api.ts';
+import { answerJson, mount } from '../http/exchange.ts';
+import { partiesOf } from '../http/gate.ts';
+import { listUsers } from '../tracker/access/users-api.ts';
+import { Vault } from '../tracker/access/vault.ts';
+import { mountFindApi } from '../tracker/api/find.ts';
+import { mountHistoryApi } from '../tracker/api/history.ts';
+import { mountNamespaceApi } from '../tracker/api/namespace.ts';
+import { readState, type StateReader } from '../tracker/tracker-raft.ts';
+import type { TreeRecalls } from '../tracker/tree-recalls.ts';
+
+export function pointTracker(machine: MetaMachine, clock: Clock): Send {
+  const { index } = machine.progress();
+  const cluster = mustExist(machine.rows.get(foundedFact, 'only'), 'a backup has a cluster').cluster;
+  const by = {
+    kind: 'key',
+    id: mustExist(machine.rows.get(accessFact, 'only'), 'a backup has a secret').firstKey,
+  } as const;
+  const raft: StateReader = { readBarrier: async () => index, useMachine: (use) => use(machine) };
+  const deps = {
+    raft,
+    clock,
+    recalls: { read: (_, signal, query) => readState(raft, signal, query) } satisfies Pick<TreeRecalls, 'read'>,
+  };
+  const refuse = (): Promise<never> => Promise.reject(readOnlyError());
+  const app = createApi({
+    clock,
+    log: openLog({ node: 'backup', level: 'error' }, { sink: () => undefined, clock }),
+    metrics: noMetrics,
+    cluster: () => cluster,
+    gate: { isClosed: () => true, authenticate: () => ({ parties: partiesOf.root, user: rootUser.name, by }) },
+    onBug: () => undefined,
+  });
+  mountNamespaceApi(app, { ...deps, bundled: { read: refuse } });
+  mountFindApi(app, deps);
+  mountHistoryApi(app, deps);
+  mount(app, 'layout', (c) =>
+    answerJson(c, {
+      cluster,
+      index,
+      version: index,
+      level: machine.level(),
+      layout: { version: index, seeders: [], classes: [] },
+    } satisfies LayoutAnswer),
+  );
+  mount(app, 'me', (c) => answerJson(c, {}));
+  mount(app, 'users', async (c) =>
+    answerJson(
+      c,
+      await machine.queries.pinned(async (view) => listUsers(view, undefined, new Vault({ secrets: undefined }))),
+    ),
+  );
+  const paths = new Set(app.routes.map(({ path }) => path));
+
+  return async ({ to, method, path, headers }) => {
+    if (method !== 'GET' || !paths.has(path.split('?')[0] ?? '')) return toProblemAnswer(readOnlyError());
+    const response = await app.fetch(new Request(to + path, { headers }));
+    return {
+      status: response.status,
+      headers: Object.fromEntries(response.headers),
+      body: [new Uint8Array(await response.arrayBuffer())],
+    };
+  };
+}
+
+function readOnlyError(): OffshoreError {
+  const hint = 'Commands such as ls, find, cat, versions and get work.';
+  return new OffshoreError(
+    'permission-denied',
+    { hint },
+    { message: 'A backup is read-only, and has no running nodes' },
+  );
+}

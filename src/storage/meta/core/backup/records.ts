@@ -1,0 +1,104 @@
+// The rows and log commands of off-site backups, which require format level 5. Credentials and keys are in the vault.
+
+import { mustExist } from '../../../../base/assert.ts';
+import type { Ino, LogIndex } from '../../../../base/ids.ts';
+import { count, hexOf, kinds, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
+import type { BackupReport, BackupSettings, ConfiguredTarget, KeepPolicy } from '../../../../model/backup.ts';
+import { fact, table } from '../access/records.ts';
+import { utf8 } from '../records/key.ts';
+import type { Since } from '../records/record-parts.ts';
+import { historyTable, type Inode, inodeTable } from '../records/records-names.ts';
+import { type Rows, tableNumbers } from '../records/tables.ts';
+
+export interface BackupsFact {
+  readonly targets: readonly BackupSettings[];
+  /** The paths of directories whose file contents are not backed up. */
+  readonly skipped: readonly string[];
+}
+
+/** Without `until`, the last version of a removed file. */
+export interface FileVersionName {
+  readonly ino: Ino;
+  readonly until?: Since;
+}
+
+export type BackupChange =
+  | { readonly kind: 'set-target'; readonly settings: BackupSettings }
+  | { readonly kind: 'remove-target'; readonly name: string }
+  | { readonly kind: 'skip'; readonly path: string }
+  | { readonly kind: 'unskip'; readonly path: string }
+  /** Absent fields are unchanged. */
+  | { readonly kind: 'report'; readonly name: string; readonly report: Omit<BackupReport, 'addedMs'> }
+  | { readonly kind: 'finish-restore' }
+  /** This and the following changes are never proposed: trackers apply them while they load a backup. */
+  | { readonly kind: 'lose-seeders'; readonly discardedJournals: readonly Ino[] }
+  | { readonly kind: 'close-uploads'; readonly uploads: readonly string[] }
+  | { readonly kind: 'discard-versions'; readonly versions: readonly FileVersionName[] };
+
+const settingsShape = struct<BackupSettings>({
+  name: text,
+  url: text,
+  machine: maybe(text),
+  everyMs: count(),
+  overdueMs: count(),
+  keep: maybe(struct<KeepPolicy>({ hourly: count(), daily: count(), monthly: count() })),
+  state: oneOf(['active', 'paused']),
+});
+
+const reportFields = {
+  completeMs: maybe(count()),
+  activeMs: maybe(count()),
+  dueMs: maybe(count()),
+  verifiedMs: maybe(count()),
+  prunedMs: maybe(count()),
+  storedBytes: maybe(count()),
+  missingBytes: maybe(count()),
+  damagedPoints: maybe(count()),
+  failure: maybe(text),
+};
+
+export const backupChangeShape = kinds<BackupChange>({
+  'set-target': { settings: settingsShape },
+  'remove-target': { name: text },
+  skip: { path: text },
+  unskip: { path: text },
+  report: { name: text, report: struct<Omit<BackupReport, 'addedMs'>>(reportFields) },
+  'finish-restore': {},
+  'lose-seeders': { discardedJournals: listOf(count<Ino>()) },
+  'close-uploads': { uploads: listOf(hexOf(16)) },
+  'discard-versions': {
+    versions: listOf(
+      struct<FileVersionName>({ ino: count(), until: maybe(struct<Since>({ index: count(), position: count() })) }),
+    ),
+  },
+});
+
+/** Once it exists, rotation keeps the lasting key. */
+export const backupsFact = fact(23, struct<BackupsFact>({ targets: listOf(settingsShape), skipped: listOf(text) }));
+
+/** The entry that removed the lost seeders. It exists until `backup refill` has finished. */
+export const restoringFact = fact(24, count<LogIndex>());
+
+/** By the name of the target. */
+export const backupReportTable = table<string, BackupReport>(
+  tableNumbers.backupReport,
+  utf8,
+  struct<BackupReport>({ addedMs: count(), ...reportFields }),
+);
+
+export function backupsOf(rows: Rows): BackupsFact {
+  return rows.get(backupsFact, 'only') ?? { targets: [], skipped: [] };
+}
+
+export function targetsOf(rows: Rows): readonly ConfiguredTarget[] {
+  return backupsOf(rows).targets.map((settings) => ({
+    settings,
+    report: mustExist(rows.get(backupReportTable, settings.name), 'a target has a report'),
+  }));
+}
+
+export function versionNamed(rows: Rows, { ino, until }: FileVersionName): Inode | undefined {
+  if (until === undefined) return rows.get(inodeTable, ino);
+  const stored = rows.get(historyTable, { of: { kind: 'inode', ino }, until });
+  return stored && inodeTable.decode(stored);
+}
