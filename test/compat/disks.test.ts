@@ -25,7 +25,7 @@ for (const version of readdirSync(fixturesFolder)) {
         assert.equal(await readBucket(cluster, key), answers);
       }
       if (existsSync(parts.link)) await checkSecrets(cluster, readFileSync(parts.link, 'utf8'));
-if (existsSync(parts.leases)) await mustGoOn(cluster, JSON.parse(readFileSync(parts.leases, 'utf8')) as readonly StoredLease[]);
+      if (existsSync(parts.leases)) await mustGoOn(cluster, JSON.parse(readFileSync(parts.leases, 'utf8')) as readonly StoredLease[]);
       const journaled = existsSync(parts.journaled) ? JSON.parse(readFileSync(parts.journaled, 'utf8')) : {};
       for (const [path, text] of Object.entries(journaled)) assert.is((await cluster.must(['cat', path])).stdout, text);
     });

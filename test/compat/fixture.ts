@@ -15,9 +15,9 @@ export const fixturesFolder = resolve('test/compat/fixtures');
 /** One tracker, because a cluster of several belongs to the addresses that it was founded with. */
 export const shape: ClusterOptions = { trackers: 1, seeders: 1, capacity: '256M' };
 
-/** Paths of the parts. `leases`: those on trees that are in the state, from format level 3 on. `s3`: from level 4 on. `journaled`: files in a journal, from level 5 on. `link`: a link with a password. */
-export function partsOf(fixture: string): { readonly disks: string; readonly backup: string; readonly commands: string; readonly printed: string; readonly leases: string; readonly s3: string; readonly journaled: string; readonly link: string } {
-  return { disks: join(fixture, 'disks.tar.gz'), backup: join(fixture, 'state.backup'), commands: join(fixture, 'read.txt'), printed: join(fixture, 'printed.txt'), leases: join(fixture, 'leases.json'), s3: join(fixture, 's3.json'), journaled: join(fixture, 'journaled.json'), link: join(fixture, 'link.txt') };
+/** Paths of the parts. `leases`: those on trees that are in the state, from format level 3 on. `s3`: from level 4 on. `journaled`: files in a journal, from level 5 on. `link`: a link with a password. `secret`: an older secret for the backup `offSite`. */
+export function partsOf(fixture: string): { readonly disks: string; readonly backup: string; readonly commands: string; readonly printed: string; readonly leases: string; readonly s3: string; readonly journaled: string; readonly link: string; readonly offSite: string; readonly secret: string } {
+  return { disks: join(fixture, 'disks.tar.gz'), backup: join(fixture, 'state.backup'), commands: join(fixture, 'read.txt'), printed: join(fixture, 'printed.txt'), leases: join(fixture, 'leases.json'), s3: join(fixture, 's3.json'), journaled: join(fixture, 'journaled.json'), link: join(fixture, 'link.txt'), offSite: join(fixture, 'off-site'), secret: join(fixture, 'secret.txt') };
 }
 
 /** What LevelDB tells about itself (LOG) is not data. */

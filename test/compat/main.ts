@@ -1,11 +1,12 @@
 // `npm run prove -- fixture`: the present version's disks, for all later versions to read. Run it when a version is released; docs/releasing.md says when.
 
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { toBase64 } from '../../src/base/base64.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
+import { saveSecret } from '../backup/targets.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { storeSecrets } from './accounts.ts';
@@ -75,6 +76,8 @@ user add carol
 user remove carol --files trash --yes
 trash purge /home/carol --yes
 secret rotate --yes
+webhook add primary http://127.0.0.1:1/events
+backup skip /granted/deep
 `;
 
 /** What the shell does not ask for in one operation. */
@@ -119,6 +122,8 @@ stat -c '%n %U:%G %a' /home/alice /tree/copied
 grant ls
 user usage
 s3 ls
+webhook ls
+backup ls | grep skipped
 cat /brief/carried
 find /granted
 cat /s3/denying/by-shell
@@ -143,10 +148,13 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   const s3 = await fillBucket(cluster);
   await fillDenyingBucket(cluster, s3.key);
   const link = await storeSecrets(cluster);
-const holder = new FixtureLeaseHolder(cluster.trackerUrls);
+  const holder = new FixtureLeaseHolder(cluster.trackerUrls);
   const told = await holder.acquire('/told');
   await holder.flushNewFile(told, 'told', Date.now());
   await holder.release(told);
+  const secret = await saveSecret(cluster);
+  await cluster.must(['shell', '--fail-fast', '-c', 'backup add usb off-site; backup now; secret rotate --yes']);
+  await cluster.must(['backup', 'now']);
   const { stdout } = await cluster.must(['shell', '--fail-fast', '-f', 'read.txt']);
   // One holder comes back, and one does not.
   const leases = [await holder.acquire('/held'), await holder.acquire('/left')];
@@ -162,6 +170,8 @@ const holder = new FixtureLeaseHolder(cluster.trackerUrls);
   await copyFile(cluster.path('state.backup'), parts.backup);
   await copyFile(cluster.path('read.txt'), parts.commands);
   await writeFile(parts.printed, stdout);
+  await cp(cluster.path('off-site'), parts.offSite, { recursive: true });
+  await writeFile(parts.secret, secret);
   await writeFile(parts.link, link);
   await writeFile(parts.s3, `${JSON.stringify(s3, undefined, 2)}\n`);
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);

@@ -36,6 +36,7 @@ async function screenshots(cluster: ServedCluster, browser: Browser): Promise<vo
   const directory = options.all || 'docs/images';
   mkdirSync(directory, { recursive: true });
   await cluster.must(['secret', 'check'], { stdin: (await cluster.must(['secret', 'show'])).stdout });
+  await cluster.must(['shell', '--fail-fast', '-c', 'backup add usb usb; backup skip /home/anna/Inbox; backup now']);
   await cluster.must(['repair', '--wait']);
   const variants = {
     '': { viewport: { width: 1100, height: 680 } },

@@ -97,6 +97,6 @@ grant view Documents/Taxes ben
     rm Photos/IMG_2059.jpg Photos/IMG_2060.jpg
     share Photos
     share --method PUT Inbox
-echo 'open sesame' | share --password --expires 30d Documents/Letter.txt`);
+    echo 'open sesame' | share --password --expires 30d Documents/Letter.txt`);
   return { anna, links: output.match(/^http\S+/gm) ?? [] };
 }

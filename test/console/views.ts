@@ -103,6 +103,7 @@ export const views: readonly ConsoleView[] = [
         text: 'stop working',
         steps: (tab) => tab.choose('More actions for ben', 'Remove'),
       },
+      { name: 'backups', path: '/cluster/backups', text: 'Skipped folders' },
       { name: 'alarms', path: '/cluster/alarms', text: 'Webhook URL' },
       { name: 'settings', path: '/cluster/settings', text: 'Single sign-on' },
       {

@@ -27,7 +27,7 @@ await withCluster({ seeders: 0 }, async (cluster) => {
   const whole = await watch(cluster, 'ls -l /large | wc -l');
   row('ls -l /large | wc -l', whole, whole.stdout.trim());
   const sharing = await shareAndRevoke(cluster, '/large', nameOf(entries - 1));
-// Four digits stay open: 10,000 names each.
+  // Four digits stay open: 10,000 names each.
   const pattern = await watch(cluster, 'ls -d /large/n000* /large/n001* | wc -l');
   row('ls -d with 20,000 matches', pattern, pattern.stdout.trim());
   const moved = await watch(cluster, 'mkdir /few; mv /large/n000* /large/n001* /few && ls /few | wc -l');

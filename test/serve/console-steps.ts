@@ -43,3 +43,13 @@ export async function takeLink(tab: BrowserTab): Promise<string> {
   await tab.button('Close').click();
   return link;
 }
+
+/** Waits for the first backup, which `serve` starts by itself. */
+export async function addUsbBackup(tab: BrowserTab, path: string): Promise<void> {
+  await tab.page.getByRole('link', { name: 'Backups', exact: true }).click();
+  await tab.button('Add a backup').click();
+  await tab.page.getByLabel('Destination').selectOption('usb');
+  await tab.fill({ 'Folder on the disk': path });
+  await tab.button('Add').click();
+  await tab.waitForText('usb: complete as of');
+}

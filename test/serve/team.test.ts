@@ -19,7 +19,14 @@ import { ShellClient } from '../interfaces/clients/shell.ts';
 import { S3User } from '../s3/s3-user.ts';
 import { missingForMount } from '../support/mounted-cluster.ts';
 import { skipGroupIf, skipIf } from '../support/skip.ts';
-import { createOwner, invitePerson, logInWithPassword, openLoginLink, saveSecret } from './console-steps.ts';
+import {
+  addUsbBackup,
+  createOwner,
+  invitePerson,
+  logInWithPassword,
+  openLoginLink,
+  saveSecret,
+} from './console-steps.ts';
 import { ServedCluster } from './served-cluster.ts';
 
 let cluster: ServedCluster;
@@ -62,6 +69,24 @@ function declareBrowserTests(): void {
     await anna.page.getByRole('link', { name: 'People' }).click();
     for (const [name, tab] of Object.entries({ ben, clara, dan }))
       await openLoginLink(tab, await invitePerson(anna, name));
+  });
+
+  test('root adds a backup, which the server makes by itself, and pauses it', async () => {
+    await addUsbBackup(anna, cluster.path('usb'));
+    await anna.button('Pause').click();
+    await anna.waitForText('Paused: nothing new is backed up');
+    await anna.page.getByRole('link', { name: 'People' }).click();
+  });
+
+  test('a tree that root uploads into a home belongs to that user, with its directories', async () => {
+    writeDatedFile(cluster.path('gift/file'), 'text', 0);
+    skipIf(process.getuid?.() === 0 ? undefined : { kind: 'privilege', reason: 'the local tree must belong to root' });
+    assert.is(
+      await rootOf(cluster).script(
+        'put -q -r gift /home/dan; stat -c %U /home/dan/gift /home/dan/gift/file; rm -r /home/dan/gift',
+      ),
+      'dan\ndan\n',
+    );
   });
 
   test('root sets a quota, allows purging, and sends a test alarm', async () => {

@@ -1,6 +1,6 @@
 // `npm run prove -- three-pcs` follows docs/three-pcs.md on three simulated PCs and a laptop, each in its own network
 // namespace. Chromium runs in a further one, as the owner's browser and as a phone. Each PC is powered off in turn, the
-// first is replaced, and a backup on a USB disk is corrupted.
+// first is replaced, and at last the cluster is restored from a USB disk.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,14 @@ import * as assert from 'uvu/assert';
 import { shellWord } from '../../src/base/shell-word.ts';
 import { writeRandomFile } from '../cluster/live-cluster.ts';
 import { BrowserTab, launch, phone as phoneOptions } from '../console/browser.ts';
-import { createOwner, logInWithPassword, openLoginLink, saveSecret, takeLink } from '../serve/console-steps.ts';
+import {
+  addUsbBackup,
+  createOwner,
+  logInWithPassword,
+  openLoginLink,
+  saveSecret,
+  takeLink,
+} from '../serve/console-steps.ts';
 import { text, toldOptions } from '../support/told-options.ts';
 import type { Machine } from './home-network.ts';
 import { addresses, Home, log, type Name, page, pcs } from './home.ts';
@@ -158,18 +165,37 @@ async function mountOnLaptop({ home, root, phone }: Household): Promise<void> {
   log('the laptop wrote 3,000 files, read them without pc3, and was revoked');
 }
 
-async function backUp({ home }: Household): Promise<void> {
-  const { pc1 } = home.machines;
+async function backUp({ home, root, phone, directory }: Household): Promise<void> {
+  const { pc1, pc3 } = home.machines;
   await pc1.must('mkdir -p /media/usb');
   await home.runStep(9, 'pc1');
-  const damaged = '/media/usb/cluster/home/anna/film.mp4';
+  await root.page.goto(consoleOf('pc1'));
+  await addUsbBackup(root, '/media/usb/offshore');
+  log('the console has added a backup, and shows it as complete');
+
+  // The USB disk is all that is left of the cluster.
   await pc1.must(
-    `touch -r ${damaged} /tmp/time; printf X | dd of=${damaged} bs=1 seek=12345678 conv=notrunc status=none; touch -r /tmp/time ${damaged}; rm '/media/usb/cluster/home/anna/photos/7/77.txt'`,
+    'systemctl stop offshore-serve; rm -r /srv/offshore /etc/systemd/system/offshore-serve.service; rm -rf ~/.config',
   );
-  const found = await pc1.run('offshore diff offshore:/ local:/media/usb/cluster');
-  if (found.code !== 1 || !found.text.includes('film.mp4 differ') || !found.text.includes('77.txt'))
-    throw new Error(`the damage was not detected: exit ${found.code}\n${found.text}`);
-  log('a changed byte and a missing file on the USB disk were detected');
+  await Promise.all([home.machines.pc2.powerOff(), pc3.powerOff()]);
+  await pc1.must(`set -e; printf %s ${shellWord(readFileSync(`${directory}/secret`, 'utf8'))} > /media/stick/offshore.secret
+export TARGET=/media/usb/offshore OFFSHORE_SECRET_FILE=/media/stick/offshore.secret
+offshore backup fetch "$TARGET" cluster.backup
+sudo offshore service add /srv/offshore --restore cluster.backup
+offshore login < cluster.backup.secret
+offshore backup refill "$TARGET"`);
+  await phone.page.goto(consoleOf('pc1'));
+  const [download] = await Promise.all([
+    phone.page.waitForEvent('download'),
+    phone.choose('Actions for first.bin', 'Download'),
+  ]);
+  assert.ok(readFileSync(await download.path()).equals(readFileSync(`${directory}/first.bin`)));
+  log('everything was restored from the USB disk as a service, and the phone reads first.bin');
+  await pc1.must(
+    'sudo offshore backup run --service && systemd-analyze verify /etc/systemd/system/offshore-backup.service',
+  );
+  await pc1.must("timeout 120 sh -c 'until grep -q Running /var/log/offshore-backup*.log; do sleep 1; done'");
+  log('a separate runner starts as a service');
 }
 
 /** Runs the command that the console shows, which must be the one on the page. */

@@ -1,0 +1,74 @@
+// `npm run prove -- backup` checks the promises of off-site backups with real processes and real S3 servers.
+
+import { randomBytes } from 'node:crypto';
+import { readdirSync, statSync } from 'node:fs';
+import * as assert from 'uvu/assert';
+import { pause } from '../chaos/harms.ts';
+import { fill } from '../large-state/fill.ts';
+import { withTempFolder } from '../support/temp-folder.ts';
+import { some, toldOptions, whole } from '../support/told-options.ts';
+import { type LiveCluster, peakMemoryMiB, withCluster } from '../cluster/live-cluster.ts';
+import { checkDamage } from './damage.ts';
+import { loseEverything } from './disaster.ts';
+import { directoryAt, newBucket, saveSecret, serverNames, type TestTarget, withServer } from './targets.ts';
+
+const options = toldOptions(
+  {
+    name: 'backup',
+    about:
+      'Restores a lost cluster, damages targets, and measures one change among many files. Needs minio, garage and weed on the PATH.',
+    names: ['disaster', 'damage', 'million'],
+  },
+  {
+    targets: some(['directory', ...serverNames], 'disaster, damage: the targets'),
+    files: whole(1_000_000, 'million: number of files'),
+  },
+);
+
+const small = { trackers: 1, seeders: 1, shell: 'in-process' } as const;
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+const onTargets = options.names.filter((name) => name !== 'million');
+
+async function runOn(kind: string, create: (name: string) => Promise<TestTarget>): Promise<void> {
+  for (const name of onTargets) {
+    const target = await create(name);
+    print(
+      `${name}, ${kind}: ${await (name === 'disaster' ? loseEverything(target, 3) : withCluster(small, (cluster) => checkDamage(cluster, target)))}`,
+    );
+  }
+}
+
+async function changeOneOfMany(cluster: LiveCluster): Promise<void> {
+  const directory = cluster.path('target');
+  const size = (): number =>
+    readdirSync(directory, { recursive: true }).reduce((sum, name) => sum + statSync(`${directory}/${name}`).size, 0);
+  const round = async (label: string, bytesMax: number): Promise<void> => {
+    const [before, startMs] = [size(), performance.now()];
+    const { child, done } = cluster.start(['backup', 'now'], { timeoutMs: 3_600_000 });
+    let peakMiB = 0;
+    while (!(await Promise.race([done, pause(20)])))
+      if (child.exitCode === null) peakMiB = Math.max(peakMiB, peakMemoryMiB(child.pid ?? 0));
+    print(
+      `${label}: ${size() - before} bytes in ${((performance.now() - startMs) / 1000).toFixed(1)} s, ${peakMiB.toFixed(0)} MiB of memory`,
+    );
+    assert.ok((await done).code === 0 && size() - before <= bytesMax && peakMiB < 400, (await done).stderr);
+  };
+  const change = () =>
+    cluster.must(['put', '-', '/large/000000/file-500.txt'], { stdin: randomBytes(2000).toString('hex') });
+  const { inodes } = await fill(cluster.trackerUrls, options.files, () => undefined);
+  await saveSecret(cluster);
+  await cluster.must(['backup', 'add', 'usb', directory]);
+  await round(`the first backup of ${inodes} files`, Infinity);
+  await change().then(() => round('one changed file', 2 ** 20));
+  await round('an idle round', 0);
+  for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'tracker-1');
+  await change().then(() => round('one changed file, after a restart of the tracker', 2 ** 20));
+}
+
+for (const kind of onTargets.length === 0 ? [] : options.targets) {
+  if (kind === 'directory')
+    await withTempFolder((folder) => runOn(kind, async (name) => directoryAt(`${folder}/${name}`)));
+  else await withServer(kind, (server) => runOn(kind, (name) => newBucket(server, name)));
+}
+if (options.names.includes('million')) await withCluster(small, changeOneOfMany);
+print(`${options.names.length} passed, 0 failed`);
