@@ -12,10 +12,12 @@ import { answers, Service } from '../harness/service.ts';
 import { Unavailable } from '../harness/unavailable.ts';
 import { portsOfReferences } from './ports.ts';
 
-export interface ObjectStore {
+type Place = Pick<Bench, 'folder' | 'basePort'>;
+
+export interface ObjectStore<Needs = Bench> {
   readonly name: string;
   /** Runs the store with empty data directories. Throws `Unavailable` if it is not installed. */
-  serve(bench: Bench, use: (endpoint: S3Endpoint, groups: () => Groups) => Promise<void>): Promise<void>;
+  serve(bench: Needs, use: (endpoint: S3Endpoint, groups: () => Groups) => Promise<void>): Promise<void>;
 }
 
 interface Setup {
@@ -34,14 +36,14 @@ const credentials = { id: `GK${randomBytes(12).toString('hex')}`, secret: random
 export const minio = storeOf('MinIO', 'minio', (setup) => startMinio(setup, '{0...3}'));
 export const singleDriveMinio = storeOf('MinIO with one drive', 'minio', (setup) => startMinio(setup, '0'));
 
-export const otherStores: readonly ObjectStore[] = [
+export const otherStores: readonly ObjectStore<Place>[] = [
   storeOf('Garage', 'garage', startGarage),
   minio,
   storeOf('SeaweedFS', 'weed', startSeaweedfs),
 ];
 
 /** `startNodes` returns the port of the S3 endpoint. */
-function storeOf(name: string, program: string, startNodes: (setup: Setup) => Promise<number>): ObjectStore {
+function storeOf(name: string, program: string, startNodes: (setup: Setup) => Promise<number>): ObjectStore<Place> {
   const run: Setup['run'] = (args, input = '') => {
     const { status, stdout, stderr } = spawnSync(program, args, { input, encoding: 'utf8', timeout: 60_000 });
     if (status !== 0) throw new Error(`${program} ${args.join(' ')}: ${stderr}`);

@@ -2,6 +2,6 @@
 
 import type { Bench } from '../harness/bench.ts';
 
-export function portsOfReferences(bench: Bench): number {
+export function portsOfReferences(bench: Pick<Bench, 'basePort'>): number {
   return bench.basePort + 200;
 }
