@@ -124,21 +124,24 @@ async function runRound({ round, races, target, cluster }: Round, { folder, clie
     const [race, work] = change === 0 ? [races.command, ownBackup] : [races.change, shell.backUp];
     await race.round({ ours: { ...ours, work: timed(work) }, reference: { ...reference, work: timed(resticBackup) } });
   }
+  const compared = new Set<string>();
   // The time includes the flush to the disk, which one program might otherwise leave to the kernel.
   const restoreOf = (name: string, work: () => Promise<void>) => ({
     ...reference,
     prepare: () => mkdir(`${folder}/restored`).then(cache(`${target.directory}/${round}-${name}`)),
     work: () => work().then(() => run('sync', ['-f', '.'])),
     async check() {
-      await run('diff', ['-rq', 'files', 'restored/files']);
-      for (const path of [`${folder}/restored`, `${target.directory}/${round}-${name}`])
-        await rm(path, { recursive: true });
+      if (!compared.has(name)) await run('diff', ['-rq', 'files', 'restored/files']);
+      compared.add(name);
+      await rm(`${folder}/restored`, { recursive: true });
     },
   });
-  await races.restore.round({
-    ours: restoreOf('offshore', () => offshore('--backup', ownUrl, 'get', '-r', '/files', 'restored')),
-    reference: restoreOf('restic', () => restic('restore', 'latest', '--target', 'restored')),
-  });
+  for (let turn = 0; turn < 3; turn += 1)
+    await races.restore.round({
+      ours: restoreOf('offshore', () => offshore('--backup', ownUrl, 'get', '-r', '/files', 'restored')),
+      reference: restoreOf('restic', () => restic('restore', 'latest', '--target', 'restored')),
+    });
+  for (const name of compared) await rm(`${target.directory}/${round}-${name}`, { recursive: true });
 }
 
 function openShell(program: string, env: Target['env']): AsyncDisposable & { backUp(): Promise<void> } {

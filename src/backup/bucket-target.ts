@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import { freeBuffer } from '../async/free-buffer.ts';
 import { toBase64 } from '../base/base64.ts';
 import { ByteWriter } from '../base/codec.ts';
 import { OffshoreError } from '../base/errors.ts';
@@ -58,6 +59,7 @@ async function readInto(buffer: Uint8Array, { body }: OutboundResponse): Promise
     if (length + part.length > buffer.length) break;
     buffer.set(part, length);
     length += part.length;
+    freeBuffer(part);
   }
   return buffer.subarray(0, length);
 }

@@ -679,6 +679,9 @@ export const limits = {
   packsInFlight: 3,
   /** Small local files read at once. */
   smallReadsMax: 16,
+  /** Downloaded files of one directory that are synced together. Fewer are written one by one, beside those of other directories. */
+  placedBatchFilesMin: 4,
+  placedBatchFilesMax: 32,
   /** Small files of a download that wait while later large files begin. Beyond that, the walk of the tree waits. */
   overtakenFilesMax: 32_768,
   /** How long the storage class of new files in a directory is believed, and for how many directories. */

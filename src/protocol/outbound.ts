@@ -16,7 +16,7 @@ export interface OutboundResponse {
   readonly status: number;
   /** Names are in lower case, and values have one character for each byte. */
   readonly headers: ReadonlyMap<string, string>;
-  /** Not decompressed. The caller must read it to its end, or abort the request's signal. */
+  /** Not decompressed. The caller owns the parts. It must read them all, or abort the request's signal. */
   readonly body: AsyncIterable<Uint8Array>;
 }
 

@@ -5,13 +5,19 @@ import { Worker } from 'node:worker_threads';
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import type { DecryptOwned } from '../../backup/store/cipher.ts';
 
-// Source text, because a bundle has no second file to start. Small steps reuse the memory of their outputs.
+// Source text, because a bundle has no second file to start. It frees outputs as async/free-buffer.ts does.
 const threadSource = `
 const { parentPort } = require('node:worker_threads');
 const { createDecipheriv } = require('node:crypto');
+const closedPort = new MessageChannel().port1;
+closedPort.close();
 parentPort.on('message', ({ key, nonce, label, tag, body }) => {
   const cipher = createDecipheriv('aes-256-gcm', key, nonce).setAAD(Buffer.from(label)).setAuthTag(tag);
-  for (let at = 0; at < body.length; at += 65536) body.set(cipher.update(body.subarray(at, at + 65536)), at);
+  for (let at = 0; at < body.length; at += 98304) {
+    const plain = cipher.update(body.subarray(at, at + 98304));
+    body.set(plain, at);
+    closedPort.postMessage(undefined, [plain.buffer]);
+  }
   try {
     cipher.final();
   } catch {

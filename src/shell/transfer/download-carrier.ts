@@ -1,5 +1,6 @@
 // Carries a tree of the cluster to the local disk: small files in groups, whose bytes come in few requests, large ones one by one.
 
+import { mustNotBeAborted } from '../../async/abort.ts';
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { baseName, joinPath } from '../../base/fs-path.ts';
@@ -12,6 +13,7 @@ import type { Carried, Carrier, Planned } from './carrier.ts';
 import { fetchFile, keepFile, placeFile, type FetchDeps, type Fetched, type FetchJob } from './fetch-file.ts';
 import type { LeftPartials } from './left-partials.ts';
 import type { LocalMaker } from './local-maker.ts';
+import { placeBatch } from './place-batch.ts';
 import type { Existing } from './place-local.ts';
 import type { TreeSide } from './tree-side.ts';
 
@@ -54,17 +56,35 @@ export class DownloadCarrier implements Carrier {
 
   async #group(jobs: readonly Job[], signal: AbortSignal, tell: Tell): Promise<void> {
     const { files } = this.#deps;
-    const lacking: Job[] = [];
-    await forEachLimit(jobs, limits.smallReadsMax, async (job, inner) => {
+    const lacking = jobs.filter(({ existing }) => existing === 'new');
+    await forEachLimit(jobs.filter(({ existing }) => existing !== 'new'), limits.smallReadsMax, async (job, inner) => {
       const here = await this.#deps.maker.at(job.file.below, (to) => keepFile({ ...job, to }, { files, signal: inner })).catch(unlessAborted(inner));
       if (here === undefined) lacking.push(job);
       else await this.#each(job, inner, tell, async () => here);
     }, signal);
     const bodies = lacking.length === 0 ? new Map<string, Uint8Array>() : await this.#readMany(lacking, signal);
-    await forEachLimit(lacking, limits.smallReadsMax, async (job, inner) => {
+    const remaining: Job[] = [];
+    await forEachLimit(inBatches(lacking), 2, async (batch, inner) => void remaining.push(...await this.#placeBatch(batch, bodies, inner, tell)), signal);
+    await forEachLimit(remaining, limits.smallReadsMax, async (job, inner) => {
       const bytes = bodies.get(job.path);
       await this.#each(job, inner, tell, (placed, deps) => (bytes === undefined ? fetchFile(placed, deps) : placeFile(placed, bytes, deps)));
     }, signal);
+  }
+
+  /** Returns the jobs that are left. */
+  async #placeBatch(jobs: readonly Job[], bodies: ReadonlyMap<string, Uint8Array>, signal: AbortSignal, tell: Tell): Promise<readonly Job[]> {
+    const { maker, left, view, rng } = this.#deps;
+    const [first] = jobs;
+    if (first === undefined || jobs.length < limits.placedBatchFilesMin || jobs.some(({ path, existing }) => existing !== 'new' || !bodies.has(path))) return jobs;
+    mustNotBeAborted(signal);
+    const files = jobs.map(({ path, to, node }) => ({ name: baseName(to), bytes: bodies.get(path) as Uint8Array, attributes: node }));
+    const place = async (to: string): Promise<number> => (await left.hasAny(to, parentOf(first.to)) ? 0 : placeBatch(parentOf(to), files, rng));
+    const placed = await maker.at(first.file.below, place).catch(unlessAborted(signal)) ?? 0;
+    for (const job of jobs.slice(0, placed)) {
+      view.finish(job.path, { done: job.node.bytes, shared: 0 });
+      await tell(doneOf(job, { ...job, bytesShared: 0 }));
+    }
+    return jobs.slice(placed);
   }
 
   /** What cannot be had together may still be had one by one. */
@@ -92,7 +112,7 @@ export class DownloadCarrier implements Carrier {
       const { to: placed, node, bytesShared } = await maker.at(file.below, (to) => work({ ...job, to }, deps));
       const to = nameHere(placed);
       view.finish(path, { done: node.bytes, shared: bytesShared });
-      carried = { kind: 'done', file, bytes: node.bytes, bytesShared, to, record: { type: 'download', path, to, bytes: node.bytes, contentId: node.contentId } };
+      carried = doneOf(job, { to, node, bytesShared });
     } catch (error) {
       if (signal.aborted || isAbort(error)) throw error;
       view.finish(path, { done: 0, shared: 0 });
@@ -100,6 +120,21 @@ export class DownloadCarrier implements Carrier {
     }
     await tell(carried);
   }
+}
+
+function doneOf({ file, path }: Job, { to, node, bytesShared }: Omit<Fetched, 'how'>): Carried {
+  return { kind: 'done', file, bytes: node.bytes, bytesShared, to, record: { type: 'download', path, to, bytes: node.bytes, contentId: node.contentId } };
+}
+
+/** Consecutive files of one directory. */
+function inBatches(jobs: readonly Job[]): readonly (readonly Job[])[] {
+  const batches: [Job, ...Job[]][] = [];
+  for (const job of jobs) {
+    const last = batches.at(-1);
+    if (last !== undefined && last.length < limits.placedBatchFilesMax && parentOf(last[0].to) === parentOf(job.to)) last.push(job);
+    else batches.push([job]);
+  }
+  return batches;
 }
 
 /** A file here that cannot be reached is told by the download of it. */

@@ -20,16 +20,21 @@ export class LeftPartials {
 
   /** The path of one for this target; nobody gets it twice. `folder`: what its folder is known by, when the path is only for now. */
   async take(target: string, folder = parentOf(target)): Promise<string | undefined> {
-    let looking = this.#folders.get(folder);
-    if (looking === undefined) {
-      looking = look(parentOf(target));
-      this.#folders.set(folder, looking);
-    }
-    const left = await looking;
+    const left = await this.#beside(target, folder);
     const stem = stemOf(baseName(target));
     const found = left.get(stem);
     left.delete(stem);
     return found === undefined ? undefined : joinPath(parentOf(target), found);
+  }
+
+  async hasAny(target: string, folder: string): Promise<boolean> {
+    return (await this.#beside(target, folder)).size > 0;
+  }
+
+  #beside(target: string, folder: string): Promise<Map<string, string>> {
+    const looking = this.#folders.get(folder) ?? look(parentOf(target));
+    this.#folders.set(folder, looking);
+    return looking;
   }
 }
 

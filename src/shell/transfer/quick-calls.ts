@@ -19,11 +19,17 @@ export function quickCallsOf(handle: FileHandle, path: string): FileCalls {
   if (!isLocalByDevice.has(dev)) isLocalByDevice.set(dev, isOnLocalDisk(path));
   if (!isLocalByDevice.get(dev)) return handle;
   return {
-    chown: async (uid, gid) => fchownSync(handle.fd, uid, gid),
-    chmod: async (mode) => fchmodSync(handle.fd, mode),
-    utimes: async (accessed, modified) => futimesSync(handle.fd, accessed, modified),
+    ...attributeCallsOf(handle.fd),
     write: async (...call) =>
       call[2] > limits.blockBytes ? writeLarge(handle, ...call) : { bytesWritten: writeSync(handle.fd, ...call) },
+  };
+}
+
+export function attributeCallsOf(fd: number): AttributeTarget {
+  return {
+    chown: async (uid, gid) => fchownSync(fd, uid, gid),
+    chmod: async (mode) => fchmodSync(fd, mode),
+    utimes: async (accessed, modified) => futimesSync(fd, accessed, modified),
   };
 }
 
@@ -45,7 +51,7 @@ async function writeLarge(
   return written ?? handle.write(bytes, start, length, position);
 }
 
-function isOnLocalDisk(path: string): boolean {
+export function isOnLocalDisk(path: string): boolean {
   try {
     return localTypes.includes(statfsSync(path).type);
   } catch {
