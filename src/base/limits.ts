@@ -9,6 +9,7 @@ import { bucketLimits } from './limits/buckets.ts';
 import { callLimits } from './limits/calls.ts';
 import { consoleLimits } from './limits/console.ts';
 import { davLimits } from './limits/dav.ts';
+import { encryptionLimits } from './limits/encryption.ts';
 import { httpLimits } from './limits/http.ts';
 import { idleLimits } from './limits/idle.ts';
 import { journalLimits } from './limits/journal.ts';
@@ -27,6 +28,7 @@ export const limits = {
   ...callLimits,
   ...consoleLimits,
   ...davLimits,
+  ...encryptionLimits,
   ...httpLimits,
   ...idleLimits,
   ...journalLimits,

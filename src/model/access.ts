@@ -2,6 +2,7 @@
 // only. No type here holds a secret.
 
 import type { ClusterAge, Ino, LogIndex, WallMillis } from '../base/ids.ts';
+import type { Encryption } from './encryption.ts';
 
 /** A closed cluster requires authentication; an open cluster does not. */
 export type Access = 'open' | 'closed';
@@ -98,6 +99,8 @@ export interface Trust {
   readonly chunks: ChunkTransport;
   readonly authority: Authority;
   readonly nodes: readonly TrustedNode[];
+  /** A new tracker must know this before it stores anything, and so before it has the state. */
+  readonly encryption?: Encryption;
 }
 
 export const rootUser = { name: 'root', uid: 0 } as const;

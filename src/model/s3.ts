@@ -114,6 +114,7 @@ export interface BucketRecord {
   readonly tags?: Pairs | undefined;
   readonly cors?: Xml | undefined;
   readonly lifecycle?: Xml | undefined;
+  readonly encryption?: Xml | undefined;
   readonly notification?: Xml | undefined;
   readonly publicBlock?: Xml | undefined;
   readonly lock?: Xml | undefined;

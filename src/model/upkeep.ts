@@ -15,6 +15,11 @@ export interface UpkeepOrders {
   readonly scrubJob?: JobId;
   /** Background work rests so many times as long as a step took. */
   readonly restFactor: number;
+  readonly compression?: 'on';
+  /** A seeder without a disk key of this generation generates one. */
+  readonly keyGeneration?: number;
+  /** When it changes, an encrypted seeder fetches its wrapping key again. */
+  readonly secretNumber?: number;
 }
 
 /** Numbers of one seeder since it started, unless they say how much there is. */
@@ -38,6 +43,12 @@ export interface UpkeepReport {
   readonly damagedChunks: number;
   readonly scrubJob?: JobId;
   readonly scrub: 'steady' | 'job' | 'job-done';
+  /** The generation of the key that encrypts new chunks; 0 for none. Absent from programs that cannot encrypt. */
+  readonly keyGeneration?: number;
+  /** Bytes in segments from before that key. */
+  readonly staleBytes?: number;
+  /** The number of the secret that opens its disk key. */
+  readonly wrappedWith?: number;
 }
 
 export const noUpkeep: UpkeepReport = {

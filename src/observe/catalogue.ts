@@ -66,6 +66,8 @@ export const events = {
   'layout.split': { fields: ['storageClass', 'version', 'partitions'], about: 'The partitions of a class were doubled, because there were too few per seeder to balance the data.', concerns: 'cluster' },
   // seeders as they see themselves
   'seeder.refused': { fields: ['name', ...failure, 'hint'], about: 'This seeder has an empty disk, but its name is already registered. It retries until an administrator runs `seeder replace`.' },
+  'disk.locked': { fields: ['reason', 'hint'], about: 'The disk is encrypted, and the node is waiting for a part of its key.' },
+  'disk.unlocked': { fields: [], about: 'The node has opened its disk key.' },
   'store.opened': { fields: ['chunks', 'bytes', 'replayed', 'lost', 'ms'], about: 'The segments and the index were loaded and are consistent.' },
   'store.index-rebuilt': { fields: ['chunks', 'ms'], about: 'The index was rebuilt from the segments.' },
   'store.closed': { fields: ['freeBytes'], about: 'A write or fsync failed, so the store rejects further writes.', concerns: 'cluster' },

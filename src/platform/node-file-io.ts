@@ -108,9 +108,9 @@ class NodeFileHandle implements FileHandle {
 
   async read(offset: number, length: number, caching: Caching = 'cache'): Promise<Uint8Array> {
     // Callers take a failed read for damage, so the usual way has the last word.
-    const direct = caching === 'bypass' && length <= limits.chunkBytesMax ? await this.#direct().read(offset, length).catch(() => undefined) : undefined;
+    const direct = caching === 'bypass' && length <= limits.storedChunkBytesMax ? await this.#direct().read(offset, length).catch(() => undefined) : undefined;
     if (direct !== undefined) return direct;
-    const bytes = chunkBuffers.take(length) ?? new Uint8Array(length);
+    const bytes = chunkBuffers.take(length) ?? (length > limits.chunkBytesMax && length <= limits.storedChunkBytesMax ? chunkBuffers.takeAligned(length) : new Uint8Array(length));
     let at = 0;
     while (at < length) {
       const { bytesRead } = await this.#file.read(bytes, at, length - at, offset + at);

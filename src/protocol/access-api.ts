@@ -13,6 +13,7 @@ import {
   userNameRule,
 } from '../model/access.ts';
 import { accessKeyPattern, inviteeRoles, keyIdPattern } from '../model/access-strings.ts';
+import { encryptionSchema } from './encryption-api.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import {
@@ -63,6 +64,7 @@ export const trust = objectOf<Trust>({
   chunks: chunkTransport,
   authority,
   nodes: v.array(trustedNode),
+  encryption: v.exactOptional(encryptionSchema),
 });
 
 /** Both are absent while the trackers have no secret. `certificate`: PEM, for programs such as Prometheus; the host name in the nodes' certificates is `offshore`. */

@@ -29,10 +29,18 @@ export const registerRequest = v.object({
   zone: zoneName,
   host: zoneName,
   capacityBytes: whole,
+  /** Absent from programs that cannot encrypt their disk. */
+  canEncrypt: v.exactOptional(v.literal(true)),
 });
 export type RegisterRequest = TypeOf<typeof registerRequest>;
 
-export const registerAnswer = v.object({ index: logIndex, cluster: clusterId, seeder: seederInfo });
+export const registerAnswer = v.object({
+  index: logIndex,
+  cluster: clusterId,
+  seeder: seederInfo,
+  /** The seeder must have a disk key of this generation before it stores anything. */
+  keyGeneration: v.exactOptional(whole),
+});
 export type RegisterAnswer = TypeOf<typeof registerAnswer>;
 
 /** The response is `{}`. */
@@ -56,6 +64,9 @@ export const upkeepReport = objectOf<UpkeepReport>({
   damagedChunks: whole,
   scrubJob: v.exactOptional(jobId),
   scrub: v.picklist(['steady', 'job', 'job-done']),
+  keyGeneration: v.exactOptional(whole),
+  staleBytes: v.exactOptional(whole),
+  wrappedWith: v.exactOptional(whole),
 });
 
 const inventoryReport = objectOf<InventoryReport>({
@@ -79,6 +90,8 @@ export const heartbeatRequest = v.object({
   chunks: whole,
   /** Bytes of deleted chunks that compaction can free; absent from older seeders. */
   deadBytes: v.exactOptional(whole),
+  /** What compression saves of `chunkBytes`. */
+  savedBytes: v.exactOptional(whole),
   condition: storeCondition,
   /** The index up to which the seeder has followed the feed. */
   cursor: logIndex,
@@ -111,6 +124,9 @@ export const heartbeatAnswer = v.object({
     scrubMs: whole,
     scrubJob: v.exactOptional(jobId),
     restFactor: finite,
+    compression: v.exactOptional(v.literal('on')),
+    keyGeneration: v.exactOptional(whole),
+    secretNumber: v.exactOptional(whole),
   }),
   /** Partitions for which this seeder's sums contradict the state; absent if there are none. */
   doubts: v.exactOptional(v.array(partitionRef)),

@@ -3,6 +3,7 @@
 
 import * as v from 'valibot';
 import type { NodeId } from '../base/ids.ts';
+import { trackerKeyReport } from './encryption-api.ts';
 import { typedAs, type TypeOf } from './schema/typed.ts';
 import { baseUrl, finite, logIndex, validNodeName, nodeId, nodeName, whole } from './schema/values.ts';
 
@@ -103,6 +104,7 @@ export const trackerSelfAnswer = v.object({
   authority: v.exactOptional(v.string()),
   /** Where it would read its first secret; absent when it has one. */
   secretFile: v.exactOptional(v.string()),
+  diskKey: v.exactOptional(trackerKeyReport),
   marks: stateMarks,
 });
 export type TrackerSelf = TypeOf<typeof trackerSelfAnswer>;

@@ -147,6 +147,11 @@ export const routes = {
   checkSecret: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/secret/check', about: 'Verifies and records that the owner has a copy of the secret; leader only.' },
   rotateSecret: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/secret/rotate', about: 'Rotates the cluster secret; leader only.' },
   secrets: { roles: tracker, who: trackers, always: true, method: 'GET', pattern: '/v1/secrets', about: 'Returns this tracker\'s secrets to another tracker on the node list.' },
+  encrypt: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/encryption', about: 'Starts to encrypt all disks, or to rotate their keys; leader only.' },
+  wrappingKeys: { roles: tracker, who: ['seeder'], always: true, method: 'POST', pattern: '/v1/encryption/wrapping-keys', about: 'Returns the keys that open the calling seeder\'s disk key; leader only.' },
+  keyShares: { roles: tracker, who: trackers, always: true, method: 'GET', pattern: '/v1/encryption/shares', about: 'Returns the key shares that this tracker holds for the caller. A locked tracker responds too.' },
+  storeKeyShare: { roles: tracker, who: trackers, always: true, method: 'POST', pattern: '/v1/encryption/shares/store', about: 'Stores a key share for the calling tracker. A locked tracker responds too.' },
+  unlock: { roles: tracker, who: anyone, method: 'POST', pattern: '/v1/encryption/unlock', about: 'Unlocks this tracker with the key in `offshore-recovery-key`, which is derived from the secret.' },
   fetchSecrets: { roles: tracker, who: trackers, always: true, method: 'POST', pattern: '/v1/secrets/fetch', about: 'Instructs this tracker to fetch a secret that the leader has generated, before the log refers to it.' },
   deeds: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/deeds', about: 'Lists audit records, newest first: `before`.' },
 

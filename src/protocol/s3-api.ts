@@ -234,6 +234,7 @@ const bucketRecord = v.object({
   tags: maybe(pairs),
   cors: maybe(xml),
   lifecycle: maybe(xml),
+  encryption: maybe(xml),
   notification: maybe(xml),
   publicBlock: maybe(xml),
   lock: maybe(xml),

@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import type { BackupHealth } from '../model/backup.ts';
 import type { Survival } from '../model/survival.ts';
+import { encryptionStatus } from './encryption-api.ts';
 import { storeCondition, upkeepReport } from './heartbeat-api.ts';
 import { seederState } from './layout-api.ts';
 import { receivingState, stateMarks, trackerDisk, trackerRole } from './membership-api.ts';
@@ -41,6 +42,8 @@ const seederStatus = v.object({
   totalBytes: v.exactOptional(finite),
   freeBytes: v.exactOptional(finite),
   chunkBytes: v.exactOptional(finite),
+  /** What compression saves of `chunkBytes`. */
+  savedBytes: v.exactOptional(finite),
   chunks: v.exactOptional(finite),
   condition: v.exactOptional(storeCondition),
   upkeep: v.exactOptional(upkeepReport),
@@ -115,6 +118,8 @@ export const clusterStatus = v.object({
   ),
   /** The cluster was restored without its seeders, and `backup refill` has not finished. */
   restoring: v.exactOptional(v.literal(true)),
+  /** Absent while encryption at rest is off. */
+  encryption: v.exactOptional(encryptionStatus),
   /** The whole tree, the root excluded. */
   bytes: whole,
   inodes: whole,

@@ -3,6 +3,7 @@
 
 import type { Ino } from '../base/ids.ts';
 import type { ServingFiles } from '../client/shared/serving-files.ts';
+import type { EncryptionCoverage } from '../model/encryption.ts';
 import type { ManifestAnswer } from '../protocol/namespace-api.ts';
 import type {
   S3KeysAnswer,
@@ -38,6 +39,9 @@ export interface S3Cluster {
   /** Undefined when the signature is wrong. Throws `key-refused`. */
   ticket(request: S3TicketRequest, signal: AbortSignal): Promise<S3Ticket | undefined>;
   bucket(name: string, signal: AbortSignal): Promise<S3Place>;
+  /** As of the last list of nodes that this role received. */
+  encrypted(): EncryptionCoverage;
+  refreshEncryption(signal: AbortSignal): Promise<void>;
   webhookNames(signal: AbortSignal): Promise<readonly string[]>;
   /** Returns the uid as text if no user has it. */
   userName(uid: number, signal: AbortSignal): Promise<string>;

@@ -26,6 +26,7 @@ import { listenToBucket } from './operations/listen.ts';
 import * as object from './operations/object-settings.ts';
 import { postObject, putObject } from './operations/put-object.ts';
 import { abortUpload, copyPart, createUpload, uploadPart } from './operations/uploads.ts';
+import { checkSseHeader, reportingSse, sseHeader } from './server-side-encryption.ts';
 
 type Table = Readonly<Record<string, S3Methods>>;
 
@@ -38,6 +39,7 @@ const bucketOperations: Table = {
   acl: { GET: getBucketAcl, PUT: putBucketAcl },
   cors: settings.cors,
   delete: { POST: deleteObjects },
+  encryption: settings.encryption,
   events: { GET: listenToBucket },
   lifecycle: settings.lifecycle,
   location: { GET: getLocation },
@@ -51,13 +53,12 @@ const bucketOperations: Table = {
   versioning: settings.versioning,
   versions: { GET: listVersions },
   accelerate: fixedResponse(['AccelerateConfiguration', []]),
-  encryption: fixedResponse('ServerSideEncryptionConfigurationNotFoundError'),
   logging: fixedResponse(['BucketLoggingStatus', []]),
   ownershipControls: fixedResponse('OwnershipControlsNotFoundError'),
   replication: fixedResponse('ReplicationConfigurationNotFoundError'),
   requestPayment: fixedResponse(['RequestPaymentConfiguration', [['Payer', 'BucketOwner']]]),
   website: fixedResponse('NoSuchWebsiteConfiguration'),
-  '': { GET: listObjects, HEAD: headBucket, PUT: createBucket, DELETE: deleteBucket, POST: postObject },
+  '': { GET: listObjects, HEAD: headBucket, PUT: createBucket, DELETE: deleteBucket, POST: reportingSse(postObject) },
 };
 
 const objectOperations: Table = {
@@ -66,9 +67,19 @@ const objectOperations: Table = {
   'legal-hold': { GET: object.getLegalHold, PUT: object.putLegalHold },
   retention: { GET: object.getRetention, PUT: object.putRetention },
   tagging: { GET: object.getTags, PUT: object.putTags, DELETE: object.deleteTags },
-  uploads: { POST: createUpload },
-  uploadId: { GET: listParts, PUT: orCopy(uploadPart, copyPart), POST: completeUpload, DELETE: abortUpload },
-  '': { GET: getObject, HEAD: getObject, PUT: orCopy(putObject, copyObject), DELETE: deleteObject },
+  uploads: { POST: reportingSse(createUpload) },
+  uploadId: {
+    GET: listParts,
+    PUT: reportingSse(orCopy(uploadPart, copyPart)),
+    POST: reportingSse(completeUpload),
+    DELETE: abortUpload,
+  },
+  '': {
+    GET: reportingSse(getObject),
+    HEAD: reportingSse(getObject),
+    PUT: reportingSse(orCopy(putObject, copyObject)),
+    DELETE: deleteObject,
+  },
 };
 
 /** Unless listed here, these would be treated as plain requests: `DELETE /b?metrics` would delete the bucket. */
@@ -124,7 +135,7 @@ export function operationOf(request: S3Request): {
     name: nameOf(method, bucket === '' ? 'service' : key === '' ? 'bucket' : 'object', subresource),
     run: (call) => {
       checkHeaders(call.request);
-      return run(call);
+      return call.request.headers.has(sseHeader) ? checkSseHeader(call).then(() => run(call)) : run(call);
     },
   };
 }

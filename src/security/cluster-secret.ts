@@ -37,12 +37,9 @@ export class ClusterSecret {
     this.authority = { number, key: compressPublicKey(createPublicKey(this.#issuer.privateKey)) };
   }
 
-  /** With `predecessor`, the new secret inherits its lasting key. */
-  static generate(number: number, predecessor?: ClusterSecret): ClusterSecret {
-    return new ClusterSecret(
-      number,
-      randomBytes(32).toString('hex') + (predecessor?.lastingKey().toString('hex') ?? ''),
-    );
+  /** Without `lastingKey`, it has the form that older programs can parse. */
+  static generate(number: number, lastingKey?: Buffer): ClusterSecret {
+    return new ClusterSecret(number, randomBytes(32).toString('hex') + (lastingKey?.toString('hex') ?? ''));
   }
 
   /** Returns undefined if the text is not a secret. */
@@ -67,9 +64,14 @@ export class ClusterSecret {
     return this.issue(next.#issuer.subject, createPublicKey(next.#issuer.privateKey));
   }
 
-  /** Opens off-site backups. Rotation passes it on, so that older and newer secrets open the same backups. */
+  /** Whether it has the form `OFS2`. */
+  get hasOwnLastingKey(): boolean {
+    return this.#bytes.length > 32;
+  }
+
+  /** Opens backups and encrypted disks. Rotation passes it on, so that older and newer secrets open the same ones. */
   lastingKey(): Buffer {
-    return this.#bytes.length > 32 ? this.#bytes.subarray(32) : this.#derive('lasting', 32);
+    return this.hasOwnLastingKey ? this.#bytes.subarray(32) : this.#derive('lasting', 32);
   }
 
   /** Encrypts secrets in the state. */

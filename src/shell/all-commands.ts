@@ -1,5 +1,6 @@
 // Every command of the shell, in the order that `help` shows them.
 
+import { Encrypt, Unlock } from './commands/access/encrypt.ts';
 import { GrantCommand } from './commands/access/grant.ts';
 import { Webhook } from './commands/access/webhook.ts';
 import { Backup } from './commands/backup/backup.ts';
@@ -93,7 +94,7 @@ export function allCommands(): Registry {
     Put, Get, Sync, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
     Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Backup, Locate, Doctor, Metrics, Logs, Events, Trace,
-    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, Secret, Secure, S3, Webhook, Console,
+    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, Secret, Secure, Encrypt, Unlock, S3, Webhook, Console,
     helpClass(() => classes), Exit, Ping, Pwd, Cd, Lpwd, Lcd, Lls, History, SetCommand, Unset, Env, Alias, Unalias, Echo, Time, Lock, Sleep, Test, True, False, Source, LocalShell, Completion, Clear, Version,
   ];
   return new Registry(classes);

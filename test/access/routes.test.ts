@@ -257,6 +257,7 @@ test('only the expected routes are open to unauthenticated callers', () => {
     'joinMachine',
     'login',
     'joinNode',
+    'unlock',
     'shared',
     'sharedUpload',
     'sharedForm',

@@ -8,6 +8,7 @@ import { crc32c } from '../../src/base/crc32c.ts';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
 import { decodePage, encodePage, type ManifestEntry } from '../../src/model/manifest.ts';
+import type { BodyEncoding } from '../../src/storage/chunks/core/body-encoding.ts';
 import {
   type ChunkRow, decodeChunkRow, decodeNumber, decodeQuarantineRow, decodeSegmentRow, decodeSlice, encodeChunkRow, encodeNumber, encodeQuarantineRow,
   encodeSegmentRow, encodeSlice, type QuarantineRow, type SegmentRow,
@@ -46,8 +47,13 @@ function crcsOf(length: number): fc.Arbitrary<Uint32Array> {
   return fc.array(u32, { minLength: blocksOf(length), maxLength: blocksOf(length) }).map((all) => Uint32Array.from(all));
 }
 
+function encodingOf(length: number): fc.Arbitrary<unknown> {
+  const lengths = fc.array(fc.integer({ min: 1, max: 50_000 }), { minLength: blocksOf(length), maxLength: blocksOf(length) });
+  return plain<BodyEncoding>({ lengths: fc.oneof(lengths, fc.constant([])), cipher: plain({ keyId: hex(6), salt: hex(16), crcTag: hex(16) }) }, 'cipher');
+}
+
 function putOf(length: number): fc.Arbitrary<SegmentRecord> {
-  return plain<SegmentRecord & { readonly kind: 'put' }>({ kind: fc.constant('put'), key: chunkKey, stamp: number, wallMs: number, bytes: fc.constant(length), blockCrcs: crcsOf(length) });
+  return plain<SegmentRecord & { readonly kind: 'put' }>({ kind: fc.constant('put'), key: chunkKey, stamp: number, wallMs: number, bytes: fc.constant(length), blockCrcs: crcsOf(length), encoding: encodingOf(length) }, 'encoding');
 }
 
 const placed = list(plain({ key: chunkKey, at: location }));
@@ -68,7 +74,7 @@ codecLaws(test, {
 
 const bodyBytes = 3 * limits.blockBytes;
 (['put', 'begin', 'stamp', 'quarantine', 'drop'] as const).forEach((kind, i) => codecLaws(test, {
-  name: `metadata of ${kind}`, values: bodiless[i - 1] ?? putOf(bodyBytes), encode: encodeMeta,
+  name: `metadata of ${kind}`, values: bodiless[i - 1] ?? putOf(bodyBytes).filter((put) => !('encoding' in put)), encode: encodeMeta,
   decode: (meta) => found(decodeMeta({ kind, at, metaBytes: meta.length, bodyBytes, metaCrc: crc32c(meta) }, meta)),
 }));
 
@@ -80,8 +86,8 @@ function decodeRecord(head: Uint8Array): SegmentRecord {
 const isDeclared = (error: unknown): boolean => isOffshoreError(error, 'state-damaged');
 const mark: fc.Arbitrary<Mark> = fc.oneof(fc.constantFrom<Mark>({ kind: 'fresh' }, { kind: 'live' }), number.map((index) => ({ kind: 'condemned', at: index }) as Mark));
 const chunkRow = chunkBytes.chain((length) => plain<Omit<ChunkRow, 'checksummedMs'>>({
-  at: location, headBytes: number, bytes: fc.constant(length), stamp: number, stampSlot: fc.option(fc.nat(), { nil: undefined }), mark, verifiedMs: number, blockCrcs: crcsOf(length),
-}));
+  at: location, headBytes: number, bytes: fc.constant(length), stamp: number, stampSlot: fc.option(fc.nat(), { nil: undefined }), mark, verifiedMs: number, blockCrcs: crcsOf(length), encoding: encodingOf(length),
+}, 'encoding'));
 const tally = plain<SliceTally>({ live: number, fresh: number, condemned: number, bytes: number, digest: fc.tuple(u32, u32, u32, u32) });
 const quarantine = plain<QuarantineRow>({ key: chunkKey, at: location, headBytes: number, bytes: number, sinceMs: number, decidedAt: number });
 const segment = plain<SegmentRow>({ generation: number, lastOffset: number, tail: number, heldBytes: number, quarantinedBytes: number });

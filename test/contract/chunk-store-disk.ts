@@ -14,11 +14,12 @@ import type { Kv, OpenKv } from '../../src/storage/kv/kv.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryFileIo } from '../support/memory-file-io.ts';
 import { sha256, testCluster, type TestChunk } from './chunk-store-kit.ts';
+import { currentFormat, findRecords, testDiskKey } from './store-formats.ts';
 
 export const storeFolder = '/store';
 
 /** Counts what changes the disk; once `left` is used up nothing happens any more and nobody is answered: the power is gone. */
-class PowerSwitch {
+export class PowerSwitch {
   left = Infinity;
   steps = 0;
 
@@ -47,10 +48,17 @@ export class StoreDisk {
       this.#openIndexes.push(path);
       return switchedKv(await this.#index.open(path), power, (value) => (path === this.#damagedIndex ? flipped(value) : value));
     }, folder);
-    return openSegmentChunkStore(
-      { folder: storeFolder, cluster: testCluster, incarnation: 'a7'.repeat(16) as Incarnation, segmentBytes: 64 * KiB, floorBytes: 0, ...options },
+    const store = await openSegmentChunkStore(
+      { folder: storeFolder, cluster: testCluster, incarnation: 'a7'.repeat(16) as Incarnation, segmentBytes: 64 * KiB, floorBytes: 0, keys: [testDiskKey], ...options },
       { io: switchedFiles(this.files, power), clock: this.clock, sha256, openIndex },
     );
+    if (currentFormat !== undefined) await store.format.set(currentFormat);
+    return store;
+  }
+
+  /** The files, until the next power loss. */
+  get io(): FileIo {
+    return switchedFiles(this.files, this.#power);
   }
 
   get steps(): number {
@@ -100,9 +108,10 @@ export class StoreDisk {
   async damage(chunk: TestChunk): Promise<number> {
     let found = 0;
     for (const path of this.#segments()) {
-      const bytes = Buffer.from((await this.files.readFile(path)) ?? []);
-      for (let at = bytes.indexOf(chunk.body); at >= 0; at = bytes.indexOf(chunk.body, at + 1)) {
-        this.files.flipBit(path, at + chunk.body.length - 1);
+      for (const { body, end } of findRecords(this.files.peek(path), chunk.key)) {
+        // It has been erased.
+        if (this.files.peek(path).subarray(body, end).every((byte) => byte === 0)) continue;
+        this.files.flipBit(path, end - 2);
         found += 1;
       }
     }
@@ -112,9 +121,8 @@ export class StoreDisk {
   /** Flips a bit in the header of the record whose body this is. */
   async damageHeader(chunk: TestChunk): Promise<void> {
     for (const path of this.#segments()) {
-      const bytes = Buffer.from((await this.files.readFile(path)) ?? []);
-      const body = bytes.indexOf(chunk.body);
-      if (body >= 0) this.files.flipBit(path, bytes.lastIndexOf('OSR1', body) + 9);
+      const [record] = findRecords(this.files.peek(path), chunk.key);
+      if (record !== undefined) this.files.flipBit(path, record.header + 9);
     }
   }
 
@@ -127,7 +135,7 @@ export class StoreDisk {
   }
 }
 
-function switchedFiles(files: FileIo, power: PowerSwitch): FileIo {
+export function switchedFiles(files: FileIo, power: PowerSwitch): FileIo {
   return {
     open: async (path, mode) => switchedHandle(await (mode === 'create' ? power.pass(() => files.open(path, mode)) : files.open(path, mode)), power),
     readFile: (path) => files.readFile(path),
@@ -154,7 +162,7 @@ function switchedHandle(handle: FileHandle, power: PowerSwitch): FileHandle {
   };
 }
 
-function switchedKv(kv: Kv, power: PowerSwitch, seen: (value: Uint8Array) => Uint8Array): Kv {
+export function switchedKv(kv: Kv, power: PowerSwitch, seen: (value: Uint8Array) => Uint8Array): Kv {
   return {
     get: (key) => { const value = kv.get(key); return value && seen(value); },
     getMany: async (keys) => (await kv.getMany(keys)).map((value) => value && seen(value)),

@@ -13,6 +13,7 @@ import { addToDigest, digestSalt, digestTerm, formatDigest, zeroDigest } from '.
 import { type ClassCode } from '../../src/model/storage-class.ts';
 import type { ChunkStore, ChunkToStore } from '../../src/storage/chunks/chunk-store.ts';
 import type { ManualClock } from '../support/manual-clock.ts';
+import { currentFormat } from './store-formats.ts';
 
 export const testCluster = 'c1'.repeat(32) as ClusterId;
 export const copies3 = 3 as ClassCode;
@@ -54,6 +55,7 @@ export function makeChunk(seed: number, bytes = 1000, name: { readonly classCode
   const period = 256 * 256;
   for (let i = 256; i < Math.min(bytes, period); i += 1) body[i] = (body[i - 256] ?? 0) + 1;
   for (let at = period; at < bytes; at += period) body.copyWithin(at, 0, period);
+  if (currentFormat?.compresses) for (let i = 0; i < bytes; i += 1) body[i] = (body[i] ?? 0) & 63;
   const chunk = createHash('sha256').update(body).digest('hex') as ChunkId;
   return { body, key: { classCode: name.classCode ?? copies3, chunk, shard: name.shard ?? 0 } };
 }

@@ -10,6 +10,7 @@ import { classCode, type ClassCode } from '../../src/model/storage-class.ts';
 import type { ChunkInfo } from '../../src/storage/chunks/chunk-store.ts';
 import { inventoryRules } from './chunk-store-inventory.ts';
 import { at, type ChunkStoreRules, type ChunkStoreUnderTest, codeOf, digestOf, feedPage, makeChunk, scrubAll, sha256, type TestChunk, toStore, whole } from './chunk-store-kit.ts';
+import { currentFormat } from './store-formats.ts';
 
 export function chunkStoreContract({ name, withStore }: ChunkStoreUnderTest): void {
   const contract = suite(`chunk store contract on ${name}`);
@@ -224,7 +225,7 @@ const rules: ChunkStoreRules = {
     await store.put([first, second, third].map((chunk) => toStore(chunk, 1)));
     for (const [chunk, decidedAt] of [[first, 5], [second, 6], [third, 7]] as const) await store.quarantine([chunk.key], at(decidedAt));
     assert.is(store.tally().quarantinedChunks, 3);
-    assert.ok(store.tally().quarantinedBytes >= 3000);
+    assert.ok(store.tally().quarantinedBytes >= (currentFormat?.compresses ? 300 : 3000));
     const left = async (quarantineMs: number, purgeThrough: number): Promise<number> => {
       while ((await store.maintain({ quarantineMs, purgeThrough: at(purgeThrough) })) === 'worked');
       return store.tally().quarantinedChunks;

@@ -25,6 +25,7 @@ import type { SimProcess } from './process.ts';
 const retryDelayMs = 500;
 
 export class SimCredentials implements Disposable {
+  readonly disks: 'plain' | 'encrypted';
   readonly #seed: number;
   readonly #secret: ClusterSecret;
   readonly #bearer: string;
@@ -34,10 +35,15 @@ export class SimCredentials implements Disposable {
   readonly #certificates = new Map<string, PeerCertificate>();
   readonly #joined = new Set<string>();
 
-  constructor(seed: number) {
+  constructor(seed: number, disks: SimCredentials['disks'] = 'plain') {
+    this.disks = disks;
     this.#seed = seed;
     this.#secret = new ClusterSecret(1, this.#derive('secret').toString('hex'));
     this.#bearer = toBearer(this.#secret.firstKey());
+  }
+
+  get authorityKey(): string {
+    return this.#secret.authority.key;
   }
 
   /** The credentials that a process presents. Any process that is not a node authenticates as root. */
@@ -58,6 +64,8 @@ export class SimCredentials implements Disposable {
       openTrackerIdentity({ data, id: name as NodeName, start: 'found' }, { log }),
       'the tracker must have a secret',
     );
+    // Encryption would replace an exposed secret with a random one, and the run could not be repeated.
+    Object.defineProperty(identity.secrets, 'exposed', { value: undefined });
     const { raw } = new X509Certificate(String(identity.node.serverTls.options('own').cert));
     this.#certificates.set(name, { point: pointOf(identity.node.publicKey), chain: [raw] });
     return identity;

@@ -14,6 +14,7 @@ import { checkShape, checkState } from './checkers/namespace-shape.ts';
 import { openClient, type SimClient } from './client.ts';
 import { FileClient } from './file-client.ts';
 import { faults } from './faults.ts';
+import { KeyOwner } from './key-owner.ts';
 import { fairWeather } from './links.ts';
 import { LeaseUser } from './lease-user.ts';
 import { LockUser } from './lock-user.ts';
@@ -37,9 +38,9 @@ const trackerFaults: readonly string[] = [
   'kill', 'power-loss', 'pause', 'wall-clock-jump', 'partition', 'leader-alone', 'loss', 'duplicates', 'reordering', 'delay', 'transfer', 'slow-disk', 'hung-disk', 'lost-wake-ups', 'lost-reports',
 ];
 
-export async function runClusterSeed(seed: number, print?: (line: string) => void, access: Access = 'open'): Promise<SeedResult> {
+export async function runClusterSeed(seed: number, print?: (line: string) => void, access: Access | 'encrypted' = 'open'): Promise<SeedResult> {
   const trace = new Trace(print);
-  using credentials = access === 'closed' ? new SimCredentials(seed) : undefined;
+  using credentials = access === 'open' ? undefined : new SimCredentials(seed, access === 'encrypted' ? access : 'plain');
   const run = new ClusterRun(seed, trace, credentials);
   const violation = await run.run().then(() => undefined, (error: unknown) => (error instanceof Error ? (error.stack ?? error.message) : messageOf(error)));
   const operations = run.clients.reduce((sum, client) => sum + client.operations, 0);
@@ -77,6 +78,7 @@ class ClusterRun {
   readonly lockUsers: readonly SimUser[];
   readonly struck: Record<string, number> = {};
   readonly #rng;
+  #keyOwner: KeyOwner | undefined;
 
   constructor(seed: number, trace: Trace, credentials: SimCredentials | undefined) {
     this.#rng = seededRng(seed ^ 0xc1a5);
@@ -91,7 +93,7 @@ class ClusterRun {
     const chunkBytes = coded ? limits.shardedBytesMin : 2048;
     const historyAgeMs = randomInt(rng, 2000, 6000);
     const settings = [...hastySettings, { name: 'history-age-ms', value: String(historyAgeMs) }, { name: 'default-class', value: coded ? 'ec=2+1' : 'copies=3' }] as const;
-    const beginning = { layout: { partitions: 4 }, settings };
+    const beginning = { layout: { partitions: 4 }, settings: credentials?.disks === 'encrypted' && seed % 3 === 0 ? [...settings, { name: 'compression', value: 'on' } as const] : settings };
     for (const _ of initial) this.world.addTracker({ initial, timing, logTail, join: 'refuse', beginning });
     for (let at = randomInt(rng, coded ? 4 : 3, 5); at > 0; at -= 1) this.world.addSeeder({ name: `s${at}`, zone: `z${at % 3}` });
     const user = (name: string): UserOptions => ({ name, timeoutMs: randomInt(rng, 2000, 10_000) });
@@ -117,10 +119,16 @@ class ClusterRun {
     const { world, clients } = this;
     for (const machine of [...world.trackers, ...world.seeders]) world.later(this.#rng() * 500, () => void machine.boot());
     for (const user of [...clients, ...this.lockUsers]) void user.start();
+    if (world.credentials?.disks === 'encrypted') {
+      const owner = new KeyOwner(world);
+      this.#keyOwner = owner;
+      owner.run(world.credentials.authorityKey, this.#rng).catch((error: unknown) => world.violated(error));
+      await this.#all(() => owner.hasBegun, 'encryption is turned on');
+    }
     strikeAtRandom([...seederFaults, ...faults.filter(({ name }) => trackerFaults.includes(name))].filter(() => this.#rng() < 0.35), {
       world, rng: this.#rng, restMs: randomInt(this.#rng, 500, 4000), untilMs: faultyMs, struck: this.struck,
     });
-    await world.run(faultyMs);
+    await world.run(faultyMs - world.nowMs);
     await this.#heal();
   }
 
@@ -132,8 +140,11 @@ class ClusterRun {
     for (const machine of [...world.trackers, ...world.seeders]) machine.heal();
     for (const user of [...clients, ...this.lockUsers]) user.stop();
     world.caretaker.attend();
+    this.#keyOwner?.stop();
     await this.#all(() => clients.every((client) => client.idle), 'every operation ends');
     await this.#all(() => world.caretaker.free && unconverged(world) === undefined, 'the cluster is whole', () => unconverged(world));
+    if (this.#keyOwner !== undefined) await this.#all(() => this.#keyOwner?.isFinished === true, 'encryption finishes');
+    this.#keyOwner?.checkSeeders();
     await this.#ask(({ files, process }) => mustSayWhole(files, world, process));
     await this.#ask(({ files }) => checkShape(files));
     for (const { tracker } of world.trackers) await this.#ask(() => checkState(mustExist(tracker, 'every tracker runs').raft));

@@ -27,4 +27,8 @@ test('a seed of the whole cluster gives one history too', async () => {
   assert.is((await runClusterSeed(3)).hash, (await runClusterSeed(3)).hash);
 });
 
+test('an encrypted and compressed cluster keeps its invariants', async () => {
+  assert.is((await runClusterSeed(3, undefined, 'encrypted')).violation, undefined);
+});
+
 test.run();

@@ -13,13 +13,17 @@ import { sha256Of } from '../../src/platform/node-crypto.ts';
 import { decodeClusterConfig } from '../../src/raft/driver/members/cluster-config.ts';
 import type { TrackerAddress } from '../../src/raft/driver/members/members.ts';
 import type { RaftTiming, LogTail } from '../../src/raft/driver/raft-options.ts';
+import type { RoleDeps } from '../../src/roles/role.ts';
+import { lockedTrackerApp } from '../../src/roles/tracker/encryption/lock-api.ts';
+import { TrackerLock, type TrackerLockOptions } from '../../src/roles/tracker/encryption/tracker-lock.ts';
 import { ownMarks } from '../../src/roles/tracker/state-comparison.ts';
-import { openTracker, type Tracker, type TrackerTuning } from '../../src/roles/tracker/tracker.ts';
+import { openTracker, type Tracker, type TrackerPorts, type TrackerTuning } from '../../src/roles/tracker/tracker.ts';
 import type { ConfState } from '../../src/raft/core/types.ts';
 import type { KvWrite } from '../../src/storage/kv/kv.ts';
 import { DurableLog } from './checkers/durable-log.ts';
 import { checkStateBatch } from './checkers/state-batches.ts';
 import { watchRequests } from './checkers/request-watch.ts';
+import { StoredValues } from './checkers/stored-values.ts';
 import { SimDisk } from './disk.ts';
 import type { Machine, MachineState, Server } from './machine.ts';
 import { quickMsMax, type SimProcess } from './process.ts';
@@ -37,7 +41,7 @@ export interface TrackerSettings {
   readonly beginning?: Pick<TrackerTuning, 'layout' | 'settings'>;
 }
 
-const refusals = ['log-damaged', 'state-damaged', 'wiped-member', 'member-removed'] as const;
+const refusals = ['log-damaged', 'state-damaged', 'wiped-member', 'member-removed', 'disk-key-wrong', 'disk-key-missing', 'disk-key-damaged'] as const;
 const dataFolder = '/data';
 const logFolder = `${dataFolder}/raft-log`;
 
@@ -60,6 +64,11 @@ export class SimTracker implements Machine {
   id: NodeId | undefined;
   #seated: 'no' | 'yes' = 'no';
   #applied = 0;
+  #lock: TrackerLock | undefined;
+  #lockedApp: Server['app'] | undefined;
+  readonly #values = new StoredValues(() => this.#lock?.keys);
+  /** Where the log was last written. */
+  #logFolder = logFolder;
   #join: 'refuse' | 'wait';
   #initial: readonly TrackerAddress[];
 
@@ -86,6 +95,7 @@ export class SimTracker implements Machine {
 
   get server(): (Server & Listener) | undefined {
     const { process, tracker } = this;
+    if (process !== undefined && tracker === undefined && this.#lockedApp !== undefined) return { process, app: this.#lockedApp, streamOwner: { judge: () => ({ kind: 'reject', code: 'starting' }), accept: () => { throw new Error('a locked tracker accepts no stream'); } } };
     return process === undefined || tracker === undefined ? undefined : { process, app: tracker.app, streamOwner: tracker.raft.streamOwner };
   }
 
@@ -94,20 +104,22 @@ export class SimTracker implements Machine {
     this.state = 'up';
     const process = world.spawn(this.name);
     this.process = process;
-    world.check(() => this.log.reload(this.disk.contentsOf(logFolder)));
+    world.check(() => this.log.reload(this.#values.readRows(this.#logFolder, this.disk.contentsOf(this.#logFolder))));
     const { files, openKv } = this.disk.portsOf(process);
     const log = openLog({ node: this.name, level: 'info' }, { clock: process, sink: ({ time: _, level: __, node: ___, event, ...fields }) => world.trace.note(world.nowMs, this.name, event, () => JSON.stringify(fields)) });
     try {
-      const tracker = await openTracker({
+      const options = {
         id: this.name as NodeName, advertise: this.url, data: dataFolder, peers: this.#initial,
         ...this.settings.beginning, timing: this.settings.timing, logTail: this.settings.logTail, whenWiped: this.#join,
         losesWakeUp: () => world.links.chance(world.links.weather.wakeUpLossShare),
-      }, {
+      };
+      const deps: RoleDeps & TrackerPorts = {
         clock: process, rng: seededRng(this.#rng() * 2 ** 32), log, metrics: { ...noMetrics, text: async () => '', contentType: 'text/plain' }, logs: new LogMemory(), program: { version: '0', revision: 'sim', runtime: 'sim' },
         files, openKv, drawIncarnation: () => this.#drawDigits(32) as Incarnation, drawSecret: () => this.#drawDigits(64), sha256: sha256Of,
         defer: (call) => { process.run('turn', 0, call); },
         dial: world.streams.dialFrom(process), send: world.requests.sendFrom(process), identity: world.credentials?.trackerIdentity(this.name, log),
-      });
+      };
+      const tracker = await openTracker(options, world.credentials?.disks === 'encrypted' ? { ...deps, lock: await this.#unlock(options, deps) } : deps);
       this.tracker = tracker;
       watchRequests(tracker.raft, { name: this.name, entries: world.entries, applied: () => world.applied.last, check: (look) => world.check(look) });
       tracker.failed.then((error) => this.#failed(process, error), () => undefined);
@@ -127,6 +139,7 @@ export class SimTracker implements Machine {
     else this.disk.release();
     this.process = undefined;
     this.tracker = undefined;
+    this.#lockedApp = undefined;
     this.#seated = 'no';
     this.state = how === 'machine' ? 'dark' : 'down';
   }
@@ -171,6 +184,19 @@ export class SimTracker implements Machine {
     this.#applied = index;
   }
 
+  /** A single tracker has an unlock file. */
+  async #unlock(options: TrackerLockOptions, ports: RoleDeps & TrackerPorts): Promise<TrackerLock> {
+    const deps = { ...ports, identity: mustExist(ports.identity, 'an encrypted cluster is closed') };
+    const unlockFile = this.#initial.length === 1 ? '/stick/unlock' : undefined;
+    await deps.files.makeFolder('/stick');
+    if (unlockFile !== undefined) await deps.files.replaceFile(unlockFile, sha256Of([]));
+    const lock = await TrackerLock.open({ ...options, unlockFile }, deps);
+    if (lock.isLocked) this.#lockedApp = lockedTrackerApp({ ...deps, lock, onBug: (error) => this.#world.violated(error) });
+    await lock.waitUntilUnlocked(new AbortController().signal);
+    this.#lock = lock;
+    return lock;
+  }
+
   #sits(process: SimProcess, { raft }: Tracker): void {
     if (!process.alive) return;
     this.#seated = 'yes';
@@ -190,7 +216,11 @@ export class SimTracker implements Machine {
     return new SimDisk({
       rng: seededRng(this.#rng() * 2 ** 32), nowMs: () => this.#world.nowMs,
       wrote: (folder, writes) => {
-        this.#world.check(() => (folder === logFolder ? this.log.take(writes) : this.#wroteState(writes)));
+        if (folder.startsWith(logFolder)) this.#logFolder = folder;
+        this.#world.check(() => {
+          const plain = this.#values.readWrites(folder, writes);
+          return folder === this.#logFolder ? this.log.take(plain) : this.#wroteState(plain);
+        });
         this.#world.changed.add(this);
       },
     });

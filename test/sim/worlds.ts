@@ -4,7 +4,8 @@ import { runBackupSeed } from './backup/run-backup-seed.ts';
 import { runClusterSeed } from './run-cluster-seed.ts';
 import { runSeed } from './run-seed.ts';
 
-/** `trackers`: they alone, whose clients fight over one small tree. `cluster`: seeders too, and clients with real files. `closed`: the same with keys. `backup`: two backup runners. */
-export const worlds = { backup: runBackupSeed, trackers: runSeed, cluster: runClusterSeed, closed: (seed: number, print?: (line: string) => void) => runClusterSeed(seed, print, 'closed') } as const;
+/** `trackers`: they alone, whose clients fight over one small tree. `cluster`: seeders too, and clients with real files. `closed`: the same with keys. `encrypted`: also with encrypted disks. `backup`: two backup runners. */
+export const worlds = { backup: runBackupSeed, trackers: runSeed, cluster: runClusterSeed, closed: (seed: number, print?: (line: string) => void) => runClusterSeed(seed, print, 'closed'),
+  encrypted: (seed: number, print?: (line: string) => void) => runClusterSeed(seed, print, 'encrypted') } as const;
 
 export type WorldName = keyof typeof worlds;

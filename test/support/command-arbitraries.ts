@@ -3,6 +3,7 @@
 import * as fc from 'fast-check';
 import { limits } from '../../src/base/limits.ts';
 import type { BackupReport, BackupSettings } from '../../src/model/backup.ts';
+import { encryptionPhases } from '../../src/model/encryption.ts';
 import type { JobSpec } from '../../src/model/job.ts';
 import type { ManifestEntry } from '../../src/model/manifest.ts';
 import { type AttributeChange, type BundleChunk, type Expect, type ExtendedChange, type FileContent, isGrouped, type NodeVersion, type Operation, type PublishedPage, type SingleOperation } from '../../src/model/operation.ts';
@@ -133,6 +134,12 @@ const commands: { readonly [Kind in SystemCommand['kind']]: fc.Arbitrary<Of<Syst
   access: plain({ kind: fc.constant('access'), by: requester, change: accessChange }, 'by'),
   backup: plain({ kind: fc.constant('backup'), change: backupChange }),
   events: plain({ kind: fc.constant('events'), change: eventQueueChange }),
+  encryption: plain({ kind: fc.constant('encryption'), change: fc.oneof(
+    plain({ kind: fc.constant('begin') }),
+    plain({ kind: fc.constant('advance'), generation: number, from: fc.constantFrom(...encryptionPhases) }),
+    plain({ kind: fc.constant('retire-key'), key: plain({ id: text, wrapped: fc.uint8Array() }) }),
+    plain({ kind: fc.constant('drop-retired-keys'), secretNumber: number }),
+  ) }),
   found: plain({ kind: fc.constant('found'), cluster: hex(32), level: number, settings: list(setting) }),
   'register-session': plain({ kind: fc.constant('register-session'), user: text }),
   'close-session': plain({ kind: fc.constant('close-session'), session: number }),

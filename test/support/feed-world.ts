@@ -67,6 +67,10 @@ export class FeedWorld implements Trackers {
     throw new OffshoreError('internal');
   }
 
+  wrappingKeys(): Promise<never> {
+    return Promise.reject(new Error('these seeders are not encrypted'));
+  }
+
   async signOut(): Promise<void> {
     await this.between();
   }

@@ -31,6 +31,7 @@ export const keylessAccess: AccessAdmin = {
   secret: deny,
   checkSecret: deny,
   rotate: deny,
+  encrypt: deny,
 };
 
 export const keylessAccounts = new Proxy({} as AccountAdmin, { get: () => deny });

@@ -3,6 +3,7 @@
 import { brotliCompress, brotliCompressSync, brotliDecompress, brotliDecompressSync, constants } from 'node:zlib';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { looksRandom } from '../../base/looks-random.ts';
 
 export interface EncodedBlob {
   /** 0: unchanged. 1: Brotli. */
@@ -11,7 +12,7 @@ export interface EncodedBlob {
 }
 
 export async function compress(bytes: Uint8Array): Promise<EncodedBlob> {
-  if (looksRandom(bytes)) return { codec: 0, bytes };
+  if (looksRandom(bytes, 4096)) return { codec: 0, bytes };
   const options = { chunkSize: bytes.length + 1024, params: { [constants.BROTLI_PARAM_QUALITY]: 1 } };
   const packed =
     bytes.length <= limits.backupInlineBytesMax
@@ -34,17 +35,4 @@ export async function decompress({ codec, bytes }: EncodedBlob, expectedBytes = 
 
 function inThread(start: (done: (error: Error | null, result: Buffer) => void) => void): Promise<Buffer> {
   return new Promise((resolve, reject) => start((error, result) => (error === null ? resolve(result) : reject(error))));
-}
-
-/** Whether two sampled bytes are equal about as rarely as in random data. */
-function looksRandom(bytes: Uint8Array): boolean {
-  const counts = new Uint16Array(256);
-  let [samples, equalPairs] = [0, 0];
-  for (let at = 0; at < bytes.length; at += (bytes.length >> 12) | 1) {
-    const byte = bytes[at] as number;
-    equalPairs += counts[byte] as number;
-    counts[byte] = (counts[byte] as number) + 1;
-    samples += 1;
-  }
-  return 256 * equalPairs < 0.6 * samples * samples;
 }

@@ -33,8 +33,10 @@ import {
   type UsersAnswer,
   usersAnswer,
 } from '../../protocol/access-api.ts';
+import type { EncryptRequest } from '../../protocol/encryption-api.ts';
 import { empty } from '../../protocol/schema/values.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
+import { explainOldLeader } from './account-admin.ts';
 
 export interface AccessAdmin {
   /** Undefined for a client without a key. */
@@ -65,6 +67,7 @@ export interface AccessAdmin {
   /** `key`: the key of the certificate authority derived from the owner's copy of the secret. */
   checkSecret(key: string, signal: AbortSignal): Promise<void>;
   rotate(request: RotateRequest, signal: AbortSignal): Promise<SecretAnswer>;
+  encrypt(request: EncryptRequest, signal: AbortSignal): Promise<void>;
 }
 
 export class ClusterAccess implements AccessAdmin {
@@ -170,5 +173,9 @@ export class ClusterAccess implements AccessAdmin {
 
   async rotate(request: RotateRequest, signal: AbortSignal): Promise<SecretAnswer> {
     return (await this.#trackers.mutate('rotateSecret', request, secretAnswer, signal)).value;
+  }
+
+  async encrypt(request: EncryptRequest, signal: AbortSignal): Promise<void> {
+    await this.#trackers.ask('encrypt', request, empty, signal).catch(explainOldLeader);
   }
 }

@@ -110,6 +110,7 @@ export const trackerTable = {
   keys: { value: 'WHICH', about: 'with --restore: restore all keys in the backup (all), or only root\'s first key (root)', parse: parseKeys, need: withDefault('all') },
   chunks: { value: 'MODE', about: 'for a new closed cluster: send chunks over TLS (tls), or unencrypted if all nodes are on 127.0.0.1 (local)', parse: parser((text) => (['tls', 'local'] as const).find((each) => each === text), 'must be tls or local'), need: withDefault('tls') },
   'require-secret': { value: '', about: 'if the data directory is empty, refuse to start without a secret instead of creating an open cluster', parse: parseSwitch, need: withDefault('false') },
+  'unlock-file': { value: 'FILE', about: 'random bytes on another device, without which the encrypted disk stays locked; a single tracker needs it for "offshore encrypt on"', parse: parsePath, need: optional },
   'marker-file': { value: 'FILE', about: 'file to create on the first start, outside the data disk; while it exists, an empty data directory requires --join', parse: parsePath, need: optional },
   data: { value: 'DIR', about: 'directory for the Raft log and the state; must be empty on the first start', parse: parsePath, need: required },
 } as const satisfies OptionTable;
@@ -165,6 +166,7 @@ export const serveTable = {
   capacity: { value: 'SIZE', about: 'maximum space per directory (default: the whole disk)', parse: parser(parseBytes, 'must be a size such as 500G'), need: optional },
   ...httpsRows,
   restore: { value: 'FILE', about: 'recreate a lost cluster in empty directories, from the file that "offshore backup fetch" wrote', parse: parsePath, need: optional },
+  'unlock-file': trackerTable['unlock-file'],
   unattended: { value: '', about: 'for services: use no empty directory, because its disk may not be mounted, and print no login link', parse: parseSwitch, need: withDefault('false') },
   'log-level': { ...processTable['log-level'], need: withDefault('warn') },
 } as const satisfies OptionTable;

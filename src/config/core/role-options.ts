@@ -33,6 +33,7 @@ export interface TrackerOptions extends Invited {
   readonly markerFile?: string;
   /** An empty folder without a secret must not create an open cluster. */
   readonly requiresSecret?: true;
+  readonly unlockFile?: string | undefined;
   /** A joining tracker asks the leader to add it, instead of waiting for `tracker add`. */
   readonly requestsSeat?: true;
   /** The first write waits for no more seeders than this. */
@@ -204,7 +205,7 @@ function readTracker(asked: Asked): ReadRole {
   if (values.seeders === 'lost' && values.restore === undefined) return refuse('--seeders', 'requires --restore');
   const restore = values.restore === undefined ? {} : { restore: values.restore, ...(values.seeders === 'lost' ? { restoredSeeders: values.seeders } : {}), ...(values.keys === 'root' ? { restoredKeys: values.keys } : {}) };
   const chunks = values.chunks === 'local' ? { chunks: values.chunks } : {};
-  const guards = { ...(values['marker-file'] === undefined ? {} : { markerFile: values['marker-file'] }), ...(values['require-secret'] === true ? { requiresSecret: true as const } : {}) };
+  const guards = { ...(values['unlock-file'] === undefined ? {} : { unlockFile: values['unlock-file'] }), ...(values['marker-file'] === undefined ? {} : { markerFile: values['marker-file'] }), ...(values['require-secret'] === true ? { requiresSecret: true as const } : {}) };
   const known = start === 'join' ? peers.filter((peer) => peer !== self) : peers;
   if (known.length === 0) return refuse('--peers', 'must list at least one other tracker of the cluster when --join is used');
   const sorted = [...known].sort((a, b) => (a.name < b.name ? -1 : 1)).map((peer) => ({ name: peer.name as NodeName, url: peer.url }));

@@ -16,6 +16,7 @@ const nodes = v.pipe(v.array(text), v.maxLength(limits.nodesMax));
 
 export const clusterCalls = {
   secret: unaryCall('root', {}, (_, { files, signal }) => files.access.secret(signal)),
+  encrypt: unaryCall('root', {}, (_, { files, signal }) => files.access.encrypt({ action: 'on', mode: 'run' }, signal)),
   checkSecret: unaryCall('root', { secret: text }, async ({ secret }, { files, signal, authorityOf }) => {
     const key = authorityOf(secret);
     if (key === undefined)

@@ -18,6 +18,7 @@ export const conditionKeys = [
   's3:x-amz-acl',
   's3:x-amz-copy-source',
   's3:x-amz-metadata-directive',
+  's3:x-amz-server-side-encryption',
   's3:x-amz-storage-class',
 ] as const;
 

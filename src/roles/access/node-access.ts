@@ -78,6 +78,10 @@ export class NodeAccess implements Gate {
     this.dialer.close();
   }
 
+  async refreshList(signal: AbortSignal): Promise<void> {
+    await this.#passes.renew(signal);
+  }
+
   isClosed(): boolean {
     return this.identity.isClosed;
   }

@@ -78,7 +78,8 @@ export async function planNewNode(userArguments: readonly string[]): Promise<New
 /** A service runs in another working directory. */
 function withAbsolutePath(word: string, previous: string): string {
   const [, flag = previous, value = word] = /^(--[^=]+)=(.*)$/s.exec(word) ?? [];
-  const isPath = /^--(?:\w+-)?(?:data|access-log|certificate|certificate-key|mount-point|marker-file)$/.test(flag);
+  const isPath =
+    /^--(?:\w+-)?(?:data|access-log|certificate|certificate-key|mount-point|marker-file|unlock-file)$/.test(flag);
   if (!isPath || value.startsWith('--') || value === '' || (flag === '--mount-point' && value === 'none')) return word;
   return word.slice(0, word.length - value.length) + resolve(value);
 }

@@ -7,6 +7,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
+import { isEncryptedNode } from '../access/tracker-secret.ts';
 import { processOf, readClusterFile, withClusterLock, writeClusterFile, type ClusterFile, type ClusterNode } from './cluster-file.ts';
 import { consoleUrlOf, updateGatewaySetting } from './gateway-setting.ts';
 import { isPortFree, logTail, putAside, signalProcess, startProcess, waitForEnd } from './node-process.ts';
@@ -214,8 +215,8 @@ export class LocalCluster {
   #keepKey({ trackerUrls, nodes }: ClusterFile, secret: ClusterSecret | undefined, how: StartMode): void {
     const { keys, say } = this.#deps;
     try {
-      if (secret === undefined) keys.removeAddresses(trackerUrls);
-      else if (isClosed(nodes)) storeRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'replace' : 'keep');
+      if (secret === undefined && !nodes.some(({ data }) => isEncryptedNode(data))) keys.removeAddresses(trackerUrls);
+      else if (secret !== undefined && isClosed(nodes)) storeRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'replace' : 'keep');
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
       if (secret !== undefined) say(`cannot save root's key (${error.message}); to use it, set OFFSHORE_DISKS=${this.#dir}`);

@@ -10,6 +10,7 @@ import { ClusterSecret } from '../../security/cluster-secret.ts';
 import type { SavedKeys } from '../access/saved-keys.ts';
 import { hasNodeKey, saveInvitation } from '../access/node-identity.ts';
 import { SecretStore } from '../access/secret-store.ts';
+import { readLocalSecret } from '../access/tracker-secret.ts';
 import { readClusterFile } from './cluster-file.ts';
 
 export interface NodeDirectory {
@@ -33,8 +34,9 @@ export function secretOf(nodes: readonly NodeDirectory[]): ClusterSecret | undef
  * For a restore, where every tracker starts empty: the owner needs to write the saved secret into only one directory.
  */
 export function newestSecret(nodes: readonly NodeDirectory[]): ClusterSecret | undefined {
-  return nodes
-    .flatMap(({ role, data }) => (role === 'tracker' ? (new SecretStore(data).newest ?? []) : []))
+  const directories = nodes.filter(({ role }) => role === 'tracker').map(({ data }) => data);
+  return directories
+    .flatMap((data) => readLocalSecret(data, directories) ?? [])
     .sort((left, right) => left.authority.number - right.authority.number)
     .at(-1);
 }

@@ -11,6 +11,7 @@ import { createServingClient } from '../../client/offshore-client.ts';
 import { RecentBodies } from '../../client/shared/recent-bodies.ts';
 import type { ServingFiles } from '../../client/shared/serving-files.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
+import type { EncryptionCoverage } from '../../model/encryption.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { usersAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
@@ -71,6 +72,14 @@ export class ClusterForS3 implements S3Cluster {
 
   bucket(name: string, signal: AbortSignal): Promise<S3Place> {
     return this.#trackers.read('s3Place', { bucket: name }, s3Place, signal);
+  }
+
+  encrypted(): EncryptionCoverage {
+    return this.#deps.access.identity.list.trust.encryption?.coverage ?? 'none';
+  }
+
+  refreshEncryption(signal: AbortSignal): Promise<void> {
+    return this.#deps.access.refreshList(signal);
   }
 
   async webhookNames(signal: AbortSignal): Promise<readonly string[]> {

@@ -4,8 +4,9 @@ import type { Clock } from '../../base/clock.ts';
 import type { ClusterId, Incarnation } from '../../base/ids.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import type { Logger } from '../../observe/log.ts';
-import { openSegmentChunkStore, type SegmentChunkStoreOptions } from '../../storage/chunks/segment-chunk-store.ts';
-import type { ChunkStore, ShardOf } from '../../storage/chunks/chunk-store.ts';
+import { openSegmentChunkStore, SegmentChunkStore, type SegmentChunkStoreOptions } from '../../storage/chunks/segment-chunk-store.ts';
+import type { ShardOf } from '../../storage/chunks/chunk-store.ts';
+import type { DiskKey } from '../../storage/encryption/cipher.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { OpenKv } from '../../storage/kv/kv.ts';
 import { openGuardedKv } from '../../storage/kv/kv-guarded.ts';
@@ -18,6 +19,7 @@ export interface StoreOptions extends StoreSizes {
   readonly cluster: ClusterId;
   readonly incarnation: Incarnation;
   readonly shardOf: ShardOf;
+  readonly keys: readonly DiskKey[];
 }
 
 export interface StoreDeps {
@@ -28,7 +30,7 @@ export interface StoreDeps {
   readonly log: Logger;
 }
 
-export async function openStore(options: StoreOptions, deps: StoreDeps): Promise<ChunkStore> {
+export async function openStore(options: StoreOptions, deps: StoreDeps): Promise<SegmentChunkStore> {
   const { files, openKv, sha256, clock, log } = deps;
   const startMs = clock.monotonicMs();
   const openIndex = (folder: string): ReturnType<typeof openGuardedKv> => openGuardedKv(openKv, folder);

@@ -6,6 +6,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { SeederOptions } from '../../config/core/role-options.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
+import type { RegisterAnswer } from '../../protocol/heartbeat-api.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { SeederIdentity } from './identity.ts';
 import type { Trackers } from './trackers.ts';
@@ -26,19 +27,20 @@ export interface RegistrationDeps {
 export type OnRefused = (refusal: OffshoreError) => void;
 
 /** Until some leader says yes. An emptied seeder waits until it may replace itself; a refusal that nothing cures is thrown. */
-export async function register(options: RegistrationOptions, deps: RegistrationDeps & { readonly onRefused: OnRefused }, signal: AbortSignal): Promise<void> {
+export async function register(options: RegistrationOptions, deps: RegistrationDeps & { readonly onRefused: OnRefused }, signal: AbortSignal): Promise<RegisterAnswer> {
   const { identity, trackers, files, clock, log } = deps;
   const { totalBytes } = await files.space(options.data);
   const request = {
     name: identity.name, incarnation: identity.incarnation, url: options.advertise, zone: options.zone,
-    host: options.host, capacityBytes: Math.min(options.capacityBytes ?? totalBytes, totalBytes),
+    host: options.host, capacityBytes: Math.min(options.capacityBytes ?? totalBytes, totalBytes), canEncrypt: true as const,
   };
   for (;;) {
     try {
-      const { cluster, seeder, index } = await trackers.register(request, signal);
+      const registered = await trackers.register(request, signal);
+      const { cluster, seeder, index } = registered;
       await identity.join(cluster, seeder.id);
       log.info('seeder.registered', { seeder: seeder.id, name: seeder.name, url: seeder.url, zone: seeder.zone, index });
-      return;
+      return registered;
     } catch (error) {
       const isRefused = isOffshoreError(error, 'wiped-seeder');
       if (isRefused) deps.onRefused(error);

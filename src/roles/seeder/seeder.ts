@@ -6,6 +6,7 @@ import { hintOf, OffshoreError } from '../../base/errors.ts';
 import type { Incarnation, NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
+import type { RegisterAnswer } from '../../protocol/heartbeat-api.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { Sha256 } from '../../model/chunk.ts';
@@ -28,6 +29,7 @@ import { mountPagesApi } from './api/pages.ts';
 import { mountRangesApi } from './api/ranges.ts';
 import { mountSeederStatus } from './api/status.ts';
 import { mountWakeApi } from './api/wake.ts';
+import { SeederDiskKeys } from './disk-keys.ts';
 import { SeederIdentity } from './identity.ts';
 import { register, signOut, type RegistrationDeps, type RegistrationOptions } from './registration.ts';
 import { Station, type StationOptions } from './station.ts';
@@ -143,16 +145,18 @@ export class Seeder {
     const sizes = { ...this.#options.sizes, ...(capacityBytes === undefined ? {} : { capacityBytes }) };
     const { identity } = this.#deps;
     const stopping = this.#stopping.signal;
-    const makeKnown = async (signal: AbortSignal): Promise<void> => {
-      await register(this.#options, { ...this.#deps, onRefused: (refusal) => this.#tellRefusal(refusal) }, signal);
+    const makeKnown = async (signal: AbortSignal): Promise<RegisterAnswer> => {
+      const registered = await register(this.#options, { ...this.#deps, onRefused: (refusal) => this.#tellRefusal(refusal) }, signal);
       this.#refusal = undefined;
       this.#place = 'registered';
+      return registered;
     };
     if (identity.membership().kind === 'new') await makeKnown(stopping);
-    const station = await Station.open({ folder: `${data}/store`, ledger: `${data}/partitions`, sizes }, { ...this.#deps, register: makeKnown, stopping });
+    const diskKeys = new SeederDiskKeys(data, this.#deps);
+    await diskKeys.unlock(stopping);
+    const station = await Station.open({ folder: `${data}/store`, ledger: `${data}/partitions`, sizes }, { ...this.#deps, diskKeys, register: makeKnown, stopping });
     this.#station = station;
-    await makeKnown(stopping);
-    await station.begin();
+    await station.begin(await makeKnown(stopping));
     station.ended().catch(this.#fail);
   }
 

@@ -15,8 +15,11 @@ import type { Sha256 } from '../../model/chunk.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import type { Metrics } from '../../observe/metrics.ts';
 import type { RelaySenders } from '../../platform/relays/relay-senders.ts';
+import type { RegisterAnswer } from '../../protocol/heartbeat-api.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { ChunkStore, ShardOf, StoreCondition } from '../../storage/chunks/chunk-store.ts';
+import { StoreFormat } from '../../storage/chunks/encoding/store-format.ts';
+import { SegmentChunkStore } from '../../storage/chunks/segment-chunk-store.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { OpenKv } from '../../storage/kv/kv.ts';
 import { AbandonedChunks } from './abandoned-chunks.ts';
@@ -24,6 +27,7 @@ import { ChunkConverter } from './chunk-converter.ts';
 import { ChunkParts } from './chunk-parts.ts';
 import { ChunkSource } from './chunk-source.ts';
 import { Coordinator } from './coordinator.ts';
+import { SeederDiskKeys } from './disk-keys.ts';
 import { Collector } from './duties/collect.ts';
 import { FeedFollower } from './duties/follow-feed.ts';
 import { Heartbeat } from './duties/heartbeat.ts';
@@ -54,6 +58,7 @@ export interface StationOptions {
 export interface StationDeps {
   readonly identity: SeederIdentity;
   readonly trackers: Trackers;
+  readonly diskKeys: SeederDiskKeys;
   readonly files: FileIo;
   readonly openKv: OpenKv;
   readonly sha256: Sha256;
@@ -65,7 +70,7 @@ export interface StationDeps {
   readonly log: Logger;
   readonly metrics: Metrics;
   /** Makes this seeder known again, under another id perhaps. */
-  readonly register: (signal: AbortSignal) => Promise<void>;
+  readonly register: (signal: AbortSignal) => Promise<unknown>;
   /** Ends every duty. */
   readonly stopping: AbortSignal;
   /** True when a duty is not to hear of what happened just now. */
@@ -73,7 +78,7 @@ export interface StationDeps {
 }
 
 interface Opened {
-  readonly store: ChunkStore;
+  readonly store: SegmentChunkStore;
   readonly layout: LayoutView;
   readonly ledger: PartitionLedger;
   readonly standing: 'unchecked' | 'empty';
@@ -93,6 +98,7 @@ export class Station {
   readonly collector: Collector;
   readonly stamps: StampGuard;
   readonly #deps: StationDeps;
+  readonly #format: StoreFormat;
   readonly #follower: FeedFollower;
   readonly #heartbeat: Heartbeat;
   readonly #beats: QuietHeartbeats;
@@ -107,6 +113,8 @@ export class Station {
   /** `empty`: nothing was here when it started, so there is nothing to check. */
   #standing: 'unchecked' | 'empty' | 'following';
   #condition: StoreCondition = 'open';
+  /** Until then it might store a chunk unencrypted in an encrypted cluster. */
+  #hasFormat = false;
 
   static async open(options: StationOptions, deps: StationDeps): Promise<Station> {
     const { identity, trackers, stopping } = deps;
@@ -116,7 +124,7 @@ export class Station {
       return current === undefined ? undefined : shardToHold(current, identity.id(), live);
     };
     const cluster = mustExist(identity.cluster(), 'a station knows its cluster');
-    const store = await openStore({ ...options.sizes, folder: options.folder, cluster, incarnation: identity.incarnation, shardOf }, deps);
+    const store = await openStore({ ...options.sizes, folder: options.folder, cluster, incarnation: identity.incarnation, shardOf, keys: deps.diskKeys.keys }, deps);
     const { chunks } = await store.space();
     return new Station(options, { store, layout, ledger: await PartitionLedger.open(options.ledger, deps.files), standing: chunks === 0 ? 'empty' : 'unchecked' }, deps);
   }
@@ -128,6 +136,7 @@ export class Station {
     const cluster = (): NonNullable<ReturnType<SeederIdentity['cluster']>> => mustExist(identity.cluster(), 'a station knows its cluster');
     this.#deps = deps;
     this.store = store;
+    this.#format = store.format;
     this.layout = layout;
     this.#standing = standing;
     this.#rests = new ConditionWaiters({ clock: deps.clock, ...(deps.losesWakeUp === undefined ? {} : { isMissed: deps.losesWakeUp }) });
@@ -152,7 +161,9 @@ export class Station {
   }
 
   /** Resolves after the first round of the feed: what this seeder offers then was checked against the trackers. Throws when a duty finds a bug. */
-  async begin(): Promise<void> {
+  async begin(registered: Pick<RegisterAnswer, 'keyGeneration'>): Promise<void> {
+    this.upkeep.tell(await this.#deps.diskKeys.follow(registered, this.#format, this.#deps.stopping));
+    this.#hasFormat = true;
     // Heartbeats come first: listing everything may take longer than the silence that counts as down.
     this.#beating = this.#loop('heartbeat', limits.heartbeatMs, (signal) => this.#beat(signal), anySignal([this.#deps.stopping, this.#goodbye.signal]));
     let followed: () => void = () => undefined;
@@ -180,8 +191,12 @@ export class Station {
     const verifying = this.#watch('verify-unhashed', limits.dutyRestMs, (signal) => this.#verifier.round(signal), () => String(this.layout.current()?.version));
     const collecting = this.#watch('collect', limits.dutyRestMs, (signal) => this.collector.round(signal));
     // It also tells how far everything was collected.
-    const maintaining = this.#watch('maintain', limits.dutyRestMs, (signal) => this.#maintain(signal), () => `${this.#present()} ${this.collector.collectedThrough}`);
-    this.#running = Promise.all([this.#beating, following, repairing, releasing, lookingAgain, scrubbing, verifying, collecting, maintaining]);
+    const maintaining = this.#watch('maintain', limits.dutyRestMs, (signal) => this.#maintain(signal), () => `${this.#present()} ${this.collector.collectedThrough} ${this.#format.keyGeneration}`);
+    const keying = this.#watch('disk-key', limits.dutyRestMs, async (signal) => {
+      if (this.store.condition() !== 'closed') this.upkeep.tell(await this.#deps.diskKeys.follow(this.upkeep.orders, this.#format, signal));
+      this.#rests.notify();
+    });
+    this.#running = Promise.all([this.#beating, keying, following, repairing, releasing, lookingAgain, scrubbing, verifying, collecting, maintaining]);
     await Promise.race([first, this.#running]);
   }
 
@@ -192,7 +207,7 @@ export class Station {
 
   /** False while it holds chunks of which it does not know what became of them. One that joins takes writes at once, however long its lists are. */
   isOpen(): boolean {
-    return this.#standing !== 'unchecked';
+    return this.#hasFormat && this.#standing !== 'unchecked';
   }
 
   /** Resolves when the duties have ended; throws when one of them found a bug. */

@@ -1,5 +1,6 @@
 // The Trackers port over HTTP. Register and heartbeat may be repeated: a second one changes nothing that the first did not.
 
+import { wrappingKeysAnswer } from '../../protocol/encryption-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { empty } from '../../protocol/schema/values.ts';
@@ -12,6 +13,7 @@ import type { Trackers } from './trackers.ts';
 export function trackerCalls(client: TrackerClient): Trackers {
   return {
     register: async (request, signal) => (await client.mutate('register', request, registerAnswer, signal)).value,
+    wrappingKeys: (signal) => client.ask('wrappingKeys', {}, wrappingKeysAnswer, signal),
     heartbeat: (request, signal) => client.ask('heartbeat', request, heartbeatAnswer, signal, request.holdMs),
     signOut: async (request, signal) => {
       await client.mutate('signOut', request, empty, signal);

@@ -4,12 +4,14 @@ import type { ChunkId, Incarnation, LogIndex, SeederId } from '../../base/ids.ts
 import type { ChunkVerdict, LiveListing } from '../../model/feed.ts';
 import type { Layout } from '../../model/layout.ts';
 import type { StraysRequest, VerdictsRequest } from '../../protocol/collection-api.ts';
+import type { WrappingKeysAnswer } from '../../protocol/encryption-api.ts';
 import type { HeartbeatAnswer, HeartbeatRequest, RegisterAnswer, RegisterRequest } from '../../protocol/heartbeat-api.ts';
 import type { FeedAnswer, SlicesAnswer } from '../../protocol/inventory-api.ts';
 
 /** Every call is linearizable and tries the trackers in turn until `signal` ends it. */
 export interface Trackers {
   register(request: RegisterRequest, signal: AbortSignal): Promise<RegisterAnswer>;
+  wrappingKeys(signal: AbortSignal): Promise<WrappingKeysAnswer>;
   heartbeat(request: HeartbeatRequest, signal: AbortSignal): Promise<HeartbeatAnswer>;
   signOut(request: { readonly seeder: SeederId; readonly incarnation: Incarnation }, signal: AbortSignal): Promise<void>;
   layout(signal: AbortSignal): Promise<{ readonly index: LogIndex; readonly layout: Layout }>;

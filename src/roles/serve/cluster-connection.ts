@@ -16,7 +16,7 @@ import { TrackerClient } from '../../rpc/tracker-client.ts';
 import { toBearer } from '../../security/key-pair.ts';
 import { clientSend } from '../access/client-send.ts';
 import { initialTrust, PeerList } from '../access/peer-list.ts';
-import { SecretStore } from '../access/secret-store.ts';
+import { readTrackerSecret } from '../access/tracker-secret.ts';
 import { lateHashPool } from '../shell/late-parts.ts';
 import type { Machine } from './prepare-machine.ts';
 
@@ -28,7 +28,7 @@ export function trackerUrlsOf({ roles }: Machine): readonly string[] {
 
 /** Returns undefined on a machine without a tracker, which does not have the secret. */
 export async function asRoot<Result>(machine: Machine, use: UseCluster<Result>): Promise<Result | undefined> {
-  const secret = new SecretStore(`${machine.home}/tracker`).newest;
+  const secret = await readTrackerSecret(`${machine.home}/tracker`);
   return (
     secret &&
     withTrackers({ trackers: trackerUrlsOf(machine), authority: secret.authority, key: secret.firstKey() }, use)

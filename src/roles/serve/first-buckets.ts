@@ -9,7 +9,7 @@ import { readPrivate } from '../../platform/private-files.ts';
 import { importedKey, type ImportedKey } from '../../protocol/access-api.ts';
 import { mustBeValid } from '../../protocol/schema/typed.ts';
 import { keyIdOf } from '../../security/key-pair.ts';
-import { SecretStore } from '../access/secret-store.ts';
+import { readTrackerSecret } from '../access/tracker-secret.ts';
 import { withRootClient } from './cluster-connection.ts';
 import type { Machine } from './prepare-machine.ts';
 import { serveError } from './serve-options.ts';
@@ -45,7 +45,7 @@ export function readS3Provision(env: Readonly<Record<string, string | undefined>
 }
 
 export async function provisionS3(machine: Machine, { key, buckets }: S3Provision): Promise<void> {
-  const secret = new SecretStore(`${machine.home}/tracker`).newest;
+  const secret = await readTrackerSecret(`${machine.home}/tracker`);
   if (secret === undefined)
     throw serveError('The OFFSHORE_S3_ variables are ignored, because this machine has no tracker');
   const { signal } = new AbortController();

@@ -46,7 +46,18 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
   return [
     ...(start === 'none'
       ? []
-      : [{ role: 'tracker', options: { id, ...at(1, publicHost), ...membership, data: `${home}/tracker` } } as const]),
+      : [
+          {
+            role: 'tracker',
+            options: {
+              id,
+              ...at(1, publicHost),
+              ...membership,
+              unlockFile: options['unlock-file'],
+              data: `${home}/tracker`,
+            },
+          } as const,
+        ]),
     ...disks.map(
       ({ directory, number }): RoleOptions => ({
         role: 'seeder',

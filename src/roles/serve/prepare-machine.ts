@@ -20,6 +20,7 @@ import { joinMachineAnswer, type JoinMachineRequest } from '../../protocol/machi
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { readTrustFile, saveInvitation } from '../access/node-identity.ts';
 import { SecretStore } from '../access/secret-store.ts';
+import { readTrackerSecret } from '../access/tracker-secret.ts';
 import { readCertificateFiles } from '../gateway/certificate-files.ts';
 import { readInvitation } from '../join/new-node.ts';
 import { provisionCredentials } from '../local-cluster/node-keys.ts';
@@ -75,9 +76,9 @@ export async function prepareMachine(options: ServeOptions): Promise<Machine> {
     data,
   }));
   const keyless = nodes.filter(({ data }) => !hasJoined(data));
-  const secrets = new SecretStore(`${home}/tracker`);
-  const needsInvitation =
-    invitation !== undefined && secrets.newest === undefined && keyless.some(({ role }) => role !== 'tracker');
+  const others = keyless.filter(({ role }) => role !== 'tracker');
+  let secret = others.length === 0 ? undefined : await readTrackerSecret(`${home}/tracker`);
+  const needsInvitation = invitation !== undefined && secret === undefined && others.length > 0;
   const invitations = needsInvitation ? await redeem(invitation, keyless) : [];
   const paths = [...(file?.disks ?? [])];
   for (const { number, directory } of disks) paths[number - 1] = directory;
@@ -88,14 +89,15 @@ export async function prepareMachine(options: ServeOptions): Promise<Machine> {
     address,
     publicUrl: file?.publicUrl,
   });
-  if (planned.tracker === 'found' && keyless.length === nodes.length && secrets.newest === undefined)
-    secrets.commit((await stageRestore(home, options)) ?? ClusterSecret.generate(1));
+  if (planned.tracker === 'found' && keyless.length === nodes.length && secret === undefined) {
+    secret = (await stageRestore(home, options)) ?? ClusterSecret.generate(1);
+    new SecretStore(`${home}/tracker`).commit(secret);
+  }
   for (const { role, name: node, data } of keyless) {
     const redeemed = invitations.find((each) => each.role === role && each.name === node);
     if (redeemed !== undefined) saveInvitation(data, redeemed);
   }
-  const others = keyless.filter(({ role }) => role !== 'tracker');
-  if (secrets.newest !== undefined) provisionCredentials(others, { nodes, secret: secrets.newest }, 'all');
+  if (secret !== undefined) provisionCredentials(others, { nodes, secret }, 'all');
   const uninvited = others.find(({ data }) => !existsSync(`${data}/invitation`));
   if (uninvited !== undefined)
     throw serveError(

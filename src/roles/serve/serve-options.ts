@@ -43,7 +43,10 @@ export function parseServeOptions(argv: readonly string[]): ServeOptions {
     );
   const certificate =
     chain === undefined || key === undefined ? undefined : { chain: resolve(chain), key: resolve(key) };
-  return { ...values, directories, certificate };
+  const unlockFile = values['unlock-file'] && resolve(values['unlock-file']);
+  if (directories.some((directory) => unlockFile?.startsWith(`${directory}/`)))
+    throw serveError('--unlock-file cannot be in a data directory', 'Keep it on another device, such as a USB stick.');
+  return { ...values, 'unlock-file': unlockFile, directories, certificate };
 }
 
 /** The arguments with which a service runs the same machine. */
@@ -61,6 +64,7 @@ export function serviceArguments({
     domain,
     certificate: certificate?.chain,
     'certificate-key': certificate?.key,
+    'unlock-file': options['unlock-file'],
     'base-port': options['base-port'],
     'log-level': options['log-level'],
   };

@@ -15,7 +15,7 @@ import { toLoginCode } from '../../model/console.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { certifiedAddressOf, lacksAddress } from '../../security/certificate.ts';
 import { readTrustFile } from '../access/node-identity.ts';
-import { SecretStore } from '../access/secret-store.ts';
+import { readTrackerSecret } from '../access/tracker-secret.ts';
 import { updateGatewaySetting } from '../local-cluster/gateway-setting.ts';
 import { storeRootKey } from '../local-cluster/node-keys.ts';
 import { userKeyStore } from '../shell/find-key.ts';
@@ -71,7 +71,7 @@ export async function welcomeText(machine: Machine, options: ServeOptions): Prom
 
 /** Returns root's login code while the cluster has no people yet. */
 async function prepareOwner(machine: Machine): Promise<string | undefined> {
-  const secret = new SecretStore(`${machine.home}/tracker`).newest;
+  const secret = await readTrackerSecret(`${machine.home}/tracker`);
   try {
     if (secret !== undefined) storeRootKey(userKeyStore(process.env), secret, trackerUrlsOf(machine), 'keep');
   } catch (error) {

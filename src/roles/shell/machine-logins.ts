@@ -18,7 +18,6 @@ import { generateAccessKey, hashOfSecret, keyIdOf, toBearer } from '../../securi
 import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
 import { initialTrust, PeerList } from '../access/peer-list.ts';
-import { SecretStore } from '../access/secret-store.ts';
 import { type FoundKey, userKeyStore } from './find-key.ts';
 
 export interface LoginDeps {
@@ -68,9 +67,10 @@ export function machineLogins(
       return secret && { authority: secret.authority, firstKey: secret.firstKey() };
     },
     readFirstKey: async (data) => {
-      const secret = new SecretStore(data).newest;
+      const secret = await (await import('../access/tracker-secret.ts')).readTrackerSecret(data);
       return secret && { ...secret.firstKey(), authority: secret.authority };
     },
+    unlock: async (request, signal) => (await import('./unlock-tracker.ts')).unlockTracker(request, deps.clock, signal),
     accept: async ({ name: user, trackers: invitedTrackers, authority: invitedAuthority, token }, name, signal) => {
       const { id, secret } = generateAccessKey();
       const request: LoginRequest = { user, token, key: { id, hash: hashOfSecret(secret) }, name };

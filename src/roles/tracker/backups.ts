@@ -10,10 +10,14 @@ import { encodeBackupHeader } from '../../protocol/backup-file.ts';
 import type { BackupRoundStart, BackupStart } from '../../protocol/backup-api.ts';
 import { decodeClusterConfig } from '../../raft/driver/members/cluster-config.ts';
 import { encodeSnapshotPage } from '../../raft/driver/snapshots/snapshot-page.ts';
+import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { hasWitnessedStreams } from '../../storage/meta/claims/journal.ts';
+import { encryptionFact } from '../../storage/meta/core/encryption/records.ts';
 import type { MetaPin } from '../../storage/meta/snapshot-stream.ts';
 import type { StatePin } from '../../storage/state-machine.ts';
+import { SecretManager } from './access/secret-manager.ts';
 import { RoundSource } from './backup/round-source.ts';
+import { encryptBackupPage } from './encryption/backup-pages.ts';
 import type { StreamRecovery } from './journal/stream-recovery.ts';
 import { metaMachine, type TrackerRaft } from './tracker-raft.ts';
 
@@ -21,6 +25,8 @@ interface Held {
   readonly pin: StatePin;
   cancelLease: CancelTimer;
   round?: RoundSource;
+  /** Encrypts the pages. */
+  readonly secret: ClusterSecret | undefined;
 }
 
 export interface BackupPage {
@@ -32,6 +38,7 @@ export interface BackupPage {
 export interface BackupsDeps {
   readonly raft: TrackerRaft;
   readonly recovery: Pick<StreamRecovery, 'withAllInLog'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret'>;
   readonly clock: Clock;
 }
 
@@ -49,6 +56,7 @@ export class Backups {
     const { raft, recovery, clock } = this.#deps;
     if (this.#held.size >= limits.backupsMax) throw new OffshoreError('overloaded', { backups: this.#held.size }, { message: 'Too many backups are in progress' });
     await raft.readBarrier(signal);
+    const secret = metaMachine(raft).rows.get(encryptionFact, 'only') && this.#deps.secretManager.mustSecret();
     const { pin, founding, cluster } = await (raft.isLeader() ? recovery.withAllInLog(() => this.#hold(), signal) : this.#hold());
     const { index, term, confState: config } = pin.progress;
     const header = encodeBackupHeader({
@@ -56,7 +64,7 @@ export class Backups {
     });
     this.#begun += 1;
     const id = `${index}-${this.#begun}`;
-    this.#held.set(id, { pin, cancelLease: this.#lease(id) });
+    this.#held.set(id, { pin, secret, cancelLease: this.#lease(id) });
     return { id, index, header: toBase64(header) };
   }
 
@@ -86,7 +94,9 @@ export class Backups {
     try {
       const entries = await held.pin.page(after, limits.snapshotChunkBytes);
       const last = entries.at(-1)?.key;
-      return last === undefined ? { bytes: new Uint8Array(0) } : { bytes: encodeSnapshotPage({ entries, place: 'more' }), next: toHex(last) };
+      if (last === undefined) return { bytes: new Uint8Array(0) };
+      const page = encodeSnapshotPage({ entries, place: 'more' });
+      return { bytes: held.secret === undefined ? page : encryptBackupPage(page, held.secret), next: toHex(last) };
     } finally {
       held.cancelLease = this.#lease(id);
     }

@@ -20,6 +20,7 @@ import type { Command } from '../../storage/meta/core/command.ts';
 import { type TrackerIdentity, missingSecretError } from './access/tracker-identity.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import { adaptToLostSeeders } from './backup/lost-seeders.ts';
+import { decryptBackupPage } from './encryption/backup-pages.ts';
 
 export interface BackupFileDeps {
   readonly files: FileIo;
@@ -69,7 +70,7 @@ async function load({ path, data, keys, seeders, digest, header, folder, progres
   const { last } = staging.part;
   try {
     for await (const part of readBackup(chunksOf(path, deps.files), deps.sha256)) {
-      if (part.kind === 'page') await staging.put(mustDecode(part.bytes).entries.filter((entry) => last === undefined || compareBytes(entry.key, last) > 0));
+      if (part.kind === 'page') await staging.put(mustDecode(decryptBackupPage(part.bytes, { secrets: deps.identity?.secrets.all ?? [], data })).entries.filter((entry) => last === undefined || compareBytes(entry.key, last) > 0));
     }
     await staging.seal({ index, term, confState });
   } catch (error) {

@@ -174,7 +174,8 @@ export class Roster {
   fullness(seeder: Pick<SeederInfo, 'id' | 'capacityBytes'>, more = 0): number {
     const space = this.space(seeder.id);
     if (space === undefined) return 0;
-    return (space.chunkBytes + more) / Math.max(1, Math.min(seeder.capacityBytes, space.chunkBytes + space.freeBytes));
+    const usedBytes = space.chunkBytes - (space.savedBytes ?? 0);
+    return (usedBytes + more) / Math.max(1, Math.min(seeder.capacityBytes, usedBytes + space.freeBytes));
   }
 
   /** Those that get no new places. */

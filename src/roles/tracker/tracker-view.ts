@@ -1,6 +1,7 @@
 // Every tracker's own account of itself, collected by the one that was asked: whoever does not answer is unreachable, whatever the
 // configuration says. States are compared at the newest index that two trackers have in common.
 
+import type { TrackerKeyReport } from '../../model/encryption.ts';
 import { sendWithin } from '../../rpc/send-within.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { NodeId } from '../../base/ids.ts';
@@ -20,6 +21,7 @@ export interface TrackerViewDeps {
   readonly raft: TrackerRaft;
   readonly send: Send;
   readonly clock: Clock;
+  readonly encryption?: { readonly report: TrackerKeyReport } | undefined;
 }
 
 /** `self` is absent when it did not answer in time, or somebody else did. */
@@ -28,10 +30,10 @@ export interface SeenTracker {
   readonly self?: TrackerSelf;
 }
 
-export function trackerSelf(raft: TrackerRaft): TrackerSelf {
+export function trackerSelf(raft: TrackerRaft, encryption?: TrackerViewDeps['encryption']): TrackerSelf {
   const { id, name, role, term, leader, commit, applied, disk, receiving } = raft.status();
   return {
-    name, role: role === 'pre-candidate' ? 'candidate' : role, term, commit, applied, disk, level: supportedLevel, marks: ownMarks(raft),
+    name, role: role === 'pre-candidate' ? 'candidate' : role, term, commit, applied, disk, level: supportedLevel, marks: ownMarks(raft), ...(encryption && { diskKey: encryption.report }),
     ...(id === undefined ? {} : { id }), ...(leader === undefined ? {} : { leader: leader.id }), ...(receiving === undefined ? {} : { receiving }),
   };
 }
@@ -40,7 +42,7 @@ export function trackerSelf(raft: TrackerRaft): TrackerSelf {
 export function seeTrackers(deps: TrackerViewDeps, signal: AbortSignal): Promise<readonly SeenTracker[]> {
   const { members, id } = deps.raft.status();
   return Promise.all(members.map(async (member) => {
-    const self = member.id === id ? trackerSelf(deps.raft) : await maybeAsk(member, deps, signal);
+    const self = member.id === id ? trackerSelf(deps.raft, deps.encryption) : await maybeAsk(member, deps, signal);
     return self === undefined ? { member } : { member, self };
   }));
 }

@@ -2,7 +2,7 @@
 // socket and asks no clock of its own, so that the simulator runs the same tracker as `run-tracker.ts`.
 
 import type { Hono } from 'hono';
-import { onAbort } from '../../async/abort.ts';
+import { onAbort, toAbortError } from '../../async/abort.ts';
 import { limits } from '../../base/limits.ts';
 import type { TrackerOptions } from '../../config/core/role-options.ts';
 import type { Sha256 } from '../../model/chunk.ts';
@@ -56,6 +56,11 @@ import { WakeUps, type WakeUpsDeps } from './duties/wake-ups.ts';
 import { Backups } from './backups.ts';
 import { BundledFileReader } from './bundled-file-reader.ts';
 import { withCure } from './cure.ts';
+import { mountEncryptionApi } from './encryption/encryption-api.ts';
+import { EncryptionDuty } from './encryption/encryption-duty.ts';
+import { mountLockApi } from './encryption/lock-api.ts';
+import { TrackerEncryption } from './encryption/tracker-encryption.ts';
+import { TrackerLock } from './encryption/tracker-lock.ts';
 import { measureWebhooks } from './events/event-api.ts';
 import { EventQueuer } from './events/event-queuer.ts';
 import { HealthMemo } from './health-memo.ts';
@@ -90,6 +95,8 @@ export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawInc
   readonly onQuiet?: (isQuiet: boolean) => void;
   /** Absent for a tracker without a secret. */
   readonly identity?: TrackerIdentity | undefined;
+  /** It comes with the identity, and must be unlocked. */
+  readonly lock?: TrackerLock | undefined;
 };
 
 /** Where Raft's timing, or what a cluster begins with, differs from production's. */
@@ -118,8 +125,11 @@ export interface RunningTracker {
   readonly ended: Promise<void>;
 }
 
-export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
-  const { clock, log, metrics } = deps;
+export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders'> & TrackerTuning, ports: RoleDeps & TrackerPorts): Promise<Tracker> {
+  const { clock, log, metrics, identity, lock } = ports;
+  const encryption = identity && lock && new TrackerEncryption(options, { ...ports, identity, lock });
+  const deps = { ...ports, openKv: encryption?.stores.open ?? ports.openKv };
+  let diskReady = Promise.resolve();
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((resolve) => {
     fail = resolve;
@@ -155,7 +165,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const witness = new Witness(options, { ...deps, raft, fail: failAs });
   const recovery: StreamRecovery = new StreamRecovery({ ...deps, raft, proposer, witness });
   const recalls = new TreeRecalls({ raft, proposer, wakeUps, clock });
-  const access = createTrackerAccess(options, { ...deps, raft, proposer, recalls, identity: deps.identity, fail });
+  const access = createTrackerAccess(options, { ...deps, raft, proposer, recalls, identity, diskReady: () => diskReady, fail });
   const { gate, credentialManager, secretManager } = access;
   const layouts = new LayoutMemo();
   const strays = new StrayWatch({ proposer });
@@ -164,12 +174,13 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, reclaimer: roomMaker });
   const consoleFolders = new ConsoleDirectories({ ...deps, raft, proposer, recalls });
   const replayer = new Replayer({ ...deps, raft, proposer, layouts, rebalancer, roster, recovery, onBug: fail });
+  const encryptionDeps = { raft, proposer, roster, secretManager, encryption, send: deps.send, clock };
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
     new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer, new UsageCounter({ raft, proposer }),
     new EventQueuer({ raft, proposer }),
-    access.eventSender,
+    access.eventSender, new EncryptionDuty(encryptionDeps),
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -178,6 +189,8 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     live: [{ name: 'raft', check: () => raftHealth(raft) }], ready: [{ name: 'leader', check: () => leaderHealth(raft) }, ...(deps.identity === undefined ? [] : [{ name: 'keys', check: () => credentialManager.health() }])],
   });
   access.mount(app);
+  mountEncryptionApi(app, encryptionDeps);
+  mountLockApi(app, { identity, lock });
   mountRaftApi(app, { raft });
   mountNamespaceApi(app, { raft, recalls, bundled: new BundledFileReader({ ...deps, raft, layouts }) });
   mountReadsApi(app, { recalls });
@@ -203,25 +216,26 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountSettingsApi(app, { raft, proposer, send: deps.send, clock });
   mountSeederAdminApi(app, { raft, proposer, roster, layouts, clock });
   mountInventoryApi(app, { raft, roster, layouts });
-  mountStatusApi(app, { raft, roster, layouts, health: new HealthMemo({ clock }), send: deps.send, clock });
-  mountTrackerApi(app, { raft, proposer, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
-  const backups = new Backups({ raft, recovery, clock });
+  mountStatusApi(app, { raft, roster, layouts, encryption, health: new HealthMemo({ clock }), send: deps.send, clock });
+  mountTrackerApi(app, { raft, proposer, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
+  const backups = new Backups({ raft, recovery, secretManager, clock });
   mountBackupApi(app, backups, (by, signal) => credentialManager.auditBackup(by, signal));
 
   return {
     raft, app, gate, failed,
     run: (signal) => {
+      if (encryption !== undefined) diskReady = encryption.prepare(signal);
       // A newcomer needs its row before the cluster lets it in.
       const kept = credentialManager.run(signal).catch(failAs);
       if (options.requestsSeat) requestSeatUntilVoter({ raft, clock, identity: deps.identity, trackers: access.trackers }, signal).catch(failAs);
-      const started = raft.start(signal);
+      const started = diskReady.then(() => (signal.aborted ? Promise.reject(toAbortError(signal)) : raft.start(signal)));
       started.catch((error: unknown) => {
         if (!signal.aborted) failAs(error);
       });
       const dutyDeps = { leadership: () => raft.leadership(), wakeUps, clock, log };
       const ended = started.then(async () => {
         credentialManager.refresh();
-        await Promise.all([kept, witness.open(), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
+        await Promise.all([kept, witness.open(), encryption?.run(raft, signal), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
         await witness.close();
       }, () => undefined);
       ended.catch(failAs);

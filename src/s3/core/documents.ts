@@ -57,6 +57,9 @@ const schemas = {
   ObjectLockRetention: retention,
   PublicAccessBlockConfiguration: Object.fromEntries(publicBlocks.map((name) => [name, flag])),
   Retention: retention,
+  ServerSideEncryptionConfiguration: {
+    Rule: { ApplyServerSideEncryptionByDefault: { SSEAlgorithm: text }, BucketKeyEnabled: flag },
+  },
   Tagging: { TagSet: tags },
   VersioningConfiguration: { Status: text, MfaDelete: ['Disabled', 'Enabled'] },
 } as const satisfies Record<string, Schema>;

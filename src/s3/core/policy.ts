@@ -105,6 +105,7 @@ export function contextOf(
     'aws:Referer': headers.get('referer'),
     'aws:UserAgent': headers.get('user-agent'),
     's3:x-amz-acl': atCreation('x-amz-acl'),
+    's3:x-amz-server-side-encryption': atCreation('x-amz-server-side-encryption'),
     's3:x-amz-storage-class': atCreation('x-amz-storage-class'),
     's3:x-amz-metadata-directive': atCreation('x-amz-metadata-directive'),
     's3:x-amz-copy-source': source && `${source.bucket}/${source.key}`,

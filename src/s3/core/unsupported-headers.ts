@@ -11,6 +11,7 @@ const checksumSuffixes = [...checksumAlgorithms.map((each) => each.toLowerCase()
 const supportedValues = new Map([
   ['x-amz-bucket-namespace', 'global'],
   ['x-amz-object-ownership', 'ObjectWriter'],
+  ['x-amz-server-side-encryption-bucket-key-enabled', 'false'],
   ['x-amz-transition-default-minimum-object-size', 'all_storage_classes_128K'],
   ['x-minio-extract', 'false'],
   ['x-minio-force-delete', 'false'],
@@ -37,10 +38,10 @@ const commonHeaders = new Set([
 export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'headers'>): void {
   for (const [name, value] of headers) {
     if (commonHeaders.has(name)) continue;
-    if (/^x-amz-(?:copy-source-)?server-side-encryption/.test(name))
+    if (/^x-amz-(?:copy-source-server-side-encryption|server-side-encryption-(?!bucket-key-enabled$))/.test(name))
       throw new S3Error(
         'NotImplemented',
-        'Server-side encryption is not supported. Encrypt the disks, or use client-side encryption',
+        'Server-side encryption is not supported with KMS or customer keys. Use AES256, or client-side encryption',
       );
     if (unsupported.test(name) || unsupportedByMethod[method]?.includes(name) === true)
       throw new S3Error('NotImplemented', `The header ${name} is not supported`);

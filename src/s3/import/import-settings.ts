@@ -69,7 +69,7 @@ const readers: Readonly<Record<string, SettingReader>> = {
   ),
   encryption: unsupported(
     'ServerSideEncryptionConfiguration',
-    'Server-side encryption is not supported, so the objects are stored decrypted',
+    'Encryption is set for the whole cluster. To see whether it is on: `offshore encrypt`',
   ),
   replication: unsupported(
     'ReplicationConfiguration',

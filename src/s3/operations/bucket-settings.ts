@@ -22,6 +22,7 @@ import { isPublic, readPolicy, statementsOf, usersOf } from '../core/policy.ts';
 import { childOf, childrenOf, type Element, rejectUnknownChildren, textOf } from '../core/xml.ts';
 import { type AuthorizedRequest, authorize } from '../authorized-request.ts';
 import { readXml } from '../read-xml.ts';
+import { mustBeAes256, mustEncryptNewData } from '../server-side-encryption.ts';
 
 export type S3Methods = Readonly<Partial<Record<string, S3Handler>>>;
 
@@ -121,6 +122,22 @@ export const cors: S3Methods = {
     },
   ),
   DELETE: deleteHandler({ cors: undefined }),
+};
+
+/** The rule is only stored for clients that read it back: an encrypted cluster encrypts every object. */
+export const encryption: S3Methods = {
+  GET: getHandler(({ settings }) => settings.encryption ?? 'ServerSideEncryptionConfigurationNotFoundError'),
+  PUT: putHandler(
+    ok,
+    async (call) => {
+      await mustEncryptNewData(call);
+      const xml = await readXmlText(call, 'ServerSideEncryptionConfiguration');
+      mustBeAes256(textOf(childOf(childOf(xml, 'Rule'), 'ApplyServerSideEncryptionByDefault'), 'SSEAlgorithm'));
+      return checkDocument(xml);
+    },
+    (xml) => ({ encryption: xml }),
+  ),
+  DELETE: deleteHandler({ encryption: undefined }),
 };
 
 export const notification: S3Methods = {

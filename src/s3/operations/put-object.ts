@@ -18,6 +18,7 @@ import { toByteString, type RequestSignature, readCredential } from '../core/str
 import { checkHeaders } from '../core/unsupported-headers.ts';
 import { readXml } from '../read-xml.ts';
 import type { ObjectMetadata, ObjectRecord } from '../../model/s3.ts';
+import { checkSseHeader, sseHeader } from '../server-side-encryption.ts';
 import { authorizeCreate } from './new-object.ts';
 import { payloadOf, putPlain, type ReceivedBody } from './plain-put.ts';
 import { checkWrite, sourceOf, store } from './store.ts';
@@ -70,10 +71,9 @@ export async function postObject(call: S3Call): Promise<HttpReply> {
       ? {}
       : { tags: parseTagging(checkDocument(readXml(Buffer.from(tagging), 'Tagging')), objectTagsMax) };
   const rawBody = { headers, body: enforceSizeRange(file.content, range), signing: undefined };
-  const stored = await put(
-    { ...call, ticket, rawBody, request: { ...request, key, headers } },
-    { ...parseObjectMetadata(headers), ...tags, origin: 'Post' },
-  );
+  const formCall = { ...call, ticket, rawBody, request: { ...request, key, headers } };
+  if (headers.has(sseHeader)) await checkSseHeader(formCall);
+  const stored = await put(formCall, { ...parseObjectMetadata(headers), ...tags, origin: 'Post' });
   const redirect = fields.get('success_action_redirect') ?? fields.get('redirect') ?? '';
   const redirectQuery = `bucket=${encode(request.bucket)}&key=${encode(key)}&etag=${encode(stored['etag'] ?? '')}`;
   if (/^https?:\/\/[!-~]+$/.test(redirect))

@@ -3,6 +3,7 @@
 
 import type { Authority } from '../../model/access.ts';
 import type { Credential, Invitation, KeyPair } from '../../model/access-strings.ts';
+import type { UnlockAnswer } from '../../protocol/encryption-api.ts';
 
 export interface GeneratedKey extends KeyPair {
   /** SHA-256 of the secret. Trackers receive only this hash. */
@@ -21,6 +22,8 @@ export interface Logins {
   ): Promise<{ readonly authority: Authority; readonly firstKey: KeyPair } | undefined>;
   /** Derives root's first key from the secret in a tracker's data directory. */
   readFirstKey(data: string): Promise<(KeyPair & { readonly authority: Authority }) | undefined>;
+  /** Sends the tracker at `url` its recovery key, which is derived from this valid secret. */
+  unlock(request: { readonly url: string; readonly secret: string }, signal: AbortSignal): Promise<UnlockAnswer>;
   /** Exchanges an invitation for a key with this name. */
   accept(invitation: Invitation, name: string, signal: AbortSignal): Promise<Credential>;
   /** Returns the key's user. Throws if the cluster rejects the key. */

@@ -23,7 +23,7 @@ export type WithDefaults = { readonly kind: 'ok'; readonly argv: readonly string
 const withCommandOnly: ReadonlySet<string> = new Set([
   'force', 'yes', 'recursive', 'preserve-root', 'delete', 'lost', 'now', 'clear', 'convert', 'dir', 'revoke-all',
   'id', 'listen', 'advertise', 'peers', 'join', 'restore', 'data', 'trackers', 'seeders', 'gateways', 'zone', 'host', 'capacity', 'log-level', 'allowed-hosts', 'role', 'base-port', 'detach', 'mount-point',
-  'keys', 'chunks', 's3', 'require-secret', 'marker-file', 'password', 'quota', 'purge', 'files', 'transfer-to', 'display-name',
+  'keys', 'chunks', 's3', 'require-secret', 'marker-file', 'unlock-file', 'password', 'quota', 'purge', 'files', 'transfer-to', 'display-name',
   'access-key', 'token', 'keep', 'service', 'point', 'metadata',
 ]);
 

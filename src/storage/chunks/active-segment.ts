@@ -5,6 +5,7 @@ import { concatBytes } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
 import type { FileHandle } from '../file-io.ts';
 import type { WrittenRecord } from './apply-record.ts';
+import { storedBytesOf } from './core/body-encoding.ts';
 import { encodeRecordHead, recordBytes, type Location, type SegmentRecord } from './core/record-format.ts';
 
 export interface RecordToAppend {
@@ -25,7 +26,7 @@ export interface ActiveSegmentOptions {
 
 /** Bytes the record takes, padding included. */
 export function sizeOf({ record, meta }: RecordToAppend): number {
-  return recordBytes({ metaBytes: meta.length, bodyBytes: record.kind === 'put' ? record.bytes : 0 });
+  return recordBytes({ metaBytes: meta.length, bodyBytes: record.kind === 'put' ? storedBytesOf(record) : 0 });
 }
 
 export class ActiveSegment {
@@ -56,7 +57,7 @@ export class ActiveSegment {
     const { record, meta, body } = added;
     const at: Location = { slot: this.slot, generation: this.#options.generation, offset: this.#tail };
     const head = encodeRecordHead(record, meta, at, this.#options.tag);
-    const bodyBytes = record.kind === 'put' ? record.bytes : 0;
+    const bodyBytes = record.kind === 'put' ? storedBytesOf(record) : 0;
     this.#tail += sizeOf(added);
     this.#parts.push(head, ...body, new Uint8Array(this.#tail - at.offset - head.length - bodyBytes));
     return { record, at, metaBytes: meta.length, end: this.#tail };

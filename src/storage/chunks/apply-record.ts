@@ -3,6 +3,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import type { LogIndex } from '../../base/ids.ts';
+import { storedBytesOf } from './core/body-encoding.ts';
 import type { ChunkRow } from './core/index-codec.ts';
 import { restamped, type Mark } from './core/mark.ts';
 import { headerBytes, sameLocation, type Location, type PutRecord, type SegmentRecord } from './core/record-format.ts';
@@ -33,7 +34,7 @@ export function applyRecord(change: IndexChange, written: WrittenRecord): void {
         const row = change.chunk(key);
         if (row === undefined || !sameLocation(row.at, meant)) continue;
         change.setChunk(key, undefined);
-        change.addQuarantine({ key, at: row.at, headBytes: row.headBytes, bytes: row.bytes, sinceMs: record.wallMs, decidedAt: record.decidedAt });
+        change.addQuarantine({ key, at: row.at, headBytes: row.headBytes, bytes: storedBytesOf(row), sinceMs: record.wallMs, decidedAt: record.decidedAt });
       }
       return;
     case 'drop':
@@ -63,6 +64,7 @@ function applyPut(change: IndexChange, record: PutRecord, written: WrittenRecord
     mark,
     verifiedMs: record.wallMs,
     blockCrcs: record.blockCrcs,
+    encoding: record.encoding,
   });
 }
 

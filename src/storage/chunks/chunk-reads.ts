@@ -56,7 +56,7 @@ export class ChunkReads {
     const { reader } = this.#deps;
     const row = this.#cachedRow(key);
     if (row === undefined || row.verifiedMs === 0 || range.end > row.bytes) return undefined;
-    const blocks = reader.bodyNow(row, range) ?? await reader.body(row, range, 'mostly-once');
+    const blocks = await (reader.bodyNow(row, range) ?? reader.body(row, range, 'mostly-once'));
     if (blocks === undefined) return undefined;
     const pages = Buffer.from(blocks);
     chunkBuffers.release(blocks);
@@ -76,6 +76,7 @@ export class ChunkReads {
     const { index, reader } = this.#deps;
     const row = index.get(key);
     if (row === undefined || end > row.bytes) return undefined;
+    if (row.encoding !== undefined) return reader.body(row, { start, end });
     const { version } = index;
     const bytes = await reader.bytes(row.at.slot, row.at.offset + row.headBytes + start, end - start);
     // If compaction has moved it meanwhile, the segment may hold another user's bytes by now.

@@ -39,6 +39,8 @@ export interface StoreSpace {
   readonly chunks: number;
   /** Bytes in segments that no held chunk needs. They are not free yet: upkeep frees them when space runs short. */
   readonly deadBytes?: number;
+  /** How much less than `chunkBytes` the chunks take, because they are compressed. */
+  readonly savedBytes?: number;
 }
 
 /** `abandoned`: condemned, and never part of a file, so it need not stay in quarantine. */

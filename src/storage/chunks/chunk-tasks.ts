@@ -10,6 +10,7 @@ import type { ChunkToStore, DeletionReason, PutRoom } from './chunk-store.ts';
 import { chunkKeyBytes, keyText } from './core/chunk-key-codec.ts';
 import type { ChunkRow } from './core/index-codec.ts';
 import { sameLocation, type Location, type PlacedChunk } from './core/record-format.ts';
+import { BodyCodec, type PreparedBody } from './encoding/body-codec.ts';
 import type { IndexChange } from './index-change.ts';
 import type { WriteTask } from './writer-queue.ts';
 
@@ -28,14 +29,15 @@ export function needsVerifying(row: ChunkRow, wallMs: number): boolean {
  * Stores the body, or only stamps what is held already and was verified lately. The caller has hashed the body: nothing else may replace a copy.
  * Two that differ are shards; the caller has made sure that the new one is right.
  */
-export function putTask(index: ChunkIndex, chunk: ChunkToStore, { wallMs, room }: { readonly wallMs: number; readonly room: PutRoom }): WriteTask<void> {
+export function putTask({ index, codec }: { readonly index: ChunkIndex; readonly codec: BodyCodec }, chunk: ChunkToStore, { body, wallMs, room }: { readonly body: PreparedBody; readonly wallMs: number; readonly room: PutRoom }): WriteTask<void> {
   const { key, blockCrcs } = chunk;
   const bytes = totalBytes(chunk.parts);
   const decide = (change: IndexChange): ReturnType<WriteTask<void>['decide']> => {
     const row = change.chunk(key);
     const stamp = Math.max(chunk.stamp, row?.stamp ?? 0) as LogIndex;
-    if (row === undefined || index.isLost(key, row) || needsVerifying(row, wallMs) || !sameCrcs(row.blockCrcs, blockCrcs)) {
-      return { answer: undefined, record: { kind: 'put', key, stamp, wallMs, bytes, blockCrcs }, body: chunk.parts };
+    if (row === undefined || index.isLost(key, row) || needsVerifying(row, wallMs) || !sameCrcs(codec.plainCrcs(row), blockCrcs)) {
+      const { fields, parts } = body.stored();
+      return { answer: undefined, record: { kind: 'put', key, stamp, wallMs, ...fields }, body: parts };
     }
     return stamp === row.stamp ? { answer: undefined } : { answer: undefined, record: { kind: 'stamp', stamps: [{ key, stamp }] } };
   };
@@ -107,14 +109,15 @@ export function dropTask(chunks: readonly PlacedChunk[]): WriteTask<void> {
 }
 
 /** Writes a chunk again somewhere else, unless it changed since it was read. Its checksums were compared: that renews a verification, and is none. */
-export function moveTask(chunk: HeldChunk, body: Uint8Array, wallMs: number): WriteTask<void> {
+export function moveTask(chunk: HeldChunk, body: PreparedBody, wallMs: number): WriteTask<void> {
   const { key } = chunk;
   const decide = (change: IndexChange): ReturnType<WriteTask<void>['decide']> => {
     const row = change.chunk(key);
     if (row === undefined || !sameLocation(row.at, chunk.row.at)) return { answer: undefined };
-    return { answer: undefined, record: { kind: 'put', key, stamp: row.stamp, wallMs: row.verifiedMs === 0 ? row.checksummedMs ?? 0 : wallMs, bytes: row.bytes, blockCrcs: row.blockCrcs }, body: [body] };
+    const { fields, parts } = body.stored();
+    return { answer: undefined, record: { kind: 'put', key, stamp: row.stamp, wallMs: row.verifiedMs === 0 ? row.checksummedMs ?? 0 : wallMs, ...fields }, body: parts };
   };
-  return { purpose: 'upkeep', bytes: body.length, keys: [key], decide };
+  return { purpose: 'upkeep', bytes: chunk.row.bytes, keys: [key], decide };
 }
 
 /** Carries stamps out of a segment that is to be emptied. */

@@ -1,4 +1,4 @@
-// Rewrites segments that are over half dead, in steps of bounded size that its caller paces, and recycles what is empty.
+// Rewrites segments that are over half dead or predate the disk key, in steps of bounded size that its caller paces, and recycles what is empty.
 // Nothing is recycled before everything needed from it is durable in other segments, and the index says so durably.
 
 import { limits } from '../../base/limits.ts';
@@ -9,6 +9,8 @@ import { carryStampsTask, dropTask, moveTask } from './chunk-tasks.ts';
 import { familyRange } from './core/index-codec.ts';
 import { sameLocation } from './core/record-format.ts';
 import { segmentToCompact, segmentToRepack, type SegmentUse } from './core/segment-plan.ts';
+import { BodyCodec } from './encoding/body-codec.ts';
+import { StoreFormat } from './encoding/store-format.ts';
 import type { SegmentPool } from './segment-pool.ts';
 import type { SegmentReader } from './segment-reader.ts';
 import { scanSegment, type ScannedRecord } from './segment-scan.ts';
@@ -19,6 +21,8 @@ export interface CompactorDeps {
   readonly pool: SegmentPool;
   readonly reader: SegmentReader;
   readonly writer: SegmentWriter;
+  readonly codec: BodyCodec;
+  readonly format: Pick<StoreFormat, 'keyGeneration'>;
   readonly clock: Clock;
 }
 
@@ -94,7 +98,8 @@ export class Compactor {
 
   #begin(): { readonly slot: number; readonly records: AsyncGenerator<ScannedRecord> } | undefined {
     const sealed = this.#sealed();
-    const chosen = sealed.find(({ slot, heldBytes }) => this.#broken.has(slot) && heldBytes > 0) ?? this.#worthRewriting(sealed);
+    const chosen = sealed.find(({ slot, heldBytes }) => this.#broken.has(slot) && heldBytes > 0) ?? this.#worthRewriting(sealed)
+      ?? sealed.find(({ generation, heldBytes }) => generation < this.#deps.format.keyGeneration && heldBytes > 0);
     if (chosen === undefined) return undefined;
     this.#broken.delete(chosen.slot);
     const read = (offset: number, length: number): Promise<Uint8Array> => this.#deps.reader.bytes(chosen.slot, offset, length);
@@ -132,12 +137,17 @@ export class Compactor {
   }
 
   async #move(chunk: HeldChunk): Promise<number> {
-    const { reader, writer, clock } = this.#deps;
+    const { reader, writer, codec, clock } = this.#deps;
     const body = await reader.body({ ...chunk.row }, { start: 0, end: chunk.row.bytes });
     if (body === undefined) {
       await writer.submit(dropTask([{ key: chunk.key, at: chunk.row.at }]));
       if (this.#damaged.length < limits.indexBatchRows) this.#damaged.push(chunk.key);
-    } else await writer.submit(moveTask(chunk, body, clock.wallMs()));
+    } else {
+      const plain = { parts: [body], blockCrcs: codec.plainCrcs(chunk.row) };
+      const prepared = codec.prepare(plain, await codec.compress(plain, chunk.row.encoding));
+      await writer.submit(moveTask(chunk, prepared, clock.wallMs()));
+      prepared.release();
+    }
     return chunk.row.bytes;
   }
 

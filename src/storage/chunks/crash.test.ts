@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { at, codeOf, copies3, digestOf, feedPage, makeChunk, toStore, type TestChunk } from '../../../test/contract/chunk-store-kit.ts';
 import { StoreDisk } from '../../../test/contract/chunk-store-disk.ts';
+import { testInEveryFormat } from '../../../test/contract/store-formats.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
 import { mustExist } from '../../base/assert.ts';
 import { isOffshoreError } from '../../base/errors.ts';
@@ -114,7 +115,7 @@ async function plainErrors(run: Promise<void>): Promise<void> {
   await run.catch((error: unknown) => { throw isOffshoreError(error) ? new Error(`${error.code}: ${JSON.stringify(error.details)}`, { cause: error }) : error; });
 }
 
-test('at whatever step the power goes, what the cursor says was followed is marked', async () => {
+testInEveryFormat('at whatever step the power goes, what the cursor says was followed is marked', async () => {
   const [held, missing] = [makeChunk(1, 3000), makeChunk(2, 3000)];
   let followed = 0;
   for (let steps = 0; steps < 12; steps += 1) {
@@ -137,7 +138,7 @@ test('at whatever step the power goes, what the cursor says was followed is mark
   assert.ok(followed > 0, 'some got through');
 });
 
-test('what was written into a segment that is used again is there, however far a power loss throws the index back', async () => {
+testInEveryFormat('what was written into a segment that is used again is there, however far a power loss throws the index back', async () => {
   const [old, young] = [0, 100].map((first) => Array.from({ length: 30 }, (_, i) => makeChunk(first + i + 1, 6000))) as [TestChunk[], TestChunk[]];
   for (let kept = 0; kept < 40; kept += 4) {
     const disk = new StoreDisk({ capacityBytes: 4_000_000 });
@@ -154,15 +155,15 @@ test('what was written into a segment that is used again is there, however far a
   }
 });
 
-test('a power loss at any step loses nothing that was acknowledged', async () => {
+testInEveryFormat('a power loss at any step loses nothing that was acknowledged', async () => {
   for (let seed = 1; seed <= 6; seed += 1) await plainErrors(crashRounds(seed, { index: 'kept' }));
 });
 
-test('a power loss together with the loss of the index loses nothing that was acknowledged', async () => {
+testInEveryFormat('a power loss together with the loss of the index loses nothing that was acknowledged', async () => {
   for (let seed = 101; seed <= 104; seed += 1) await plainErrors(crashRounds(seed, { index: 'lost-sometimes' }));
 });
 
-test('a power loss at any step of recovery itself loses nothing', async () => {
+testInEveryFormat('a power loss at any step of recovery itself loses nothing', async () => {
   for (let steps = 0; steps < 9; steps += 1) {
     const rng = seededRng(steps + 1);
     const disk = new StoreDisk();

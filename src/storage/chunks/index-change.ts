@@ -5,6 +5,7 @@ import type { LogIndex } from '../../base/ids.ts';
 import type { ChunkKey } from '../../model/chunk.ts';
 import type { InventoryDigest } from '../../model/inventory-digest.ts';
 import type { KvWrite } from '../kv/kv.ts';
+import { type EncodedSize, storedBytesOf } from './core/body-encoding.ts';
 import { chunkKeyBytes, keyText } from './core/chunk-key-codec.ts';
 import {
   cursorKey, encodeChunkRow, encodeNumber, encodeQuarantineRow, encodeSegmentRow, encodeSlice, noBytes, quarantineKey, rowKey,
@@ -160,6 +161,6 @@ export class IndexChange {
   }
 }
 
-function bytesInSegment(row: { readonly headBytes: number; readonly bytes: number }): number {
-  return recordBytes({ metaBytes: row.headBytes - headerBytes, bodyBytes: row.bytes });
+function bytesInSegment(row: EncodedSize & { readonly headBytes: number }): number {
+  return recordBytes({ metaBytes: row.headBytes - headerBytes, bodyBytes: storedBytesOf(row) });
 }

@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { at, codeOf, copies3, feedPage, makeChunk, toStore, type TestChunk } from '../../../test/contract/chunk-store-kit.ts';
 import { StoreDisk, storeFolder } from '../../../test/contract/chunk-store-disk.ts';
+import { testInEveryFormat } from '../../../test/contract/store-formats.ts';
 import { hour } from '../../base/limits.ts';
 import { seededRng } from '../../base/rng.ts';
 import type { ChunkInfo } from './chunk-store.ts';
@@ -26,7 +27,7 @@ async function putAll(store: SegmentChunkStore, chunks: readonly TestChunk[], st
   for (let i = 0; i < chunks.length; i += 5) await store.put(chunks.slice(i, i + 5).map((chunk) => toStore(chunk, stamp)));
 }
 
-test('a store opened again has everything, cursor and marks included', async () => {
+testInEveryFormat('a store opened again has everything, cursor and marks included', async () => {
   const disk = new StoreDisk();
   const chunks = many(100);
   const store = await disk.open();
@@ -41,7 +42,7 @@ test('a store opened again has everything, cursor and marks included', async () 
   assert.is(again.recovered.recordsReplayed, 0);
 });
 
-test('an index rebuilt from the segments alone has the same chunks and stamps', async () => {
+testInEveryFormat('an index rebuilt from the segments alone has the same chunks and stamps', async () => {
   const disk = new StoreDisk();
   const chunks = many(120);
   const store = await disk.open();
@@ -63,7 +64,7 @@ test('an index rebuilt from the segments alone has the same chunks and stamps', 
   assert.is(again.cursor(), 0);
 });
 
-test('a deletion is remembered by a rebuilt index', async () => {
+testInEveryFormat('a deletion is remembered by a rebuilt index', async () => {
   const disk = new StoreDisk();
   const [kept, gone, back] = many(3) as [TestChunk, TestChunk, TestChunk];
   const store = await disk.open();
@@ -76,7 +77,7 @@ test('a deletion is remembered by a rebuilt index', async () => {
   assert.equal((await allHeld(again)).map(({ key }) => key.chunk), [kept, back].map(({ key }) => key.chunk).sort());
 });
 
-test('a torn tail is cut, and what was acknowledged before it stays', async () => {
+testInEveryFormat('a torn tail is cut, and what was acknowledged before it stays', async () => {
   const disk = new StoreDisk();
   const store = await disk.open();
   const [first, second] = many(2, 20_000) as [TestChunk, TestChunk];
@@ -92,7 +93,7 @@ test('a torn tail is cut, and what was acknowledged before it stays', async () =
   assert.equal(new Uint8Array(await again.read(second.key)), second.body);
 });
 
-test('what was read back after a failed sync outlives a power loss (fsync forgets what it could not write)', async () => {
+testInEveryFormat('what was read back after a failed sync outlives a power loss (fsync forgets what it could not write)', async () => {
   const disk = new StoreDisk();
   const [first, chunk] = many(2, 20_000) as [TestChunk, TestChunk];
   const store = await disk.open();
@@ -110,7 +111,7 @@ test('what was read back after a failed sync outlives a power loss (fsync forget
   assert.equal(new Uint8Array(await last.read(chunk.key)), chunk.body);
 });
 
-test('a record with a damaged header loses only itself', async () => {
+testInEveryFormat('a record with a damaged header loses only itself', async () => {
   const disk = new StoreDisk();
   const chunks = many(30);
   const store = await disk.open();
@@ -123,7 +124,7 @@ test('a record with a damaged header loses only itself', async () => {
   for (const [i, { key, body }] of chunks.entries()) if (i !== 12) assert.equal(new Uint8Array(await again.read(key)), body);
 });
 
-test('remains of a recycled segment are not records', async () => {
+testInEveryFormat('remains of a recycled segment are not records', async () => {
   const disk = new StoreDisk();
   let store = await disk.open();
   const old = many(60);
@@ -144,7 +145,7 @@ test('remains of a recycled segment are not records', async () => {
   assert.ok(inActive.size < 10 + 30, 'recycled segments gave no chunk back');
 });
 
-test('a copy of a segment stored as a chunk is not taken for records', async () => {
+testInEveryFormat('a copy of a segment stored as a chunk is not taken for records', async () => {
   const disk = new StoreDisk();
   const store = await disk.open();
   const chunks = many(8);
@@ -161,7 +162,7 @@ test('a copy of a segment stored as a chunk is not taken for records', async () 
   assert.equal(await allHeld(again), []);
 });
 
-test('rows of a segment that is not there are let go, the others stay', async () => {
+testInEveryFormat('rows of a segment that is not there are let go, the others stay', async () => {
   const disk = new StoreDisk();
   const chunks = many(100);
   const store = await disk.open();
@@ -179,7 +180,7 @@ test('rows of a segment that is not there are let go, the others stay', async ()
   for (const { key } of held) await again.read(key);
 });
 
-test('a truncated segment keeps what is left of it', async () => {
+testInEveryFormat('a truncated segment keeps what is left of it', async () => {
   const disk = new StoreDisk();
   const chunks = many(100);
   const store = await disk.open();
@@ -193,7 +194,7 @@ test('a truncated segment keeps what is left of it', async () => {
   for (const { key } of held) await again.read(key);
 });
 
-test('a folder of another seeder is refused and left as it is', async () => {
+testInEveryFormat('a folder of another seeder is refused and left as it is', async () => {
   const disk = new StoreDisk();
   const store = await disk.open();
   await putAll(store, many(3));

@@ -5,6 +5,7 @@
 import { limits } from '../../base/limits.ts';
 import type { FileIo } from '../file-io.ts';
 import type { ChunkIndex, HeldChunk } from './chunk-index.ts';
+import { storedBytesOf } from './core/body-encoding.ts';
 import { familyRange } from './core/index-codec.ts';
 import { decodeHeader, headerBytes, sameLocation, type PlacedChunk } from './core/record-format.ts';
 import { lastSegment, Replay, type SegmentPart } from './replay.ts';
@@ -140,5 +141,5 @@ async function isThere(options: RecoveryOptions, deps: RecoveryDeps, { row }: He
   const { slot, offset } = row.at;
   const header = decodeHeader(await deps.reader.bytes(slot, offset, headerBytes), { slot, offset, tag: options.tag });
   if (header === undefined || !sameLocation(header.at, row.at)) return false;
-  return row.bytes === 0 || (await deps.reader.bytes(slot, offset + row.headBytes + row.bytes - 1, 1)).length === 1;
+  return row.bytes === 0 || (await deps.reader.bytes(slot, offset + row.headBytes + storedBytesOf(row) - 1, 1)).length === 1;
 }

@@ -121,7 +121,7 @@ export class Replay {
   async #believe(change: IndexChange, { record, header }: ScannedRecord, verify: 'every-body' | 'replacing-bodies'): Promise<boolean> {
     if (record.kind !== 'put') return true;
     if (verify === 'replacing-bodies' && change.chunk(record.key) === undefined) return true;
-    const place = { at: header.at, headBytes: headerBytes + header.metaBytes, bytes: record.bytes, blockCrcs: record.blockCrcs };
+    const place = { at: header.at, headBytes: headerBytes + header.metaBytes, bytes: record.bytes, blockCrcs: record.blockCrcs, encoding: record.encoding };
     return (await this.#deps.reader.body(place, { start: 0, end: record.bytes })) !== undefined;
   }
 

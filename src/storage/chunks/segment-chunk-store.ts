@@ -9,6 +9,7 @@ import { limits } from '../../base/limits.ts';
 import { slicesOf, type ChunkKey, type Sha256 } from '../../model/chunk.ts';
 import type { FeedPage, InventoryReport } from '../../model/feed.ts';
 import { digestSalt } from '../../model/inventory-digest.ts';
+import { type DiskKey, mustFindKey } from '../encryption/cipher.ts';
 import type { FileIo } from '../file-io.ts';
 import type { OpenKv } from '../kv/kv.ts';
 import { ChunkIndex, type HeldChunk } from './chunk-index.ts';
@@ -20,6 +21,8 @@ import { chunkKeyBytes } from './core/chunk-key-codec.ts';
 import { familyRange, slicesRange } from './core/index-codec.ts';
 import { blocksOf } from './core/record-format.ts';
 import { floorBytesFor, offeredSpace, segmentBytesFor } from './core/segment-plan.ts';
+import { BodyCodec } from './encoding/body-codec.ts';
+import { StoreFormat } from './encoding/store-format.ts';
 import { Eraser } from './eraser.ts';
 import { IndexFolder } from './index-folder.ts';
 import { inventoryOf } from './inventory-report.ts';
@@ -41,6 +44,8 @@ export interface SegmentChunkStoreOptions extends StoreIdentity {
   /** Bytes to use at most; the whole disk when absent. */
   readonly capacityBytes?: number;
   readonly shardOf?: ShardOf;
+  /** Of an encrypted store. */
+  readonly keys?: readonly DiskKey[];
 }
 
 export interface SegmentChunkStoreDeps {
@@ -60,6 +65,8 @@ interface Parts {
   readonly reads: ChunkReads;
   readonly scrubber: SegmentScrubber;
   readonly quarantine: Quarantine;
+  readonly codec: BodyCodec;
+  readonly format: StoreFormat;
 }
 
 const usualOrders: QuarantineOrders = { quarantineMs: limits.quarantineMs, purgeThrough: 0 as LogIndex };
@@ -67,7 +74,10 @@ const usualOrders: QuarantineOrders = { quarantineMs: limits.quarantineMs, purge
 export async function openSegmentChunkStore(options: SegmentChunkStoreOptions, deps: SegmentChunkStoreDeps): Promise<SegmentChunkStore> {
   const { folder } = options;
   const { io, clock } = deps;
-  await claimFolder(folder, options, io);
+  const version = await claimFolder(folder, options, io);
+  const { keys = [] } = options;
+  const codec = new BodyCodec({ key: version.key && mustFindKey(keys, { id: version.key.id, what: folder }), compresses: false }, keys);
+  const keyGeneration = version.key?.generation ?? 0;
   const { capacityBytes } = options;
   const capacity = capacityBytes === undefined ? {} : { capacityBytes };
   const disk = offeredSpace(await io.space(folder), { ...capacity, takenBytes: 0 });
@@ -77,21 +87,23 @@ export async function openSegmentChunkStore(options: SegmentChunkStoreOptions, d
   const salt = digestSalt(options.cluster);
   const opened = await indexFolder.open((kv) => ChunkIndex.open(kv, { salt, sha256: deps.sha256 }));
   const { index } = opened;
-  const reader = new SegmentReader({ folder }, { io });
+  const reader = new SegmentReader({ folder }, { io, codec });
   const found = await recover({ folder, tag, segmentBytes }, { io, reader, index }, opened.state);
   await index.beginHashing(clock.wallMs());
   if (opened.state === 'new') {
     await index.declareComplete();
     await indexFolder.settle();
   }
-  const pool = new SegmentPool({ folder, segmentBytes, floorBytes: options.floorBytes ?? floorBytesFor(disk.totalBytes), tag, ...capacity }, found.files, { io });
+  const pool = new SegmentPool({ folder, segmentBytes, floorBytes: options.floorBytes ?? floorBytesFor(disk.totalBytes), tag, ...capacity }, { ...found.files, generation: Math.max(found.files.generation, keyGeneration) }, { io });
   await pool.refresh();
   const writer = new SegmentWriter({ folder, tag }, { io, index, pool, condemnIndex: () => indexFolder.condemn() });
-  if (found.active !== undefined) await writer.resume(found.active);
-  const compactor = new Compactor({ tag }, { index, pool, reader, writer, clock });
+  // A new record would raise the generation of a stale segment, which would then never be rewritten.
+  if (found.active !== undefined && (index.segments.get(found.active.slot)?.generation ?? 0) >= keyGeneration) await writer.resume(found.active);
+  const format = new StoreFormat({ store: options, version }, { io, codec, index, pool, writer });
+  const compactor = new Compactor({ tag }, { index, pool, reader, writer, codec, format, clock });
   const reads = new ChunkReads({ index, reader, writer, clock, sha256: deps.sha256 });
   const scrubber = new SegmentScrubber({ tag }, { index, reader, reads, writer, compactor });
-  const store = new SegmentChunkStore({ ...options, segmentBytes }, { clock }, { index, pool, reader, writer, compactor, reads, scrubber, quarantine: new Quarantine(index, { eraser: new Eraser({ folder }, { io }) }) }, found.report);
+  const store = new SegmentChunkStore({ ...options, segmentBytes }, { clock }, { index, pool, reader, writer, compactor, reads, scrubber, codec, format, quarantine: new Quarantine(index, { eraser: new Eraser({ folder }, { io }) }) }, found.report);
   await store.start();
   return store;
 }
@@ -110,6 +122,10 @@ export class SegmentChunkStore implements ChunkStore {
     this.recovered = recovered;
   }
 
+  get format(): StoreFormat {
+    return this.#parts.format;
+  }
+
   /** Once, before it serves. */
   async start(): Promise<void> {
     const { writer, compactor } = this.#parts;
@@ -126,10 +142,15 @@ export class SegmentChunkStore implements ChunkStore {
 
   async put(chunks: readonly ChunkToStore[], room: PutRoom = 'ordinary'): Promise<void> {
     for (const chunk of chunks) this.#mustBeStorable(chunk);
-    const { index, writer } = this.#parts;
+    const { codec, writer } = this.#parts;
+    const compressed: (readonly Uint8Array[] | undefined)[] = [];
+    if (codec.format.compresses) for (const chunk of chunks) compressed.push(await codec.compress(chunk));
     const wallMs = this.#clock.wallMs();
     writer.mustHaveRoom(chunks.reduce((sum, { parts }) => sum + totalBytes(parts) + chunkKeyBytes * 8, 0));
-    await Promise.all(chunks.map((chunk) => writer.submit(putTask(index, chunk, { wallMs, room }))));
+    await Promise.all(chunks.map((chunk, at) => {
+      const body = codec.prepare(chunk, compressed[at]);
+      return writer.submit(putTask(this.#parts, chunk, { body, wallMs, room })).then(body.release);
+    }));
   }
 
   async touch(keys: readonly ChunkKey[], stamp: LogIndex): Promise<readonly boolean[]> {
@@ -148,7 +169,7 @@ export class SegmentChunkStore implements ChunkStore {
 
   lookup(key: ChunkKey): ChunkInfo | undefined {
     const row = this.#parts.index.get(key);
-    return row === undefined ? undefined : toInfo({ key, row });
+    return row === undefined ? undefined : this.#toInfo({ key, row });
   }
 
   read(key: ChunkKey, range?: { readonly start: number; readonly end: number }): Promise<Uint8Array> {
@@ -213,12 +234,12 @@ export class SegmentChunkStore implements ChunkStore {
     const range = slicesRange('chunk', { classCode, ...slicesOf(partition.partition, partition.of) });
     // Pages end between chunks: all shards of `after` were in the page before.
     const page = await index.heldPage(range, after === undefined ? undefined : { classCode, chunk: after, shard: 255 }, limit);
-    return page.filter(({ key, row }) => !index.isLost(key, row)).map(toInfo);
+    return page.filter(({ key, row }) => !index.isLost(key, row)).map(this.#toInfo);
   }
 
   async marked(liveness: 'fresh' | 'condemned', after: ChunkKey | undefined, limit: number): Promise<readonly ChunkInfo[]> {
     const { index } = this.#parts;
-    return (await index.markedPage(liveness, after, limit)).filter(({ key, row }) => !index.isLost(key, row)).map(toInfo);
+    return (await index.markedPage(liveness, after, limit)).filter(({ key, row }) => !index.isLost(key, row)).map(this.#toInfo);
   }
 
   async quarantine(keys: readonly ChunkKey[], decidedAt: LogIndex, why: DeletionReason = 'released'): Promise<readonly boolean[]> {
@@ -233,7 +254,8 @@ export class SegmentChunkStore implements ChunkStore {
     const { pool, writer, compactor, reads, quarantine } = this.#parts;
     if (writer.state !== 'open') return 'idle';
     const wallMs = this.#clock.wallMs();
-    const pressure = this.condition() === 'full' ? 'full' : 'none';
+    // Deleted chunks must not keep a stale segment on the disk.
+    const pressure = this.condition() === 'full' || this.format.staleSegments().some(({ heldBytes, quarantinedBytes }) => heldBytes === 0 && quarantinedBytes > 0) ? 'full' : 'none';
     const emptied = await writer.alone(0, async () => {
       await reads.writeNotes();
       return quarantine.empty({ wallMs, orders, pressure, activeSlot: writer.activeSlot });
@@ -256,7 +278,8 @@ export class SegmentChunkStore implements ChunkStore {
     await pool.refresh();
     const { chunks, bytes } = index.slices.totals();
     const deadBytes = [...index.segments.values()].reduce((sum, { tail, heldBytes }) => sum + Math.max(0, tail - heldBytes), 0);
-    return { deadBytes, totalBytes: pool.diskBytes, freeBytes: pool.spareBytes + (pool.putsAllowed ? writer.roomBytes : 0), chunkBytes: bytes, chunks };
+    const savedBytes = [...index.segments.values()].reduce((rest, { heldBytes }) => rest - heldBytes, bytes);
+    return { deadBytes, ...(savedBytes > 0 && { savedBytes }), totalBytes: pool.diskBytes, freeBytes: pool.spareBytes + (pool.putsAllowed ? writer.roomBytes : 0), chunkBytes: bytes, chunks };
   }
 
   condition(): StoreCondition {
@@ -274,6 +297,10 @@ export class SegmentChunkStore implements ChunkStore {
     await reader.close();
     await index.close();
   }
+
+  /** Few callers need the checksums, so they are decrypted on demand. */
+  readonly #toInfo = (chunk: HeldChunk): ChunkInfo =>
+    chunk.row.encoding?.cipher === undefined ? toInfo(chunk) : Object.defineProperty(toInfo(chunk), 'blockCrcs', { get: () => this.#parts.codec.plainCrcs(chunk.row) });
 
   readonly #shardOf: ShardOf = (live) => (this.#options.shardOf === undefined ? 0 : this.#options.shardOf(live));
 

@@ -4,6 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../base/limits.ts';
 import type { FileIo } from '../file-io.ts';
+import { BodyCodec } from './encoding/body-codec.ts';
 import { SegmentReader } from './segment-reader.ts';
 
 test('a large read bypasses the page cache unless it is repeated soon, and a small read never does', async () => {
@@ -12,7 +13,13 @@ test('a large read bypasses the page cache unless it is repeated soon, and a sma
     caching = requested;
     return new Uint8Array(0);
   };
-  const reader = new SegmentReader({ folder: '/store' }, { io: { open: async () => ({ read }) } as unknown as FileIo });
+  const reader = new SegmentReader(
+    { folder: '/store' },
+    {
+      codec: new BodyCodec({ key: undefined, compresses: false }, []),
+      io: { open: async () => ({ read }) } as unknown as FileIo,
+    },
+  );
   const cachingOf = (offset: number, length: number = limits.directBytesMin) =>
     reader.bytes(1, offset, length).then(() => caching);
 

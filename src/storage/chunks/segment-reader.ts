@@ -1,4 +1,4 @@
-// Reads bodies out of segments: positioned reads on cached descriptors, every touched block checked against its CRC-32.
+// Reads bodies out of segments: positioned reads on cached descriptors, every touched block checked against its CRC-32 or its tag.
 // It never hands out a byte whose block does not match, and never writes.
 
 import { crc32 } from 'node:zlib';
@@ -7,13 +7,14 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { LruCache } from '../../base/lru-cache.ts';
 import type { Caching, FileHandle, FileIo } from '../file-io.ts';
-import type { Location } from './core/record-format.ts';
+import { type EncodedSize, storedOffsetOf } from './core/body-encoding.ts';
+import { blocksOf, type Location } from './core/record-format.ts';
+import { BodyCodec } from './encoding/body-codec.ts';
 import { segmentPath } from './segment-pool.ts';
 
-export interface BodyPlace {
+export interface BodyPlace extends EncodedSize {
   readonly at: Location;
   readonly headBytes: number;
-  readonly bytes: number;
   readonly blockCrcs: Uint32Array;
 }
 
@@ -31,13 +32,15 @@ interface OpenFile {
 export class SegmentReader {
   readonly #folder: string;
   readonly #io: FileIo;
+  readonly #codec: BodyCodec;
   /** In order of last use, oldest first. */
   readonly #open = new Map<number, OpenFile>();
   /** Where long reads began. */
   readonly #readOnce = new LruCache<string, true>(limits.directReadsTrackedMax);
   #closed = false;
 
-  constructor(options: { readonly folder: string }, deps: { readonly io: FileIo }) {
+  constructor(options: { readonly folder: string }, deps: { readonly io: FileIo; readonly codec: BodyCodec }) {
+    this.#codec = deps.codec;
     this.#folder = options.folder;
     this.#io = deps.io;
   }
@@ -45,14 +48,14 @@ export class SegmentReader {
   /** The bytes from `start` to `end` of a body; undefined when they are damaged or cannot be read. */
   async body(place: BodyPlace, range: { readonly start: number; readonly end: number }, use?: Use): Promise<Uint8Array | undefined> {
     const { offset, length } = blocksAround(place, range);
-    return verified(await this.bytes(place.at.slot, offset, length, use), place, range);
+    return this.#verified(await this.bytes(place.at.slot, offset, length, use), place, range);
   }
 
   /** The same for a short range, without waiting for a thread. Undefined also when the disk is not known to be quick. */
-  bodyNow(place: BodyPlace, range: ByteRange): Uint8Array | undefined {
+  bodyNow(place: BodyPlace, range: ByteRange): Promise<Uint8Array | undefined> | Uint8Array | undefined {
     const { offset, length } = blocksAround(place, range);
     const bytes = this.#open.get(place.at.slot)?.opened?.readNow?.(offset, length);
-    return bytes && verified(bytes, place, range);
+    return bytes && this.#verified(bytes, place, range);
   }
 
   /** Raw bytes of a segment, fewer where the file ends; none when the disk cannot give them. */
@@ -83,6 +86,13 @@ export class SegmentReader {
   async close(): Promise<void> {
     this.#closed = true;
     for (const slot of [...this.#open.keys()]) await this.forget(slot);
+  }
+
+  #verified(stored: Uint8Array, place: BodyPlace, range: ByteRange): Promise<Uint8Array | undefined> | Uint8Array | undefined {
+    if (place.encoding === undefined) return verified(stored, place, range);
+    const first = Math.floor(range.start / limits.blockBytes);
+    const from = first * limits.blockBytes;
+    return this.#codec.decode(place, { first, end: blocksOf(range.end) }, stored).then((blocks) => blocks?.subarray(range.start - from, range.end - from));
   }
 
   /** Most chunks are read once: for a download, a scrub or a repair. Only those that are read again are worth the page cache. */
@@ -123,9 +133,9 @@ export class SegmentReader {
 }
 
 /** Where the whole blocks of a range are in their segment. */
-function blocksAround({ at, headBytes, bytes }: BodyPlace, { start, end }: ByteRange): { readonly offset: number; readonly length: number } {
-  const from = start - (start % limits.blockBytes);
-  return { offset: at.offset + headBytes + from, length: Math.min(bytes, Math.ceil(end / limits.blockBytes) * limits.blockBytes) - from };
+function blocksAround(place: BodyPlace, { start, end }: ByteRange): { readonly offset: number; readonly length: number } {
+  const from = storedOffsetOf(place, Math.floor(start / limits.blockBytes));
+  return { offset: place.at.offset + place.headBytes + from, length: storedOffsetOf(place, blocksOf(end)) - from };
 }
 
 /** The range within its blocks, if these are complete and intact. */

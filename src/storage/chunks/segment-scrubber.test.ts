@@ -4,6 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { at, feedPage, makeChunk, scrubAll, toStore, type TestChunk } from '../../../test/contract/chunk-store-kit.ts';
 import { StoreDisk } from '../../../test/contract/chunk-store-disk.ts';
+import { testInEveryFormat } from '../../../test/contract/store-formats.ts';
 import { KiB, limits, MiB } from '../../base/limits.ts';
 import { randomInt, seededRng } from '../../base/rng.ts';
 import type { SegmentChunkStore } from './segment-chunk-store.ts';
@@ -16,7 +17,7 @@ function many(count: number, bytes = 2000, seed = 1): TestChunk[] {
   return Array.from({ length: count }, (_, i) => makeChunk(seed + i, bytes));
 }
 
-test('a chunk whose record is damaged is written again: a lost index finds it', async () => {
+testInEveryFormat('a chunk whose record is damaged is written again: a lost index finds it', async () => {
   const disk = new StoreDisk();
   const store = await disk.open();
   const chunks = many(100);
@@ -41,7 +42,7 @@ test('a chunk whose record is damaged is written again: a lost index finds it', 
   }
 });
 
-test('a pass goes on where it was after a restart, and is not led astray by segments used anew', async () => {
+testInEveryFormat('a pass goes on where it was after a restart, and is not led astray by segments used anew', async () => {
   const disk = new StoreDisk();
   const store = await disk.open({ segmentBytes: 16 * MiB });
   const chunks = many(12, 2 * MiB);
@@ -60,7 +61,7 @@ test('a pass goes on where it was after a restart, and is not led astray by segm
   assert.is((await again.scrub(first.next)).brokenRecords, 0);
 });
 
-test('any bit of a segment may flip: what is needed is found, and what is not lost is mended', async () => {
+testInEveryFormat('any bit of a segment may flip: what is needed is found, and what is not lost is mended', async () => {
   for (let seed = 1; seed <= 12; seed += 1) {
     const rng = seededRng(seed);
     const disk = new StoreDisk();

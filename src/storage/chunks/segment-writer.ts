@@ -100,6 +100,12 @@ export class SegmentWriter {
     });
   }
 
+  /** The next record begins another segment. Only in the writer's turn. */
+  async sealActive(): Promise<void> {
+    await this.#active?.close();
+    this.#active = undefined;
+  }
+
   /** Makes a spare segment beside the writer's work. */
   stockUp(): void {
     // A failure is remembered by the pool and met by the writer when it needs a segment.
@@ -219,8 +225,7 @@ export class SegmentWriter {
   /** The index learns of a segment durably before its first record: start-up replays only the segment it knows as the last. */
   async #activate(slot: number): Promise<void> {
     const { index, pool } = this.#deps;
-    await this.#active?.close();
-    this.#active = undefined;
+    await this.sealActive();
     const generation = pool.nextGeneration();
     const change = await index.begin();
     change.setSegment(slot, { generation, lastOffset: 0, tail: beginBytes, heldBytes: 0, quarantinedBytes: 0 });

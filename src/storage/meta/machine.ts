@@ -210,6 +210,11 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     return this.#storedIndex;
   }
 
+  /** An idle state keeps a pin for the next query. */
+  releaseIdlePin(): void {
+    this.#views.expire();
+  }
+
   async pin(): Promise<StatePin> {
     while (this.#storedIndex < this.#progress.index) await this.flush();
     return pinState(this.#deps.kv, { group: this.#options.group, progress: this.#progress });

@@ -9,6 +9,8 @@ import type { Job } from '../../model/job.ts';
 import type { ClassLayout, Layout, SeederInfo } from '../../model/layout.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
 import type { UpkeepOrders } from '../../model/upkeep.ts';
+import { accessFact } from './core/access/records.ts';
+import { encryptionFact } from './core/encryption/records.ts';
 import { readHex, readU32, readU64, u16, u64 } from './core/records/key.ts';
 import { sinceIn } from './core/records/record-parts.ts';
 import { changeTable } from './core/records/records-change.ts';
@@ -84,11 +86,15 @@ export function jobs(view: PinnedView): readonly Job[] {
 }
 
 export function upkeepOrders(view: PinnedView): UpkeepOrders {
-  const { quarantineMs, scrubMs, restFactor } = view.get(settingsFact, 'only') ?? defaultSettings;
+  const { quarantineMs, scrubMs, restFactor, compression } = view.get(settingsFact, 'only') ?? defaultSettings;
   const scrub = jobs(view).findLast((job) => job.spec.kind === 'scrub' && job.state === 'running');
   const { purgeThrough } = view.get(collectionFact, 'only') ?? noCollection;
   const { aged, hurried } = strayBounds(view);
-  return { quarantineMs, purgeThrough, straysBefore: Math.max(aged, hurried) as LogIndex, scrubMs, restFactor, ...(scrub === undefined ? {} : { scrubJob: scrub.id }) };
+  const [keyGeneration, secretNumber] = [view.get(encryptionFact, 'only')?.seederGeneration, view.get(accessFact, 'only')?.authority.number];
+  return {
+    quarantineMs, purgeThrough, straysBefore: Math.max(aged, hurried) as LogIndex, scrubMs, restFactor, ...(scrub === undefined ? {} : { scrubJob: scrub.id }),
+    ...(compression === 'on' && { compression }), ...(keyGeneration !== undefined && { keyGeneration }), ...(secretNumber !== undefined && { secretNumber }),
+  };
 }
 
 export function facts(view: PinnedView): ClusterFacts | undefined {

@@ -6,9 +6,7 @@ import { equalBytes } from '../../../src/base/bytes.ts';
 import type { LogIndex } from '../../../src/base/ids.ts';
 import { randomInt, type Rng } from '../../../src/base/rng.ts';
 import type { ChunkKey } from '../../../src/model/chunk.ts';
-import {
-  decodeHeader, decodeMeta, headerBytes, locationText, recordAlign, recordBytes, sameLocation, type Location, type PlacedChunk, type SegmentRecord,
-} from '../../../src/storage/chunks/core/record-format.ts';
+import { decodeHeader, decodeMeta, headerBytes, type Location, locationText, type PlacedChunk, type PutRecord, recordAlign, recordBytes, type RecordHeader, sameLocation, type SegmentRecord } from '../../../src/storage/chunks/core/record-format.ts';
 import { slotOfName } from '../../../src/storage/chunks/segment-pool.ts';
 import { blocksMatch } from '../../../src/storage/chunks/segment-reader.ts';
 import type { FileWatch } from '../slow-files.ts';
@@ -36,6 +34,7 @@ interface Held {
   /** Where its last byte ends; padding up to the next record follows, in which no bit matters. */
   readonly end: number;
   readonly stamp: LogIndex;
+  readonly keyId: string | undefined;
   readonly state: 'sound' | 'damaged';
 }
 
@@ -57,6 +56,8 @@ export class HeldBook implements FileWatch {
   readonly #unsynced = new Map<string, Unsynced[]>();
   /** Locations of records that were durable before: written once more they say nothing new. */
   readonly #known = new Set<string>();
+  /** The first write of each encoded body. Its checksums cannot be compared without the key. */
+  readonly #encoded = new Map<string, Uint8Array>();
 
   constructor(tag: Uint8Array, deps: { readonly departed: (departure: Departure) => void }) {
     this.#tag = tag;
@@ -65,6 +66,11 @@ export class HeldBook implements FileWatch {
 
   keys(): readonly ChunkKey[] {
     return [...this.#held.values()].map(({ key }) => key);
+  }
+
+  /** The disk keys of all intact records, deleted ones included; undefined for a record in clear. */
+  keyIds(): ReadonlySet<string | undefined> {
+    return new Set([...this.#held.values(), ...this.#remains.values()].filter(({ state }) => state === 'sound').map(({ keyId }) => keyId));
   }
 
   /** Whether a power loss now would leave the chunk, and its bytes are what they were. */
@@ -92,7 +98,7 @@ export class HeldBook implements FileWatch {
       const next = at + recordBytes(header);
       const bodyAt = at + headerBytes + header.metaBytes;
       const end = bodyAt + header.bodyBytes;
-      if (record.kind !== 'put' || blocksMatch(bytes.subarray(bodyAt, end), record.blockCrcs)) {
+      if (record.kind !== 'put' || this.#isIntact(header, record, bytes.subarray(bodyAt, end))) {
         unsynced.push({ record, at: header.at, end: offset + end, bytes: bytes.slice(at, next) });
       }
       at = next;
@@ -137,6 +143,14 @@ export class HeldBook implements FileWatch {
     if (held !== undefined) this.#held.set(heldName(key), { ...held, state: 'damaged' });
   }
 
+  #isIntact({ at, metaCrc }: RecordHeader, record: PutRecord, body: Uint8Array): boolean {
+    if (record.encoding === undefined) return blocksMatch(body, record.blockCrcs);
+    const name = `${locationText(at)} ${metaCrc}`;
+    const first = this.#encoded.get(name) ?? new Uint8Array(body);
+    this.#encoded.set(name, first);
+    return Buffer.compare(first, body) === 0;
+  }
+
   #apply({ record, at, end }: Unsynced): void {
     if (this.#known.has(locationText(at))) return;
     this.#known.add(locationText(at));
@@ -147,7 +161,7 @@ export class HeldBook implements FileWatch {
       case 'put': {
         const name = heldName(record.key);
         const stamp = Math.max(record.stamp, this.#held.get(name)?.stamp ?? 0) as LogIndex;
-        return this.#hold(name, { key: record.key, at, end, stamp, state: 'sound' });
+        return this.#hold(name, { key: record.key, at, end, stamp, state: 'sound', keyId: record.encoding?.cipher?.keyId });
       }
       case 'stamp':
         for (const { key, stamp } of record.stamps) this.#stamp(heldName(key), stamp);

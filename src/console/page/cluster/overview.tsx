@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { countText, durationText, sizeText } from '../../../base/human-format.ts';
+import { encryptionText } from '../../../model/encryption.ts';
 import { PersonLabel } from '../parts/avatar.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Button, Card, ErrorMessage, Loading, Meter, Page, Table } from '../parts/page.tsx';
@@ -115,6 +116,11 @@ export function Overview() {
           ))}
         </Card>
       )}
+      <Card title="Encryption" description={encryptionText(clusterStatus.encryption)}>
+        {clusterStatus.encryption?.notes.map((note) => (
+          <p key={note}>{note}</p>
+        ))}
+      </Card>
       {allPeople().length > 0 && <SpaceByPerson totalBytes={usedBytes + (item?.freeBytes ?? 0)} />}
       <Card title="Background tasks">
         <p class="muted">

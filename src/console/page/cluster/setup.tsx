@@ -2,6 +2,8 @@
 
 import type { ComponentChildren } from 'preact';
 import { countText } from '../../../base/human-format.ts';
+import { encryptionScopeText, encryptionText } from '../../../model/encryption.ts';
+import { showConfirmation } from '../parts/dialog.tsx';
 import { FileButton } from '../parts/fields.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Button, Card, Page } from '../parts/page.tsx';
@@ -18,6 +20,7 @@ export function Setup() {
   const people = allPeople();
   const owner = people.find(({ groups }) => groups.includes('operators'));
   const machines = status.value?.trackers.length ?? 1;
+  const encryption = status.value?.encryption;
   const confirmSecret = async (secret: string): Promise<void> => {
     await call('checkSecret', { secret });
     notice.value = { text: 'Your copy of the secret is correct. Move it to a safe place now.' };
@@ -25,7 +28,7 @@ export function Setup() {
   return (
     <Page
       title="Welcome to OFFSHORE"
-      description="Six steps to storage that is safe and shared. You can return here from the Overview."
+      description="Seven steps to storage that is safe and shared. You can return here from the Overview."
     >
       <ol class="setup">
         <Step
@@ -62,6 +65,17 @@ export function Setup() {
           <a class="button" href={href('cluster', '/add')}>
             Add a machine
           </a>
+        </Step>
+        <Step
+          title="Encrypt the disks"
+          isDone={encryption !== undefined && encryption.state !== 'converting'}
+          text={
+            encryption === undefined
+              ? 'A disk that is sold, returned or stolen then reveals no file contents. Do this before you store files.'
+              : [encryptionText(encryption), ...encryption.notes.map((note) => `${note}.`)].join(' ')
+          }
+        >
+          {encryption === undefined && <Button onClick={confirmEncryption}>Turn on encryption</Button>}
         </Step>
         <Step
           title="Invite people"
@@ -117,6 +131,15 @@ function Step({
       <Card title={title} description={text} actions={children} />
     </li>
   );
+}
+
+function confirmEncryption(): Promise<void> {
+  return showConfirmation({
+    title: 'Encrypt all disks?',
+    text: `${encryptionScopeText} This cannot be undone. It replaces the secret, so you must repeat the first step afterwards.`,
+    label: 'Encrypt',
+    run: () => call('encrypt', {}),
+  });
 }
 
 /** A restore needs the secret's number, so the file's name has it. */

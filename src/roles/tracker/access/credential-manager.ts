@@ -1,6 +1,7 @@
 // Maintains the credentials of every tracker, leader or not: loads the list of nodes from the state, registers the
 // tracker's key, fetches a missing secret, renews the certificate, and reports used keys and links to the leader.
 
+import { orAborted } from '../../../async/abort.ts';
 import { ConditionWaiters } from '../../../async/condition-waiters.ts';
 import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -25,6 +26,8 @@ export interface CredentialManagerDeps {
   readonly fact: () => AccessFact | undefined;
   /** A client for the trackers that are known now. */
   readonly trackers: () => TrackerClient;
+  /** Resolves when secrets may be written to the disk. */
+  readonly diskReady: () => Promise<void>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly fail: (error: Error) => void;
@@ -106,6 +109,7 @@ export class CredentialManager {
   async fetchSecrets(from: TrackerClient, signal: AbortSignal): Promise<void> {
     const { identity } = this.#deps;
     if (identity === undefined) return;
+    await orAborted(this.#deps.diskReady(), signal);
     const { secrets } = await from.read('secrets', {}, secretsAnswer, signal, 'lead');
     for (const { number, secret: text } of secrets) {
       const secret = ClusterSecret.parse(number, text);

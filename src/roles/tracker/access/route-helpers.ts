@@ -10,6 +10,7 @@ import { UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { keyTable } from '../../../storage/meta/core/access/records.ts';
 import { fixedExpiryOf } from '../../../storage/meta/core/access/users.ts';
+import type { Command } from '../../../storage/meta/core/command.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { frameOf } from '../../http/exchange.ts';
@@ -33,17 +34,25 @@ export async function proposeAccessChange(
   await proposer.one({ kind: 'access', ...(by === undefined ? {} : { by }), change: accessChange }, signal, 'frees');
 }
 
-/** Proposes the changes in one log entry. Throws if any of them is refused. */
+/** Proposes the changes, and the commands in `along`, in one log entry. Throws if any of them is refused. */
 export async function proposeAccessChanges(
   proposer: Pick<Proposer, 'propose'>,
-  { by, changes }: { readonly by: Requester | undefined; readonly changes: readonly AccessChange[] },
+  {
+    by,
+    changes,
+    along = [],
+  }: {
+    readonly by: Requester | undefined;
+    readonly changes: readonly AccessChange[];
+    readonly along?: readonly Command[];
+  },
   signal: AbortSignal,
 ): Promise<void> {
   const commands = changes.map(
     (each, at) => ({ kind: 'access', ...(by === undefined || at > 0 ? {} : { by }), change: each }) as const,
   );
   const urgency = changes[0]?.kind === 'add-link' ? 'ordinary' : 'frees';
-  for (const result of (await proposer.propose(commands, signal, urgency)).results)
+  for (const result of (await proposer.propose([...commands, ...along], signal, urgency)).results)
     if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
 }
 

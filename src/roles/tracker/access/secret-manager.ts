@@ -19,7 +19,9 @@ import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/
 import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
 import type { VaultName } from '../../../storage/meta/core/accounts/records.ts';
 import { backupsFact } from '../../../storage/meta/core/backup/records.ts';
+import { encryptionFact } from '../../../storage/meta/core/encryption/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
+import { retireLastingKey } from '../../access/lasting-keys.ts';
 import type { Duty } from '../duties/duty.ts';
 import type { Proposer } from '../proposer.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
@@ -121,6 +123,14 @@ export class SecretManager implements Duty {
     });
   }
 
+  /** Replaces both parts of a secret that was stored unencrypted. Keys and links stay valid. */
+  renew(replaces: number, signal: AbortSignal): Promise<void> {
+    return this.#mutex.run(signal, async () => {
+      const fact = this.#fact();
+      if (fact?.authority.number === replaces) await this.#rotate({ fact, why: 'planned' }, signal, 'replace');
+    });
+  }
+
   /** The change that stores a value in the vault, or removes it if it is undefined. */
   async secretChange(name: VaultName, value: unknown, signal: AbortSignal): Promise<AccessChange> {
     if (value === undefined) return { kind: 'set-secret', name };
@@ -175,19 +185,26 @@ export class SecretManager implements Duty {
     return true;
   }
 
-  async #rotate(rotation: SecretRotation, signal: AbortSignal): Promise<ClusterSecret> {
+  async #rotate(
+    rotation: SecretRotation,
+    signal: AbortSignal,
+    lasting: 'keep' | 'replace' = rotation.why === 'planned' ? 'keep' : 'replace',
+  ): Promise<ClusterSecret> {
     const { raft, identity } = this.#deps;
     const old = this.mustSecret();
     const number = old.authority.number + 1;
     // Reuses the secret of a failed attempt, unless it may be compromised.
     const candidate =
-      rotation.why === 'planned' && rotation.fact.secret !== 'exposed'
+      lasting === 'keep' && rotation.fact.secret !== 'exposed'
         ? identity?.secrets.all.find(({ authority }) => authority.number === number)
         : undefined;
-    // Older programs cannot parse a secret with a lasting key, so only clusters that use backups get one.
-    const keepsLastingKey = rotation.why === 'planned' && this.#rows().get(backupsFact, 'only') !== undefined;
-    const isReusable = !keepsLastingKey || candidate?.lastingKey().equals(old.lastingKey());
-    const next = (isReusable && candidate) || ClusterSecret.generate(number, keepsLastingKey ? old : undefined);
+    // Older programs cannot parse a secret with a lasting key, so only clusters with backups or encryption get one.
+    const needsLastingKey =
+      old.hasOwnLastingKey ||
+      (this.#rows().get(backupsFact, 'only') ?? this.#rows().get(encryptionFact, 'only')) !== undefined;
+    const lastingKey = lasting === 'keep' ? old.lastingKey() : Buffer.from(this.#deps.drawSecret(), 'hex');
+    const isReusable = !needsLastingKey || candidate?.lastingKey().equals(lastingKey);
+    const next = (isReusable && candidate) || ClusterSecret.generate(number, needsLastingKey ? lastingKey : undefined);
     identity?.secrets.addCandidate(next);
     const { members, voters, id } = raft.status();
     const acknowledged = await Promise.all(
@@ -225,9 +242,19 @@ export class SecretManager implements Duty {
       ...rest,
     };
     const resealedKey = rest.endorsement === undefined ? undefined : vault.wrapKey(this.#rows(), next);
+    // Seeders that have not wrapped their disk keys again still need the old lasting key.
+    const old = this.#deps.identity?.secrets.of(fact.authority);
+    const isRetired =
+      old !== undefined &&
+      next.hasOwnLastingKey &&
+      !next.lastingKey().equals(old.lastingKey()) &&
+      metaMachine(this.#deps.raft).level() >= 5;
+    const along = isRetired
+      ? [{ kind: 'encryption', change: { kind: 'retire-key', key: retireLastingKey({ old, next }) } } as const]
+      : [];
     await proposeAccessChanges(
       proposer,
-      { by, changes: resealedKey === undefined ? [change] : [change, resealedKey] },
+      { by, along, changes: resealedKey === undefined ? [change] : [change, resealedKey] },
       signal,
     );
   }

@@ -39,6 +39,7 @@ export interface TrackerAccessDeps extends RoleDeps {
   readonly proposer: Proposer;
   readonly recalls: TreeRecalls;
   readonly identity: TrackerIdentity | undefined;
+  readonly diskReady: () => Promise<void>;
   readonly drawSecret: () => string;
   readonly fail: (error: Error) => void;
 }

@@ -32,7 +32,7 @@ export function openTrackerIdentity(
   const isClosed = hasClosedMarker(data);
   const trust = secret && initialTrust(secret.authority, isEmpty || isClosed ? 'closed' : 'open');
   const hasInvitation = invitation !== undefined || existsSync(`${data}/invitation`);
-  if (secret === undefined && isClosed && !hasInvitation) throw missingSecretError(data);
+  if (secret === undefined && isClosed && !hasInvitation && !secrets.hasEncryptedFiles) throw missingSecretError(data);
   const node = NodeIdentity.open({ directory: data, role: 'tracker', name: id, invitation, initialTrust: trust }, deps);
   if (node === undefined) return undefined;
   const isInitialTracker = secret !== undefined && isEmpty && start === 'found' && !hasInvitation;

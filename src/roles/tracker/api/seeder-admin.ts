@@ -41,7 +41,7 @@ function toRow(seeder: SeederInfo, layout: Layout, roster: Roster): SeederRow {
   const { id, name, url, capacityBytes, label } = seeder;
   const space = roster.space(id);
   const heard = space === undefined ? {} : {
-    usedBytes: space.chunkBytes, freeBytes: space.freeBytes, condition: space.condition, silentMs: Math.round(roster.sinceHeartbeatMs(id)),
+    usedBytes: space.chunkBytes - (space.savedBytes ?? 0), freeBytes: space.freeBytes, condition: space.condition, silentMs: Math.round(roster.sinceHeartbeatMs(id)),
     wantedChunks: space.upkeep.wantedChunks, wantedBytes: space.upkeep.wantedBytes,
   };
   return { id, name, url, state: stateOf(seeder, roster), zone: zoneOf(seeder), zoneFrom: label === undefined ? 'itself' : 'label', capacityBytes, ...placesOf(layout.classes, id), ...heard };

@@ -5,16 +5,18 @@ import { assert, mustExist } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { ClusterId, LogIndex, SeederId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
+import type { Encryption } from '../../../model/encryption.ts';
 import type { SeederInfo } from '../../../model/layout.ts';
 import { type HeartbeatAnswer, heartbeatRequest, type RegisterAnswer, type RegisterRequest, registerRequest, signOutRequest } from '../../../protocol/heartbeat-api.ts';
 import { liveQuery, type SlicesAnswer, slicesQuery } from '../../../protocol/inventory-api.ts';
+import { encryptionFact } from '../../../storage/meta/core/encryption/records.ts';
 import { answerJson, mount, readJson, readQuery } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { refuseEmptied, refuseSecond } from '../seeder-refusals.ts';
 import type { StrayWatch } from '../stray-watch.ts';
-import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
+import { metaMachine, readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
 import { mustMatchSeeder } from '../access/route-helpers.ts';
 
 export interface SeederApiDeps {
@@ -36,6 +38,8 @@ async function register(c: Context, deps: SeederApiDeps, signal: AbortSignal): P
   const request = await readJson(c, registerRequest, limits.jsonBodyBytesMax, signal);
   mustMatchSeeder(c, request);
   deps.roster.enter(mustLead(deps.raft));
+  const encryptionOf = (): Encryption | undefined => metaMachine(deps.raft).rows.get(encryptionFact, 'only');
+  if (request.canEncrypt === undefined && encryptionOf() !== undefined) throw new OffshoreError('version-unsupported', { hint: 'Upgrade this seeder.' }, { message: 'The cluster is encrypted, but this program cannot encrypt its disk' });
   const known = await readLocal(deps.raft, (queries) => queries.seeders());
   const namesake = known.find((seeder) => seeder.name === request.name && seeder.state !== 'removed');
   if (namesake !== undefined) mustBeItsOwn(namesake, request, known, deps.roster);
@@ -47,7 +51,8 @@ async function register(c: Context, deps: SeederApiDeps, signal: AbortSignal): P
   const { index, value } = await readState(deps.raft, signal, (queries) => queries.seeder(results.seeder));
   const seeder = mustExist(value, 'a registered seeder is in the state');
   const cluster = mustExist(deps.raft.status().cluster, 'a running tracker knows its cluster') as ClusterId;
-  return answerJson(c, { index, cluster, seeder } satisfies RegisterAnswer);
+  const keyGeneration = encryptionOf()?.seederGeneration;
+  return answerJson(c, { index, cluster, seeder, ...(keyGeneration !== undefined && { keyGeneration }) } satisfies RegisterAnswer);
 }
 
 async function heartbeat(c: Context, deps: SeederApiDeps, signal: AbortSignal): Promise<Response> {

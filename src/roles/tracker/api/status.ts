@@ -2,32 +2,29 @@
 
 import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
-import type { Clock } from '../../../base/clock.ts';
 import { sendWithin } from '../../../rpc/send-within.ts';
 import { parseJson } from '../../../protocol/problem.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Layout, SeederInfo } from '../../../model/layout.ts';
 import { pathTo } from '../../../protocol/routes.ts';
-import type { Message, Send } from '../../../protocol/send.ts';
+import type { Message } from '../../../protocol/send.ts';
 import { type ClusterStatus, type SeederStatus, statusQuery } from '../../../protocol/status-api.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { backupStatusOf } from '../backup/target-api.ts';
 import { placesOf } from '../core/seeder-plan.ts';
+import { encryptionStatusOf } from '../encryption/progress.ts';
 import type { HealthMemo } from '../health-memo.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import { classHealth } from '../inventory-view.ts';
 import type { Roster } from '../roster.ts';
-import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
-import { seeTrackers, toTrackerStatuses } from '../tracker-view.ts';
+import { readLocal } from '../tracker-raft.ts';
+import { seeTrackers, toTrackerStatuses, type TrackerViewDeps } from '../tracker-view.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
 
-export interface StatusDeps {
-  readonly raft: TrackerRaft;
+export interface StatusDeps extends TrackerViewDeps {
   readonly roster: Roster;
   readonly layouts: LayoutMemo;
   readonly health: HealthMemo;
-  readonly send: Send;
-  readonly clock: Clock;
 }
 
 export function mountStatusApi(app: Hono, deps: StatusDeps): void {
@@ -82,6 +79,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       access: fact?.access ?? 'open',
       ...(fact === undefined ? {} : { secret: { number: fact.authority.number, copy: fact.secret === 'saved' ? 'saved' : 'unsaved' } }),
       ...await queries.pinned(async (view) => backupStatusOf(view, Math.floor(deps.clock.wallMs()))),
+      ...await encryptionStatusOf(seen, deps),
       ...totals.tree,
     };
   });

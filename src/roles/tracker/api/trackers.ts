@@ -11,6 +11,7 @@ import { pathTo } from '../../../protocol/routes.ts';
 import { mustParse } from '../../../protocol/schema/matches-schema.ts';
 import type { Member } from '../../../raft/driver/members/members.ts';
 import { answerJson, mount, readJson } from '../../http/exchange.ts';
+import { checkTrackerRemoval } from '../encryption/encryption-api.ts';
 import { TrackerChanges } from '../tracker-changes.ts';
 import { trackerSelf, type TrackerViewDeps } from '../tracker-view.ts';
 import type { ChangeAnswer, ChangeRequest } from '../../../protocol/membership-api.ts';
@@ -27,7 +28,7 @@ export interface TrackerApiDeps extends TrackerViewDeps {
 
 export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
   const changes = new TrackerChanges(deps);
-  mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps.raft), authority: deps.secrets?.newest?.authority.key, secretFile: deps.custodian.secretFile }));
+  mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps.raft, deps.encryption), authority: deps.secrets?.newest?.authority.key, secretFile: deps.custodian.secretFile }));
   mount(app, 'leader', (c) => {
     // Clients ask when the leader does not answer.
     deps.raft.endQuiet();
@@ -36,6 +37,7 @@ export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
   });
   mount(app, 'changeTrackers', async (c, signal) => {
     const request = await readJson(c, changeRequest, limits.jsonBodyBytesMax, signal);
+    if (request.change.kind === 'remove') await checkTrackerRemoval(request.change.id, deps, signal);
     return answerJson(c, await (request.mode === 'run' && deps.custodian.isInitialized() ? changeWithKeys(c, { request, changes }, deps, signal) : changes.run(request, signal)));
   });
   mount(app, 'transferLeader', async (c, signal) => {

@@ -1,5 +1,6 @@
 // status: is everything there, and is it safe. Exit 1 when anything is below its class or not up, 5 without a leader, 9 when bytes are lost.
 
+import { encryptionText } from '../../../model/encryption.ts';
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { second } from '../../../base/limits.ts';
 import { hasNamesOnOneDisk, historyBytes } from '../../../client/admin/usable-space.ts';
@@ -59,6 +60,7 @@ copies than its storage class requires, 5 if there is no leader, 9 if data is lo
     else if (hasNamesOnOneDisk(status)) await tell(`ONE COPY of the names: all files are lost if the disk of tracker ${status.trackers[0]?.name} fails. Add machines, or run: tracker backup FILE`);
     if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
     for (const line of backupLines(status)) await tell(line);
+    if (status.encryption !== undefined) for (const line of [`encryption: ${encryptionText(status.encryption)}`, ...status.encryption.notes.map((note) => `  ${note}`)]) await tell(this.safe(line));
     const repair = repairLine(status.repair);
     if (repair !== undefined) await tell(repair);
     await this.line(`cluster ${status.cluster.slice(0, 12)}  leader ${status.leader ?? this.paint('none', 'red')}  index ${status.index}`);

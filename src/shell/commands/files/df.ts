@@ -41,20 +41,20 @@ Each directory with a quota is listed on its own row. With -v, so is each seeder
       if (!this.json) for (const row of toTable([['Name', 'Inodes', 'Quota', 'Use%'], ['offshore', String(status.inodes), '-', '-'], ...rows], ['left', 'right', 'right', 'right'])) await this.line(row);
       return 0;
     }
-    const seeders = status.seeders.map((seeder) => ({ name: String(seeder.name), total: seeder.totalBytes ?? 0, free: seeder.freeBytes ?? 0, chunk: seeder.chunkBytes ?? 0 }))
+    const seeders = status.seeders.map((seeder) => ({ name: String(seeder.name), total: seeder.totalBytes ?? 0, free: seeder.freeBytes ?? 0, chunk: seeder.chunkBytes ?? 0, saved: seeder.savedBytes ?? 0 }))
       .sort((left, right) => left.name.localeCompare(right.name, 'en', { numeric: true }));
-    const sum = (key: 'total' | 'free' | 'chunk'): number => seeders.reduce((total, seeder) => total + seeder[key], 0);
+    const sum = (key: 'total' | 'free' | 'chunk' | 'saved'): number => seeders.reduce((total, seeder) => total + seeder[key], 0);
     const root = await remote.stat('/', 'final-symlink', this.signal);
     const usable = usableSpace(status, parseStorageClass(root.storageClass ?? '') ?? defaultClass);
     const kept = historyBytes(status);
-    const whole = { name: 'offshore', total: sum('total'), free: sum('free'), chunk: sum('chunk') };
+    const whole = { name: 'offshore', total: sum('total'), free: sum('free'), chunk: sum('chunk'), saved: sum('saved') };
     const rows = this.verbose > 0 ? [...seeders, whole] : [whole];
     if (this.json) {
       for (const each of quotas) await this.jsonLine({ type: 'quota', ...each });
-      for (const row of rows) await this.jsonLine({ type: row === whole ? 'cluster' : 'seeder', name: row.name, totalBytes: row.total, freeBytes: row.free, chunkBytes: row.chunk, ...(row === whole ? { fileBytes: status.bytes, usableBytes: usable.totalBytes, usableFreeBytes: usable.freeBytes, historyBytes: kept } : {}) });
+      for (const row of rows) await this.jsonLine({ type: row === whole ? 'cluster' : 'seeder', name: row.name, totalBytes: row.total, freeBytes: row.free, chunkBytes: row.chunk, ...(row.saved > 0 && { savedBytes: row.saved }), ...(row === whole ? { fileBytes: status.bytes, usableBytes: usable.totalBytes, usableFreeBytes: usable.freeBytes, historyBytes: kept } : {}) });
       return 0;
     }
-    const shown = [...rows.filter((row) => row !== whole), { name: whole.name, total: usable.totalBytes, free: usable.freeBytes, chunk: usable.totalBytes - usable.freeBytes }];
+    const shown = [...rows.filter((row) => row !== whole).map((row) => ({ ...row, chunk: row.chunk - row.saved })), { name: whole.name, total: usable.totalBytes, free: usable.freeBytes, chunk: usable.totalBytes - usable.freeBytes }];
     const table = shown.map((row) => [row.name, this.#size(row.total), this.#size(row.chunk), this.#size(row.free), percentUsed(row.total - row.free, row.total === 0 ? undefined : row.total)]);
     for (const { path, quota, bytes } of quotas) {
       if (quota.bytes !== undefined) table.push([this.safe(path), this.#size(quota.bytes), this.#size(bytes), this.#size(Math.max(0, quota.bytes - bytes)), percentUsed(bytes, quota.bytes)]);
@@ -62,6 +62,7 @@ Each directory with a quota is listed on its own row. With -v, so is each seeder
     for (const line of toTable([['Name', this.human || this.si ? 'Size' : this.exact ? 'Bytes' : '1K-blocks', 'Used', 'Free', 'Use%'], ...table], ['left', 'right', 'right', 'right', 'right'])) await this.line(line);
     if (this.verbose === 0 && !this.quiet) await this.note(`${size(status.bytes)} in ${counted(status.inodes, 'file or directory', 'files and directories')}`);
     if (!this.quiet && isWorthReporting(kept)) await this.note(historyNote(kept));
+    if (!this.quiet && whole.saved > 0) await this.note(`Compression saves ${size(whole.saved)} of ${size(whole.chunk)} on the disks (${Math.round(100 * whole.saved / whole.chunk)}%)`);
     return 0;
   }
 

@@ -9,6 +9,7 @@ import type { LogIndex } from '../../../base/ids.ts';
 import type { ChunkKey } from '../../../model/chunk.ts';
 import { digestBytes, digestFromBytes, digestToBytes } from '../../../model/inventory-digest.ts';
 import type { ClassCode } from '../../../model/storage-class.ts';
+import { type BodyEncoding, bodyEncodingShape } from './body-encoding.ts';
 import { prefixedKey, readChunkKey, writeChunkKey } from './chunk-key-codec.ts';
 import type { SliceRef, SliceTally } from './inventory.ts';
 import type { Mark } from './mark.ts';
@@ -27,13 +28,16 @@ export interface ChunkRow {
   readonly verifiedMs: number;
   /** Of a copy that was never hashed here: when the first release compared its checksums. It is stored in the place of `verifiedMs`. */
   readonly checksummedMs?: number;
+  /** As in the record, where they may be encrypted. */
   readonly blockCrcs: Uint32Array;
+  readonly encoding?: BodyEncoding | undefined;
 }
 
 export interface QuarantineRow {
   readonly key: ChunkKey;
   readonly at: Location;
   readonly headBytes: number;
+  /** Of the stored body. */
   readonly bytes: number;
   readonly sinceMs: number;
   readonly decidedAt: LogIndex;
@@ -128,6 +132,7 @@ export function encodeChunkRow(row: ChunkRow): Uint8Array {
   writeLocation(writer, row.at).varint(row.headBytes).varint(row.bytes).varint(row.stamp)
     .varint(row.stampSlot === undefined ? 0 : row.stampSlot + 1).varint(row.verifiedMs === 0 ? row.checksummedMs ?? 0 : row.verifiedMs);
   for (const crc of row.blockCrcs) writer.u32(crc);
+  if (row.encoding !== undefined) bodyEncodingShape.write(writer, row.encoding);
   return writer.finish();
 }
 
@@ -141,7 +146,8 @@ export function decodeChunkRow(bytes: Uint8Array): ChunkRow {
     const stampSlot = reader.varint();
     const verifiedMs = reader.varint();
     const blockCrcs = readBlockCrcs(reader, length);
-    return { at, headBytes, bytes: length, stamp, stampSlot: stampSlot === 0 ? undefined : stampSlot - 1, mark, verifiedMs, blockCrcs };
+    const row = { at, headBytes, bytes: length, stamp, stampSlot: stampSlot === 0 ? undefined : stampSlot - 1, mark, verifiedMs, blockCrcs };
+    return reader.remaining === 0 ? row : Object.assign(row, { encoding: bodyEncodingShape.read(reader) });
   });
 }
 

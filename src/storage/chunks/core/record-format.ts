@@ -7,6 +7,7 @@ import { crc32c } from '../../../base/crc32c.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { limits, MiB } from '../../../base/limits.ts';
 import type { ChunkKey } from '../../../model/chunk.ts';
+import { type BodyEncoding, bodyEncodingShape, storedBytesOf } from './body-encoding.ts';
 import { chunkKeyBytes, readChunkKey, writeChunkKey } from './chunk-key-codec.ts';
 
 /** Where a record starts. `generation` tells it from others that were there before. */
@@ -29,6 +30,8 @@ export interface PutRecord {
   readonly wallMs: number;
   readonly bytes: number;
   readonly blockCrcs: Uint32Array;
+  /** Present in version 2. */
+  readonly encoding?: BodyEncoding | undefined;
 }
 
 export type SegmentRecord =
@@ -47,6 +50,8 @@ export interface RecordHeader {
   readonly metaBytes: number;
   readonly bodyBytes: number;
   readonly metaCrc: number;
+  /** A put of version 2. */
+  readonly isEncoded?: true;
 }
 
 export const headerBytes = 48;
@@ -55,6 +60,7 @@ export const tagBytes = 8;
 /** `OSR1`, and the version of everything behind it. */
 export const recordMagic = 0x4f535231;
 const recordVersion = 1;
+const encodedVersion = 2;
 const metaBytesMax = 1 * MiB;
 const kinds = ['begin', 'put', 'stamp', 'quarantine', 'drop'] as const satisfies readonly SegmentRecord['kind'][];
 
@@ -71,8 +77,8 @@ export function blocksOf(bytes: number): number {
 export function encodeRecordHead(record: SegmentRecord, meta: Uint8Array, at: Location, tag: Uint8Array): Uint8Array {
   assert(meta.length <= metaBytesMax && tag.length === tagBytes, 'metadata and tag have their sizes');
   const head = new ByteWriter(headerBytes + meta.length)
-    .u32(recordMagic).u8(recordVersion).u8(kinds.indexOf(record.kind)).u16(0).raw(tag)
-    .u64(at.generation).u32(at.offset).u32(meta.length).u32(record.kind === 'put' ? record.bytes : 0)
+    .u32(recordMagic).u8(record.kind === 'put' && record.encoding !== undefined ? encodedVersion : recordVersion).u8(kinds.indexOf(record.kind)).u16(0).raw(tag)
+    .u64(at.generation).u32(at.offset).u32(meta.length).u32(record.kind === 'put' ? storedBytesOf(record) : 0)
     .u32(crc32c(meta)).u32(at.slot).u32(0).raw(meta).finish();
   putU32(head, headerBytes - 4, crc32c(head.subarray(0, headerBytes - 4)));
   return head;
@@ -93,9 +99,10 @@ export function decodeHeader(bytes: Uint8Array, place: { readonly slot: number; 
   const bodyBytes = reader.u32();
   const metaCrc = reader.u32();
   const slot = reader.u32();
-  if (version !== recordVersion || kind === undefined || !ours || offset !== place.offset || slot !== place.slot) return undefined;
-  if (metaBytes > metaBytesMax || bodyBytes > limits.chunkBytesMax) return undefined;
-  return { kind, at: { slot, generation, offset }, metaBytes, bodyBytes, metaCrc };
+  const isEncoded = version === encodedVersion && kind === 'put';
+  if ((version !== recordVersion && !isEncoded) || kind === undefined || !ours || offset !== place.offset || slot !== place.slot) return undefined;
+  if (metaBytes > metaBytesMax || bodyBytes > (isEncoded ? limits.storedChunkBytesMax : limits.chunkBytesMax)) return undefined;
+  return { kind, at: { slot, generation, offset }, metaBytes, bodyBytes, metaCrc, ...(isEncoded && { isEncoded }) };
 }
 
 export function encodeMeta(record: SegmentRecord): Uint8Array {
@@ -130,7 +137,7 @@ export function decodeMeta(header: RecordHeader, meta: Uint8Array): SegmentRecor
 function readMeta(header: RecordHeader, reader: ByteReader): SegmentRecord {
   switch (header.kind) {
     case 'begin': return { kind: 'begin', segmentBytes: reader.u32() };
-    case 'put': return readPutMeta(reader, header.bodyBytes);
+    case 'put': return readPutMeta(reader, header);
     case 'stamp': {
       const count = reader.count(chunkKeyBytes + 1);
       const stamps = Array.from({ length: count }, () => ({ key: readChunkKey(reader), stamp: reader.varint() as LogIndex }));
@@ -148,15 +155,18 @@ function readMeta(header: RecordHeader, reader: ByteReader): SegmentRecord {
 
 function encodePutMeta(record: PutRecord): Uint8Array {
   const writer = writeChunkKey(new ByteWriter(64 + record.blockCrcs.length * 4), record.key).varint(record.stamp).varint(record.wallMs);
+  if (record.encoding !== undefined) bodyEncodingShape.write(writer.varint(record.bytes), record.encoding);
   for (const crc of record.blockCrcs) writer.u32(crc);
   return writer.finish();
 }
 
-function readPutMeta(reader: ByteReader, bytes: number): PutRecord {
+function readPutMeta(reader: ByteReader, { bodyBytes, isEncoded }: RecordHeader): PutRecord {
   const key = readChunkKey(reader);
   const stamp = reader.varint() as LogIndex;
   const wallMs = reader.varint();
-  return { kind: 'put', key, stamp, wallMs, bytes, blockCrcs: readBlockCrcs(reader, bytes) };
+  const size = isEncoded ? { bytes: reader.varint(), encoding: bodyEncodingShape.read(reader) } : { bytes: bodyBytes };
+  if (size.bytes > limits.chunkBytesMax || storedBytesOf(size) !== bodyBytes) throw new DecodeError('block lengths do not match the body');
+  return { kind: 'put', key, stamp, wallMs, ...size, blockCrcs: readBlockCrcs(reader, size.bytes) };
 }
 
 /** One a block of a body of `bytes`. A damaged length must not make room for checksums that are not there. */

@@ -6,7 +6,7 @@ import { GiB } from '../../../base/limits.ts';
 import { maskedCrc, readU32 } from './level-checksum.ts';
 import { snappyDecompress } from './snappy.ts';
 
-const footerBytes = 48;
+export const footerBytes = 48;
 /** Behind each block: a byte that says how it is compressed, and the checksum over block and that byte. */
 const trailerBytes = 5;
 const magic = Uint8Array.of(0x57, 0xfb, 0x80, 0x8b, 0x24, 0x75, 0x47, 0xdb);
@@ -27,7 +27,7 @@ export function checkTable(file: Uint8Array): void {
   if (covered !== file.length) throw new DecodeError('blocks do not cover the table');
 }
 
-function readFooter(footer: Uint8Array): { metaIndex: BlockHandle; index: BlockHandle } {
+export function readFooter(footer: Uint8Array): { metaIndex: BlockHandle; index: BlockHandle } {
   const reader = new ByteReader(footer);
   const metaIndex = readHandle(reader);
   const index = readHandle(reader);
@@ -49,7 +49,7 @@ function mustCheckBlock(file: Uint8Array, { offset, bytes }: BlockHandle): Uint8
   return file.subarray(offset, end);
 }
 
-function mustReadBlock(file: Uint8Array, handle: BlockHandle): Uint8Array {
+export function mustReadBlock(file: Uint8Array, handle: BlockHandle): Uint8Array {
   const block = mustCheckBlock(file, handle);
   const contents = block.subarray(0, handle.bytes);
   const compression = block[handle.bytes];
@@ -59,7 +59,7 @@ function mustReadBlock(file: Uint8Array, handle: BlockHandle): Uint8Array {
 }
 
 /** The values of an index block are handles of other blocks. */
-function handlesIn(block: Uint8Array): readonly BlockHandle[] {
+export function handlesIn(block: Uint8Array): readonly BlockHandle[] {
   if (block.length < 4) throw new DecodeError('index block is too short');
   const restarts = readU32(block, block.length - 4);
   const end = block.length - 4 * (restarts + 1);

@@ -19,6 +19,7 @@ import {
   nodesFact,
   userTable,
 } from '../core/access/records.ts';
+import { encryptionFact } from '../core/encryption/records.ts';
 import { hex, readHex, readU64, u64 } from '../core/records/key.ts';
 import { foundedFact } from '../core/records/records-facts.ts';
 import { inodeTable } from '../core/records/records-names.ts';
@@ -29,7 +30,15 @@ import { pathOf } from '../query-names.ts';
 import { toDisplayedText } from '../core/stored-texts.ts';
 
 export function trustOf(rows: Rows, { changed, access, chunks, authority }: AccessFact): Trust {
-  return { changed, access, chunks, authority, nodes: rows.get(nodesFact, 'only') ?? [] };
+  const encryption = rows.get(encryptionFact, 'only');
+  return {
+    changed,
+    access,
+    chunks,
+    authority,
+    nodes: rows.get(nodesFact, 'only') ?? [],
+    ...(encryption && { encryption }),
+  };
 }
 
 /** The user's valid keys, each with its id. */

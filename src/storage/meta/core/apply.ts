@@ -14,6 +14,7 @@ import { type Context, Refusal, type Steps } from './context.ts';
 import { convert } from './content/convert.ts';
 import type { Draft } from './draft.ts';
 import { trimFeed } from './content/feed.ts';
+import { applyEncryptionChange } from './encryption/apply.ts';
 import { found, raiseLevel, setConfig } from './found.ts';
 import { giveUp } from './history/give-up.ts';
 import { advanceClock, horizonIndex } from './horizon.ts';
@@ -132,6 +133,7 @@ function applySystem(context: Context, command: Exclude<SystemCommand, { kind: '
     case 'access': return applyAccess(context, command);
     case 'backup': applyBackupChange(context, command.change); return { kind: 'done' };
     case 'events': changeEventQueues(context, command.change); return { kind: 'done' };
+    case 'encryption': applyEncryptionChange(context, command.change); return { kind: 'done' };
     case 'set-config': return setConfig(context, command.setting);
     case 'raise-level': return raiseLevel(context, command.level);
     case 'restored': return restored(context, command.from);

@@ -9,6 +9,7 @@ import type { SeederState } from '../../../model/layout.ts';
 import type { BundleChunk, FileContent, Operation, OperationId, Outcome } from '../../../model/operation.ts';
 import type { ClassCode } from '../../../model/storage-class.ts';
 import type { BackupChange } from './backup/records.ts';
+import type { EncryptionChange } from './encryption/records.ts';
 import type { Since } from './records/record-parts.ts';
 import type { ContentNumber, DirentName, HistoryName } from './records/records-names.ts';
 import type { ReplacedFile } from './retention/retention.ts';
@@ -164,6 +165,8 @@ export type SystemCommand =
   | { readonly kind: 'backup'; readonly change: BackupChange }
   /** Level 5. */
   | { readonly kind: 'events'; readonly change: EventQueueChange }
+  /** Level 5. */
+  | { readonly kind: 'encryption'; readonly change: EncryptionChange }
   | { readonly kind: 'set-config'; readonly setting: ConfigSetting }
   | { readonly kind: 'raise-level'; readonly level: number }
   /** Never proposed: trackers that begin with a backup apply it to the state as of `from`, before their log begins. */

@@ -35,6 +35,7 @@ export function levelOf(command: Command): number {
     case 'recover-stream':
     case 'backup':
     case 'events':
+    case 'encryption':
       return 5;
     case 'access':
       return levelOfAccessChange(command.change);

@@ -6,6 +6,7 @@ import { mustExist } from '../../../base/assert.ts';
 import type { LogIndex, SeederId } from '../../../base/ids.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
+import { markEncryptionRestored } from './encryption/apply.ts';
 import { bumpVersion, eachPartition } from './placement/layout.ts';
 import { seederTable } from './records/records-cluster.ts';
 import { partitionTable } from './records/records-data.ts';
@@ -24,6 +25,7 @@ export function restored(context: Context, from: LogIndex): CommandResult {
   bumpVersion(context);
   // Their holders know trees that are gone.
   revokeLeases(draft, leasesOf(draft));
+  markEncryptionRestored(context);
   return { kind: 'done' };
 }
 

@@ -37,6 +37,7 @@ export interface Settings {
   /** Whether browsers and WebDAV clients on other machines may send their keys without TLS. */
   readonly consoleHttp: 'on' | 'off';
   readonly thumbnails: 'on' | 'off';
+  readonly compression: 'on' | 'off';
 }
 
 /** Stands for the missing address, so that every setting has a word. */
@@ -59,6 +60,7 @@ export const defaultSettings: Settings = {
   s3Public: 'off',
   consoleHttp: 'off',
   thumbnails: 'on',
+  compression: 'off',
 };
 
 /** What a setting takes: a whole number between two bounds, one of some words, a storage class, or a base URL that may be missing. */
@@ -99,6 +101,7 @@ export const settingRows = {
   's3-public': { field: 's3Public', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether unsigned S3 requests are accepted for all buckets', level: 4 },
   'console-http': { field: 'consoleHttp', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console and WebDAV accept keys without TLS', level: 4 },
   'thumbnails': { field: 'thumbnails', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console stores thumbnails', level: 4 },
+  'compression': { field: 'compression', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether seeders compress new data', level: 5 },
 } as const satisfies Record<string, SettingRow>;
 
 export type ConfigName = keyof typeof settingRows;

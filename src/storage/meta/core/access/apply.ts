@@ -19,6 +19,7 @@ import { countFiles, startCounting } from '../accounts/owned-bytes.ts';
 import { purge } from '../accounts/purge.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
+import { encryptionFact } from '../encryption/records.ts';
 import { shareKeyFact } from '../shares.ts';
 import { setGrant } from '../sharing/grants.ts';
 import { mustActor } from './actor.ts';
@@ -196,6 +197,8 @@ function initializeAccess(context: Context, { access, chunks, authority, firstKe
 /** Anyone could create links while the cluster was open, so closing it revokes them. */
 function setAccess(context: Context, { access }: ChangeOf<'set-access'>): void {
   if (mustAccessFact(context).access === access) return;
+  if (context.draft.get(encryptionFact, 'only') !== undefined)
+    throw refusal('unsafe-change', { hint: 'An encrypted cluster cannot be opened.' });
   updateAccessFact(context, { access, changed: context.index });
   if (access === 'closed') revokeAllLinks(context);
 }

@@ -9,6 +9,7 @@ import { limits } from '../../../../base/limits.ts';
 import type { FileContent, OperationId } from '../../../../model/operation.ts';
 import { backupChangeShape } from '../backup/records.ts';
 import type { BatchCommand, Command, ConfigSetting, CondemnItem, Entry, LayoutMove, RecoverStreamCommand, RemovedTree, SettleItem, SettleProof, SystemCommand } from '../command.ts';
+import { encryptionChangeShape } from '../encryption/records.ts';
 import { eventQueueChangeShape } from '../s3/event-queues.ts';
 import { readContent, writeContent } from './content-codec.ts';
 import { readOperation, writeOperation } from './operation-codec.ts';
@@ -29,7 +30,7 @@ const commandKinds = [
   'forget-condemned', 'expire-uploads', 'trim-feed', 'set-config', 'raise-level', 'restored', 'remove-seeder', 'label-seeder', 'prune', 'reap', 'collect-now',
   'start-job', 'steer-job', 'note-job', 'convert', 'split', 'forget-kept',
   'expire-locks', 'renew-share-key', 'give-up', 'thin', 'relocate', 'recall-leases', 'expire-leases', 'batch-of-holder', 'access', 'batch-of-user',
-  'recover-stream', 'backup', 'events',
+  'recover-stream', 'backup', 'events', 'encryption',
 ] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user')[];
 
 const maybeAsker = maybe(requesterShape);
@@ -173,6 +174,7 @@ function writeSystem(writer: ByteWriter, command: SystemCommand): void {
     case 'expire-leases': writeEach(writer, command.tops, (top) => writer.varint(top)); return;
     case 'backup': backupChangeShape.write(writer, command.change); return;
     case 'events': eventQueueChangeShape.write(writer, command.change); return;
+    case 'encryption': encryptionChangeShape.write(writer, command.change); return;
     case 'recover-stream': recoveryShape.write(writer, command); return;
     case 'expire-locks': writeEach(writer, command.paths, (path) => writer.text(path)); return;
     case 'renew-share-key': writeHex(writer.varint(command.replaces), command.secret); return;
@@ -240,6 +242,7 @@ function readSystem(reader: ByteReader, kind: SystemCommand['kind']): SystemComm
     case 'expire-leases': return { kind, tops: reader.list(1, () => reader.varint() as Ino) };
     case 'backup': return { kind, change: backupChangeShape.read(reader) };
     case 'events': return { kind, change: eventQueueChangeShape.read(reader) };
+    case 'encryption': return { kind, change: encryptionChangeShape.read(reader) };
     case 'recover-stream': return { kind, ...recoveryShape.read(reader) };
     case 'expire-locks': return { kind, paths: reader.list(1, () => reader.text()) };
     case 'renew-share-key': return { kind, replaces: reader.varint(), secret: readHexField(reader, 32) };

@@ -48,6 +48,11 @@ export const contentTable: Table<ContentNumber, Content> = {
   },
 };
 
+/** Of an encoded content row. */
+export function isInlineContent(bytes: Uint8Array): boolean {
+  return bytes[1] === 0;
+}
+
 /** Versions that have the content. No row means one, which spares a row a file. */
 export const contentCountTable: Table<ContentNumber, number> = {
   number: tableNumbers.contentCount,

@@ -258,6 +258,14 @@ export const quotaTable: Table<Ino, true> = {
 /** Directories that say what is kept below them, as `quotaTable`. */
 export const retentionTable: Table<Ino, true> = { ...quotaTable, number: tableNumbers.retention };
 
+/** Whether an encoded inode has neither a link target nor extended attributes. */
+export function isBareInode(bytes: Uint8Array): boolean {
+  // Eleven varints and sign bytes lie between the kind and the number of attributes.
+  let at = 2;
+  for (let fields = 0; fields < 11 && at < bytes.length; at += 1) if ((bytes[at] as number) < 0x80) fields += 1;
+  return nodeKinds[bytes[1] as number] !== 'symlink' && bytes[at] === 0;
+}
+
 function encodeInode(row: Inode): Uint8Array | undefined {
   const writer = record(80).u8(nodeKinds.indexOf(row.kind));
   writeSince(writer, row.since);

@@ -1,0 +1,51 @@
+// Compresses and expands the blocks of a chunk with Brotli at quality 0, which every supported Node.js has.
+
+import {
+  type BrotliOptions,
+  brotliCompress,
+  brotliCompressSync,
+  brotliDecompress,
+  brotliDecompressSync,
+  constants,
+} from 'node:zlib';
+import { limits } from '../../../base/limits.ts';
+import { looksRandom } from '../../../base/looks-random.ts';
+
+const { blockBytes } = limits;
+const compressOptions = {
+  chunkSize: blockBytes + 64,
+  params: { [constants.BROTLI_PARAM_QUALITY]: 0, [constants.BROTLI_PARAM_LGWIN]: 18 },
+};
+const expandOptions = { chunkSize: blockBytes + 64, maxOutputLength: blockBytes };
+
+/** Replaces each block that shrinks by an eighth. One at a time, because disk I/O needs the same threads. */
+export async function compressBlocks(blocks: readonly Uint8Array[]): Promise<readonly Uint8Array[]> {
+  const result = [...blocks];
+  for (const [at, block] of blocks.entries()) {
+    if (looksRandom(block, limits.compressionSampleBytes)) continue;
+    const packed =
+      blocks.length <= limits.inlineCodedBlocksMax
+        ? brotliCompressSync(block, compressOptions)
+        : await inThread(brotliCompress, block, compressOptions);
+    // The copy releases the much larger output buffer.
+    if (8 * packed.length <= 7 * block.length) result[at] = Buffer.from(packed);
+  }
+  return result;
+}
+
+/** `blocks`: how many the whole read has. Returns undefined for damaged input. */
+export async function expandBlock(packed: Uint8Array, blocks: number): Promise<Uint8Array | undefined> {
+  try {
+    return blocks <= limits.inlineCodedBlocksMax
+      ? brotliDecompressSync(packed, expandOptions)
+      : await inThread(brotliDecompress, packed, expandOptions);
+  } catch {
+    return undefined;
+  }
+}
+
+function inThread(run: typeof brotliCompress, input: Uint8Array, options: BrotliOptions): Promise<Uint8Array> {
+  return new Promise((resolve, reject) =>
+    run(input, options, (error, output) => (error === null ? resolve(output) : reject(error))),
+  );
+}
