@@ -52,6 +52,7 @@ const proofs = {
   's3-proofs': { folder: 's3/proofs', with: ['contender'], on: 'executable', about: 'S3 locks under failover, large buckets and uploads' },
   console: { folder: 'console', on: 'executable', about: 'screenshots and speed of the web console' },
   'dav-clients': { folder: 'dav/clients', on: 'executable', about: 'curl, rclone and other WebDAV clients' },
+  encryption: { folder: 'encryption', on: 'executable', about: 'small reads and older releases on an encrypted cluster' },
   backup: { folder: 'backup', on: 'executable', about: 'off-site backups to real S3 servers, and the restore of everything' },
   'moving-in': { folder: 's3/moving-in', on: 'executable', about: 'imports from real S3 servers, and bucket notifications under faults' },
   bisync: { folder: 'dav/bisync', on: 'executable', about: 'two-way sync by the recipe of docs/mac-and-windows.md' },

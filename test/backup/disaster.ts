@@ -9,6 +9,7 @@ import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { statIfThere } from '../../src/client/stat-if-there.ts';
 import { userKeyStore } from '../../src/roles/shell/find-key.ts';
 import { DavUser } from '../dav/dav-user.ts';
+import { encryptCluster } from '../encryption/turn-on.ts';
 import type { Client } from '../interfaces/clients/client.ts';
 import { ConsoleClient } from '../interfaces/clients/console.ts';
 import { LinkClient } from '../interfaces/clients/link.ts';
@@ -50,10 +51,11 @@ const listings = [
   'policy show /coded',
 ];
 
-export async function loseEverything(target: TestTarget, trackers: number): Promise<string> {
+export async function loseEverything(target: TestTarget, trackers: number, disks?: 'encrypted'): Promise<string> {
   const lost = await withCluster(
     { trackers, gateways: 1, s3: 1, capacity: '1G', shell: 'in-process' },
     async (cluster) => {
+      if (disks === 'encrypted') await encryptCluster(cluster);
       const key = await prepare(cluster);
       const older = await saveSecret(cluster);
       await cluster.must(['backup', 'add', 'cloud', target.url], { env: target.env });
@@ -76,6 +78,7 @@ export async function loseEverything(target: TestTarget, trackers: number): Prom
       await runAsRoot(restored, 'repair -q --wait', 'ls /scratch', 'fsck'),
       /^OK: \d+ chunks .*all copies present/,
     );
+    if (disks === 'encrypted') assert.match(await runAsRoot(restored, 'encrypt wait'), /^Converted/);
     if (restored.s3 !== undefined) assert.equal(await describeBucket(new S3User(restored.s3, lost.key)), lost.objects);
   };
   await restoreOnSeparateNodes(target, { secret: lost.newer, trackers }, check);

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { pause } from '../chaos/harms.ts';
 import { fill } from '../large-state/fill.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
-import { some, toldOptions, whole } from '../support/told-options.ts';
+import { flag, some, toldOptions, whole } from '../support/told-options.ts';
 import { type LiveCluster, peakMemoryMiB, withCluster } from '../cluster/live-cluster.ts';
 import { checkDamage } from './damage.ts';
 import { loseEverything } from './disaster.ts';
@@ -21,6 +21,7 @@ const options = toldOptions(
   },
   {
     targets: some(['directory', ...serverNames], 'disaster, damage: the targets'),
+    encrypted: flag('disaster: encrypt the disks of the cluster'),
     files: whole(1_000_000, 'million: number of files'),
   },
 );
@@ -33,7 +34,7 @@ async function runOn(kind: string, create: (name: string) => Promise<TestTarget>
   for (const name of onTargets) {
     const target = await create(name);
     print(
-      `${name}, ${kind}: ${await (name === 'disaster' ? loseEverything(target, 3) : withCluster(small, (cluster) => checkDamage(cluster, target)))}`,
+      `${name}, ${kind}: ${await (name === 'disaster' ? loseEverything(target, 3, options.encrypted ? 'encrypted' : undefined) : withCluster(small, (cluster) => checkDamage(cluster, target)))}`,
     );
   }
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { randomInt, seededRng } from '../../src/base/rng.ts';
 import { httpSend } from '../../src/platform/http-send.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
+import { finishEncryption } from '../encryption/turn-on.ts';
 import { processClient, processSend, type ProcessClient } from '../support/process-client.ts';
 import { ChaosCluster } from './cluster.ts';
 import type { Figures } from './figures.ts';
@@ -43,6 +44,7 @@ export async function runChaos(options: ChaosOptions, deps: ChaosRunDeps): Promi
   using judge = new Judge({ onFailure });
   await using cluster = await ChaosCluster.start({ trackers: options.trackers, dir, secret }, { send, wrong, onFailure });
   if (secret !== undefined) sockets = processSend(await saveRootKey(cluster, secret));
+  if (options.encrypted) await finishEncryption(cluster.urls);
 
   const watch = new Watch({ send });
   const [writer, administrator] = [processClient(cluster.urls), processClient(cluster.urls)];

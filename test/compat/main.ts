@@ -10,6 +10,7 @@ import { saveSecret } from '../backup/targets.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { storeSecrets } from './accounts.ts';
+import { writeEncryptedFixture } from './encrypted-fixture.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
 import { journaled, leaveJournal, leaveWitnessedJournal } from './journal.ts';
 import { FixtureLeaseHolder } from './fixture-lease-holder.ts';
@@ -167,6 +168,7 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   await cluster.cluster('stop', 'seeder-1', 'tracker-1');
   await mkdir(fixture);
   await pack(cluster.dir, parts.disks);
+  await writeEncryptedFixture(fixture);
   await copyFile(cluster.path('state.backup'), parts.backup);
   await copyFile(cluster.path('read.txt'), parts.commands);
   await writeFile(parts.printed, stdout);

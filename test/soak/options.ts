@@ -1,6 +1,6 @@
 // What a soak is told on its command line, and what follows from it. `npm run prove -- survival` is a soak of one round in which nobody is spared.
 
-import { amount, toldOptions, whole } from '../support/told-options.ts';
+import { amount, flag, toldOptions, whole } from '../support/told-options.ts';
 import type { Fault } from './saboteur.ts';
 
 interface Storms {
@@ -19,10 +19,11 @@ export interface SoakOptions extends Storms {
   readonly seed: number;
   readonly seeders: number;
   readonly clients: number;
+  readonly encrypted: boolean;
 }
 
 export function soakOptions(): SoakOptions {
-  const common = { seed: whole(1, 'random seed'), seeders: whole(4, 'seeders', 3, 5), clients: whole(3, 'clients', 1, 16) };
+  const common = { seed: whole(1, 'random seed'), seeders: whole(4, 'seeders', 3, 5), clients: whole(3, 'clients', 1, 16), encrypted: flag('encrypt the disks first') };
   const [first, ...rest] = process.argv.slice(2);
   if (first === '--survival') {
     const { minutes, ...others } = toldOptions({ name: 'survival', about: 'Kills random nodes under load, then checks that no acknowledged write was lost.' }, { minutes: amount(2, 'duration of the run'), ...common }, rest);

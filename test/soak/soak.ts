@@ -3,6 +3,7 @@
 
 import { seededRng } from '../../src/base/rng.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
+import { encryptCluster } from '../encryption/turn-on.ts';
 import { processClient } from '../support/process-client.ts';
 import { calm } from './calm.ts';
 import type { Diary } from './diary.ts';
@@ -22,6 +23,7 @@ const diskMiBMax = 10 * 1024;
 
 export function soak(options: SoakOptions, diary: Diary): Promise<void> {
   return withCluster({ seeders: options.seeders, gateways: 1, capacity }, async (cluster, over) => {
+    if (options.encrypted) await encryptCluster(cluster);
     const wrong = (what: string): void => {
       // Whatever fails once the run is given up fails for that reason.
       if (over.aborted) return;
