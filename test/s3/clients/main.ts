@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withCluster } from '../../cluster/live-cluster.ts';
+import { encryptCluster } from '../../encryption/turn-on.ts';
 import { writeSampleTree } from '../../support/sample-tree.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { text, toldOptions } from '../../support/told-options.ts';
@@ -38,6 +39,7 @@ const isolatedEnv = {
 };
 
 const failed = await withCluster({ s3: 1 }, async (cluster, signal) => {
+  await encryptCluster(cluster);
   const { url, key } = await S3User.add(cluster, 'ann');
   writeSampleTree(cluster.path('tree'), 1100);
   const scripts = resolve('test/s3/clients');

@@ -4,7 +4,7 @@
 tofu() { command "$TOFU" -chdir="$1" "${@:2}"; }
 has_lock_file() { [[ $(aws s3 ls --recursive s3://opentofu) == *.tflock* ]]; }
 
-"$TOFU" version | sed -n 1p
+command "$TOFU" version | sed -n 1p
 aws s3 mb s3://opentofu
 for checkout in first second; do
   mkdir $checkout
@@ -33,6 +33,7 @@ grep -q PreconditionFailed refused.log
 rm applying
 wait $first_run
 must_fail has_lock_file
+[[ $(aws s3api head-object --bucket opentofu --key terraform.tfstate) == *AES256* ]]
 
 [ "$(tofu second output -raw value)" = one ]
 tofu second apply -auto-approve -var value=two >/dev/null

@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { withCluster } from '../../cluster/live-cluster.ts';
+import { encryptCluster } from '../../encryption/turn-on.ts';
 import { flag, text, toldOptions, wrongUse } from '../../support/told-options.ts';
 import { S3User } from '../s3-user.ts';
 
@@ -54,10 +55,11 @@ function record(line: string): void {
   problems.set(test, problems.get(test) ?? problem);
 }
 
-const exitCode = await withCluster({ trackers: 1, seeders: 1, s3: 1 }, async (cluster, signal) => {
+const exitCode = await withCluster({ seeders: 1, s3: 1 }, async (cluster, signal) => {
   const program = options.program === '' ? cluster.path('functional') : resolve(options.program);
   if (options.program === '')
     execFileSync('go', ['build', '-o', program, 'functional_tests.go'], { cwd: suite, stdio: 'inherit' });
+  await encryptCluster(cluster);
   await cluster.must(['config', 'set', 's3-public', 'on']);
   const { key, url } = await S3User.add(cluster, 'main');
   const env = {

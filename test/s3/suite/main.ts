@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type LiveCluster, withCluster } from '../../cluster/live-cluster.ts';
+import { encryptCluster } from '../../encryption/turn-on.ts';
 import { flag, text, toldOptions, wrongUse } from '../../support/told-options.ts';
 import { S3User } from '../s3-user.ts';
 import { areaOf, areas } from './areas.ts';
@@ -40,6 +41,7 @@ const selected = all.filter(
 );
 
 async function configuration(cluster: LiveCluster): Promise<string> {
+  await encryptCluster(cluster);
   await cluster.must(['config', 'set', 's3-public', 'on']);
   const { hostname, port } = new URL(cluster.url('s3-1'));
   let sections = `[DEFAULT]\nhost = ${hostname}\nport = ${port}\nis_secure = False\n[fixtures]\nbucket prefix = suite-{random}-\n`;
