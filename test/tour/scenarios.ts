@@ -25,6 +25,8 @@ const following = { until: 'test -s ~/output' };
 const watching = { until: 'offshore touch /projects/new; grep -q /projects/new ~/output' };
 const mounted = 'cmp -s a /mnt/cluster/a';
 const unmounted = 'test ! -e /mnt/cluster/a';
+const savedSecret = '(umask 077; offshore secret show > ~/secret); offshore secret check < ~/secret';
+const ownS3 = 'offshore key add own --s3 > s3-key; set -a; source s3-key; set +a; VALUE=http://127.0.0.1:7100';
 const aws = { program: 'aws', before: 'set -a; source s3-key; set +a' };
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
@@ -133,6 +135,31 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     typed: 'y',
   },
   's3 public media read': { before: 'offshore s3 add media' },
+  'key add --access-key nextcloud --user alice < secret.txt': {
+    before: 'offshore user ls | grep alice || offshore user add alice; echo a-secret-from-minio > secret.txt',
+  },
+  'unlock < /media/stick/offshore.secret': { before: 'offshore secret show > /media/stick/offshore.secret' },
+
+  // Backups and moving in
+  'backup add cloud https://s3.example.org/bucket/home': {
+    placeholder: 'https://s3.example.org',
+    before: `${savedSecret}; ${ownS3}; offshore s3 add bucket`,
+    after: 'offshore backup remove cloud --yes',
+  },
+  'backup add usb /media/usb/offshore --overdue 14d': {
+    before: 'mkdir -p /media/usb',
+    after: 'offshore backup now usb; offshore backup remove usb --yes',
+  },
+  'offshore --backup /media/usb/offshore get -r /photos': {
+    before: `${savedSecret}; export OFFSHORE_SECRET_FILE=~/secret; rm -r photos`,
+    after: 'cmp photo.jpg photos/dog.jpg',
+  },
+  's3 import --versions https://minio.example.org/photos': { skip: 'the proof moving-in imports from MinIO' },
+  'webhook add primary http://127.0.0.1:8080/events': { after: 'offshore webhook remove primary' },
+  'offshore webhook add primary https://app.example.org/events --token': { typed: 'a-token' },
+  'mc event add ALIAS/photos arn:minio:sqs::primary:webhook --event put,delete --suffix .jpg': {
+    skip: 'the proof moving-in runs mc',
+  },
 
   // The session
   'unalias l': { shell: 'offshore shell -c "alias l=ls"' },
