@@ -32,6 +32,10 @@ export class Race {
     this.#reference = new Contender(options.reference, options, bench);
   }
 
+  get name(): string {
+    return this.#options.name;
+  }
+
   /** Who begins changes with every round. */
   async round(turns: { readonly ours: Trial; readonly reference: Trial }): Promise<void> {
     const round = this.#ours.samples.length;

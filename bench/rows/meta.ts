@@ -7,7 +7,7 @@ import { Etcd, etcdPackages } from '../references/etcd.ts';
 import { contestsOf, directoriesOf, type Part } from './meta-contests.ts';
 import type { Row } from './row.ts';
 
-const clientCount = 64;
+export const clientCount = 64;
 
 export const meta: Row = {
   name: 'meta',
@@ -39,12 +39,12 @@ export const meta: Row = {
 };
 
 /** Each client does one thing after the other, all at the same time. */
-async function everybody<By>(clients: readonly { readonly by: By; readonly place: string }[], { turns, work }: Part<By>): Promise<void> {
+export async function everybody<By>(clients: readonly { readonly by: By; readonly place: string }[], { turns, work }: Part<By>): Promise<void> {
   await Promise.all(clients.map(async ({ by, place }) => {
     for (let turn = 0; turn < turns; turn += 1) await work(by, place, turn);
   }));
 }
 
-function amountOf({ turns, each }: Pick<Part<unknown>, 'turns' | 'each'>): number {
+export function amountOf({ turns, each }: Pick<Part<unknown>, 'turns' | 'each'>): number {
   return turns * each * clientCount;
 }

@@ -2,6 +2,7 @@
 
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { mustExist } from '../../src/base/assert.ts';
 import { programs as testedPrograms } from '../../test/programs/programs.ts';
 import { whyNoMount } from '../../test/support/mounted-cluster.ts';
 import type { Bench, Sizes } from '../harness/bench.ts';
@@ -114,11 +115,18 @@ function tenthOf(files: number): number {
   return Math.ceil(files / 10);
 }
 
-async function benchmarkProgram(bench: Bench, { script, syncs, task }: Program): Promise<readonly Result[]> {
+export async function prepareProgram(
+  bench: Bench,
+  script: string,
+): Promise<{ readonly name: string; readonly run: RunPhase }> {
+  const { task } = mustExist(
+    programs.find((each) => each.script === script),
+    'the program exists',
+  );
   const skipReason = whyNoMount();
   if (skipReason !== undefined) throw new Unavailable(skipReason);
   const { name, files, count = 0 } = task(bench.sizes);
-  const inputDir = `${bench.folder}/kit`;
+  const inputDir = `${bench.folder}/kit-${script}`;
   await mkdir(inputDir);
   if (files !== undefined) await writeRandomTree(`${inputDir}/tree`, { files, bytes: fileBytes });
   const run: RunPhase = async (phase, cwd) => {
@@ -132,6 +140,11 @@ async function benchmarkProgram(bench: Bench, { script, syncs, task }: Program):
     await bench.clients.run({ program: 'bash', args: [resolve('bench/programs/run.sh'), script, phase], cwd, env });
   };
   await run('prepare', inputDir);
+  return { name, run };
+}
+
+async function benchmarkProgram(bench: Bench, { script, syncs }: Program): Promise<readonly Result[]> {
+  const { name, run } = await prepareProgram(bench, script);
   const runOn =
     (host: (use: (disk: Disk) => Promise<void>) => Promise<void>): Entrant['run'] =>
     (contender) =>
@@ -164,12 +177,12 @@ async function benchmarkProgram(bench: Bench, { script, syncs, task }: Program):
 type RunPhase = (phase: 'prepare' | 'place' | 'work' | 'check', cwd: string) => Promise<void>;
 
 /** Stores the program's input, then evicts the page cache and remounts, so that the timed run starts cold. */
-function trialOn(disk: Disk, run: RunPhase, bench: Bench): Trial {
+export function trialOn(disk: Disk, run: RunPhase, bench: Bench, name = 'program'): Trial {
   let directory = '';
   return {
     groups: () => disk.groups,
     prepare: async () => {
-      directory = `${await disk.mount()}/program`;
+      directory = `${await disk.mount()}/${name}`;
       await mkdir(directory);
       await run('place', directory);
       await disk.unmount();

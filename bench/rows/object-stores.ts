@@ -14,7 +14,7 @@ import { quotients, summarize } from '../harness/statistics.ts';
 import { type ObjectStore, otherStores } from '../references/object-stores.ts';
 import type { Row } from './row.ts';
 
-interface Workload extends Load {
+export interface Workload extends Load {
   readonly name: string;
   readonly verb: Verb;
 }
@@ -108,7 +108,7 @@ export const frozenSeeder: Row = {
   },
 };
 
-function workloadsOf({ sizes: { files } }: Bench): readonly Workload[] {
+export function workloadsOf({ sizes: { files } }: Bench): readonly Workload[] {
   const workloads = (sizeLabel: string, load: Load, verbs: readonly Verb[]): readonly Workload[] =>
     verbs.map((verb) => ({
       ...load,
@@ -138,7 +138,7 @@ async function runWorkloads({ store, contenders }: Entrant, bench: Bench): Promi
 }
 
 /** The S3 role caches small objects that it has just stored, but these rows must measure reads from seeders. */
-function untilEvicted({ signal }: Bench): Promise<void> {
+export function untilEvicted({ signal }: Bench): Promise<void> {
   return pause(limits.recentBodiesMs, undefined, { signal });
 }
 
