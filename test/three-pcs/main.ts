@@ -98,7 +98,7 @@ async function addOtherPcs({ home, root, phone }: Household): Promise<void> {
 }
 
 async function encryptDisks({ home, root, directory }: Household): Promise<void> {
-  await root.navigate('/cluster/setup');
+  await root.page.goto(`${consoleOf('pc1')}/cluster/setup`);
   await root.button('Turn on encryption').click();
   await root.button('Encrypt', root.page.getByRole('dialog')).click();
   await root.waitForText('The secret has changed');
@@ -106,7 +106,9 @@ async function encryptDisks({ home, root, directory }: Household): Promise<void>
   await root.waitForText('Converted');
   await Promise.all(pcs.map((name) => home.machines[name].powerOff()));
   await Promise.all(pcs.map((name) => home.machines[name].powerOn()));
-  await home.machines.pc1.must('until offshore status; do sleep 1; done');
+  await home.machines.pc1.must(
+    'for _ in $(seq 10); do sleep 5; offshore login --data /srv/offshore/tracker && offshore status && exit; done; false',
+  );
   log('the disks are encrypted, and the PCs unlock each other after a power cut');
 }
 

@@ -26,7 +26,6 @@ const watching = { until: 'offshore touch /projects/new; grep -q /projects/new ~
 const mounted = 'cmp -s a /mnt/cluster/a';
 const unmounted = 'test ! -e /mnt/cluster/a';
 const savedSecret = '(umask 077; offshore secret show > ~/secret); offshore secret check < ~/secret';
-const ownS3 = 'offshore key add own --s3 > s3-key; set -a; source s3-key; set +a; VALUE=http://127.0.0.1:7100';
 const aws = { program: 'aws', before: 'set -a; source s3-key; set +a' };
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
@@ -141,14 +140,11 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'unlock < /media/stick/offshore.secret': { before: 'offshore secret show > /media/stick/offshore.secret' },
 
   // Backups and moving in
-  'backup add cloud https://s3.example.org/bucket/home': {
-    placeholder: 'https://s3.example.org',
-    before: `${savedSecret}; ${ownS3}; offshore s3 add bucket`,
-    after: 'offshore backup remove cloud --yes',
-  },
+  'backup add cloud https://s3.example.org/bucket/home': { skip: 'the proof backup uses real S3 servers' },
   'backup add usb /media/usb/offshore --overdue 14d': {
-    before: 'mkdir -p /media/usb',
-    after: 'offshore backup now usb; offshore backup remove usb --yes',
+    shell: 'offshore shell',
+    before: `${savedSecret}; mkdir -p /media/usb`,
+    after: 'offshore backup now usb; offshore backup remove usb',
   },
   'offshore --backup /media/usb/offshore get -r /photos': {
     before: `${savedSecret}; export OFFSHORE_SECRET_FILE=~/secret; rm -r photos`,
