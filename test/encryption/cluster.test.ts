@@ -65,6 +65,7 @@ test('conversion waits for the new secret, and then leaves no marker on a disk o
 test('S3 accepts and reports AES256, and refuses KMS and customer keys', async () => {
   assert.is((await s3.must('PUT', '/before/sse', { body: 'x', headers: { [sse]: 'AES256' } })).headers[sse], 'AES256');
   assert.is((await s3.must('HEAD', '/before/shell-large')).headers[sse], 'AES256');
+  await s3.must('PUT', '/before/sse', { headers: { [sse]: 'AES256', 'x-amz-copy-source': '/before/sse' } });
   for (const headers of [{ [sse]: 'aws:kms' }, { [`${sse}-customer-algorithm`]: 'AES256' }])
     assert.is((await s3.request('PUT', '/before/sse', { body: 'x', headers })).status, 501);
 });

@@ -15,6 +15,7 @@ import { lockForNewObject } from '../core/lock-rules.ts';
 import { copySourceOf } from '../core/request.ts';
 import { type Element, formatIsoTime } from '../core/xml.ts';
 import { authorize } from '../authorized-request.ts';
+import { sseHeader } from '../server-side-encryption.ts';
 import { readObjectRange, type OpenedVersion, openVersion } from './get-object.ts';
 import { inMemory, joinedSource } from '../../client/write/joined-source.ts';
 import type { HttpReply } from '../../http/reply.ts';
@@ -52,7 +53,7 @@ export async function copyObject(call: S3Call): Promise<HttpReply> {
     source.isTarget &&
     !replacesHeaders &&
     algorithm === undefined &&
-    !requestOnlyHeaders.some((name) => headers.has(name))
+    ![...requestOnlyHeaders, sseHeader].some((name) => headers.has(name))
   )
     throw new S3Error(
       'InvalidRequest',
