@@ -107,7 +107,8 @@ async function encryptDisks({ home, root, directory }: Household): Promise<void>
   await Promise.all(pcs.map((name) => home.machines[name].powerOff()));
   await Promise.all(pcs.map((name) => home.machines[name].powerOn()));
   await home.machines.pc1.must(
-    'for _ in $(seq 10); do sleep 5; offshore login --data /srv/offshore/tracker && offshore status && exit; done; false',
+    `export XDG_CONFIG_HOME=/tmp/login
+for _ in $(seq 60); do offshore login --data /srv/offshore/tracker && offshore status && exit; sleep 2; done; false`,
   );
   log('the disks are encrypted, and the PCs unlock each other after a power cut');
 }
@@ -138,6 +139,7 @@ async function powerOffEachPc({ home, phone, directory }: Household): Promise<vo
 async function replaceFirstPc({ home, root, directory }: Household): Promise<void> {
   const { pc1, laptop } = home.machines;
   const oldKey = (await pc1.must('cat .config/offshore/clusters/*')).trim();
+  const oldSecret = readFileSync(`${directory}/secret`, 'utf8');
   await pc1.powerOff();
   pc1.wipeDisk();
   await home.bootNew('pc1');
@@ -152,6 +154,7 @@ async function replaceFirstPc({ home, root, directory }: Household): Promise<voi
   await root.page.getByRole('link', { name: 'Save the secret' }).click();
   await saveSecret(root, `${directory}/secret`);
   await root.waitForText(safe);
+  assert.is.not(readFileSync(`${directory}/secret`, 'utf8'), oldSecret);
   await mustBeRefused(laptop, `OFFSHORE_KEY=${shellWord(oldKey)} offshore ls /`);
   log('pc1 died and was replaced, and the root key on its old disk is refused');
 }
