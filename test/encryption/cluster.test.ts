@@ -18,6 +18,19 @@ let secret = '';
 
 const output = async (line: string) => (await cluster.must(['shell', '--fail-fast', '-c', line])).stdout;
 const logOf = (node: string) => readFileSync(`${cluster.dir}/logs/${node}.log`, 'utf8');
+const trustOf = (node: string) => JSON.parse(readFileSync(`${cluster.dir}/${node}/trust.json`, 'utf8')).trust;
+
+/** Nodes learn of changes, and report them, with their next heartbeat. */
+async function eventually(check: () => unknown): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return void (await check());
+    } catch (error) {
+      if (attempt === 300) throw error;
+      await pause(200);
+    }
+  }
+}
 
 async function assertFails(args: readonly string[], text: string, stdin = ''): Promise<void> {
   const { code, stderr } = await cluster.run(args, { stdin });
@@ -63,7 +76,12 @@ test('conversion waits for the new secret, and then leaves no marker on a disk o
 });
 
 test('S3 accepts and reports AES256, and refuses KMS and customer keys', async () => {
-  assert.is((await s3.must('PUT', '/before/sse', { body: 'x', headers: { [sse]: 'AES256' } })).headers[sse], 'AES256');
+  await eventually(async () =>
+    assert.is(
+      (await s3.must('PUT', '/before/sse', { body: 'x', headers: { [sse]: 'AES256' } })).headers[sse],
+      'AES256',
+    ),
+  );
   assert.is((await s3.must('HEAD', '/before/shell-large')).headers[sse], 'AES256');
   await s3.must('PUT', '/before/sse', { headers: { [sse]: 'AES256', 'x-amz-copy-source': '/before/sse' } });
   for (const headers of [{ [sse]: 'aws:kms' }, { [`${sse}-customer-algorithm`]: 'AES256' }])
@@ -117,7 +135,7 @@ test('a seeder that missed a rotation after a theft still opens, and `encrypt ro
   while ((await cluster.run(['encrypt', 'rotate', '--yes'])).code !== 0) await pause(300);
   await output('encrypt wait');
   assert.ok(keyNames().every((name) => !before.includes(name)));
-  assert.match((await cluster.must(['df'])).stderr, /Compression saves .*\((9\d|100)%\)/);
+  await eventually(async () => assert.match((await cluster.must(['df'])).stderr, /Compression saves .*\((9\d|100)%\)/));
   await markers.readBack();
 });
 
@@ -135,9 +153,8 @@ test('a state that is restored with a later secret opens a seeder that joined si
     cluster.dir,
   ]);
   const later = JSON.parse(await output('secret rotate --yes --json'));
-  const secretKnownTo = (node: string) =>
-    JSON.parse(readFileSync(`${cluster.dir}/${node}/trust.json`, 'utf8')).trust.authority.number;
-  while ([1, 2, 3, 4].some((seeder) => secretKnownTo(`seeder-${seeder}`) < later.number)) await pause(100);
+  for (const seeder of [1, 2, 3, 4])
+    await eventually(() => assert.is(trustOf(`seeder-${seeder}`).authority.number, later.number));
   await cluster.cluster('kill', ...cluster.pids.keys());
   for (const name of trackers) rmSync(`${cluster.dir}/${name}`, { recursive: true });
   mkdirSync(`${cluster.dir}/tracker-1/secrets`, { recursive: true });
@@ -153,13 +170,15 @@ test('a state that is restored with a later secret opens a seeder that joined si
     cluster.dir,
   ]);
   assert.match(logOf('seeder-4'), 'disk.unlocked');
-  assert.match(await output('encrypt wait'), 'The secret was stored unencrypted');
+  await eventually(async () => assert.match(await output('encrypt wait'), 'The secret was stored unencrypted'));
   await markers.readBack();
 });
 
 test('a removed node gets no key', async () => {
   await cluster.cluster('kill', 'seeder-4', 'tracker-3');
   await output('node remove seeder-4 --yes; tracker remove tracker-3 --force --yes');
+  const isListed = ({ name, state }: Record<string, string>) => name === 'tracker-3' && state !== 'removed';
+  for (const tracker of trackers.slice(0, 2)) await eventually(() => assert.not(trustOf(tracker).nodes.some(isListed)));
   for (const name of ['seeder-4', 'tracker-3']) {
     const before = logOf(name).length;
     assert.is.not((await cluster.cluster('start', name)).code, 0);

@@ -1,7 +1,7 @@
 // Plants recognizable text through every interface, and searches data directories for it as a thief would.
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { open, symlink, writeFile } from 'node:fs/promises';
 import * as assert from 'uvu/assert';
 import { readLog } from '../../src/storage/kv/core/level-log.ts';
@@ -108,10 +108,7 @@ export class Markers {
 }
 
 export function searchDisks(roots: readonly string[], texts: ReadonlyMap<string, string>): readonly string[] {
-  const paths = roots.flatMap((root) =>
-    statSync(root).isFile() ? [root] : readdirSync(root, { recursive: true }).map((name) => `${root}/${name}`),
-  );
-  const contents = paths.filter((path) => existsSync(path) && statSync(path).isFile()).map(expand);
+  const contents = readAll(roots);
   // Attributes are stored in Base64, whose text depends on the alignment.
   const formsOf = (text: string) => [
     text,
@@ -120,6 +117,22 @@ export function searchDisks(roots: readonly string[], texts: ReadonlyMap<string,
   return [...texts]
     .filter(([, text]) => formsOf(text.trim()).some((form) => contents.some((bytes) => bytes.includes(form))))
     .map(([place]) => place);
+}
+
+/** The nodes are running, so a file may vanish or be half written. The whole search then starts again. */
+function readAll(roots: readonly string[]): readonly Buffer[] {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return roots
+        .flatMap((root) =>
+          statSync(root).isFile() ? [root] : readdirSync(root, { recursive: true }).map((name) => `${root}/${name}`),
+        )
+        .filter((path) => statSync(path).isFile())
+        .map(expand);
+    } catch (error) {
+      if (attempt === 100) throw error;
+    }
+  }
 }
 
 function expand(path: string): Buffer {
