@@ -2,8 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { mustExist } from '../../src/base/assert.ts';
-import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
-import type { ClusterOptions } from '../../test/cluster/live-cluster.ts';
+import { type ClusterOptions, writeRandomFile } from '../../test/cluster/live-cluster.ts';
 import { fetching } from '../rows/small-trees.ts';
 import type { Bench } from './bench.ts';
 import type { Trial } from './contender.ts';

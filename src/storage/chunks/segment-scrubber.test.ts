@@ -42,7 +42,7 @@ testInEveryFormat('a chunk whose record is damaged is written again: a lost inde
   }
 });
 
-testInEveryFormat('a pass goes on where it was after a restart, and is not led astray by segments used anew', async () => {
+testInEveryFormat('a pass resumes after a restart, even if segments were recycled', async () => {
   const disk = new StoreDisk();
   const store = await disk.open({ segmentBytes: 16 * MiB });
   const chunks = many(12, 2 * MiB);
