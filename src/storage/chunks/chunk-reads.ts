@@ -76,12 +76,11 @@ export class ChunkReads {
     const { index, reader } = this.#deps;
     const row = index.get(key);
     if (row === undefined || end > row.bytes) return undefined;
-    if (row.encoding !== undefined) return reader.body(row, { start, end });
     const { version } = index;
-    const bytes = await reader.bytes(row.at.slot, row.at.offset + row.headBytes + start, end - start);
+    const bytes = await reader.uncheckedBody(row, { start, end });
     // If compaction has moved it meanwhile, the segment may hold another user's bytes by now.
     const now = index.version === version ? row : index.get(key);
-    return bytes.length === end - start && now !== undefined && sameLocation(now.at, row.at) ? bytes : undefined;
+    return bytes?.length === end - start && now !== undefined && sameLocation(now.at, row.at) ? bytes : undefined;
   }
 
   /** Reads chunks whole, a few at a time; the damaged ones are missing afterwards. */

@@ -103,7 +103,7 @@ export interface ChunkStore {
   read(key: ChunkKey, range?: { readonly start: number; readonly end: number }): Promise<Uint8Array>;
   /** A small range of a body that was hashed here, its blocks checked. Undefined for anything else: `read` then finds out why. */
   readPages(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined>;
-  /** For a reader that verifies the bytes itself: no CRC is compared, and it does not count as a scrub. Undefined when they are not here. */
+  /** For a reader that verifies the bytes itself: no CRC or tag is compared, and it does not count as a scrub. Undefined when they are not here. */
   readUnchecked(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined>;
 
   /** Reads it whole and compares every byte with checksums and name. A damaged one counts as missing from now on. */

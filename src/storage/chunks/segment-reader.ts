@@ -1,5 +1,5 @@
 // Reads bodies out of segments: positioned reads on cached descriptors, every touched block checked against its CRC-32 or its tag.
-// It never hands out a byte whose block does not match, and never writes.
+// Unless the caller verifies the bytes itself, it never hands out a byte whose block does not match. It never writes.
 
 import { crc32 } from 'node:zlib';
 import type { ByteRange } from '../../base/byte-range.ts';
@@ -9,7 +9,8 @@ import { LruCache } from '../../base/lru-cache.ts';
 import type { Caching, FileHandle, FileIo } from '../file-io.ts';
 import { type EncodedSize, storedOffsetOf } from './core/body-encoding.ts';
 import { blocksOf, type Location } from './core/record-format.ts';
-import { BodyCodec } from './encoding/body-codec.ts';
+import type { Checking } from './encoding/block-cipher.ts';
+import type { BodyCodec } from './encoding/body-codec.ts';
 import { segmentPath } from './segment-pool.ts';
 
 export interface BodyPlace extends EncodedSize {
@@ -58,6 +59,13 @@ export class SegmentReader {
     return bytes && this.#verified(bytes, place, range);
   }
 
+  /** For a caller that verifies the bytes itself. They may be damaged, or too few. */
+  async uncheckedBody(place: BodyPlace, range: ByteRange): Promise<Uint8Array | undefined> {
+    if (place.encoding === undefined) return this.bytes(place.at.slot, place.at.offset + place.headBytes + range.start, range.end - range.start);
+    const { offset, length } = blocksAround(place, range);
+    return this.#decoded(await this.bytes(place.at.slot, offset, length), place, range, 'unchecked');
+  }
+
   /** Raw bytes of a segment, fewer where the file ends; none when the disk cannot give them. */
   async bytes(slot: number, offset: number, length: number, use?: Use): Promise<Uint8Array> {
     if (this.#closed) throw new OffshoreError('store-closed', { reason: 'the store was closed' });
@@ -89,10 +97,13 @@ export class SegmentReader {
   }
 
   #verified(stored: Uint8Array, place: BodyPlace, range: ByteRange): Promise<Uint8Array | undefined> | Uint8Array | undefined {
-    if (place.encoding === undefined) return verified(stored, place, range);
+    return place.encoding === undefined ? verified(stored, place, range) : this.#decoded(stored, place, range, 'checked');
+  }
+
+  #decoded(stored: Uint8Array, place: BodyPlace, range: ByteRange, checking: Checking): Promise<Uint8Array | undefined> {
     const first = Math.floor(range.start / limits.blockBytes);
     const from = first * limits.blockBytes;
-    return this.#codec.decode(place, { first, end: blocksOf(range.end) }, stored).then((blocks) => blocks?.subarray(range.start - from, range.end - from));
+    return this.#codec.decode(place, { first, end: blocksOf(range.end), checking }, stored).then((blocks) => blocks?.subarray(range.start - from, range.end - from));
   }
 
   /** Most chunks are read once: for a download, a scrub or a repair. Only those that are read again are worth the page cache. */

@@ -8,9 +8,9 @@ export const encryptionBugs: readonly PlantedBug[] = [
   {
     id: 'blocks-share-a-nonce',
     what: 'All blocks of a record are encrypted with the same nonce.',
-    file: `${records}.ts`,
-    find: 'nonces[number]',
-    replace: 'nonces[0]',
+    file: 'src/storage/chunks/encoding/block-cipher.ts',
+    find: 'vectors[block]',
+    replace: 'vectors[0]',
     detectors: [`${records}.test.ts`],
   },
   {

@@ -1,26 +1,18 @@
 // Encodes and decodes the bodies of records. Every encrypted record has its own key, derived from the disk key and a
-// random salt: nonce 0 encrypts its checksums, and nonce N + 1 its block N. An unknown key is an error, never damage.
+// random salt. An unknown key is an error, never damage.
 
 import { randomBytes } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { chunkBuffers } from '../../../async/chunk-buffers.ts';
-import { freeBuffer } from '../../../async/free-buffer.ts';
 import { mustExist } from '../../../base/assert.ts';
 import { concatBytes, toHex, totalBytes } from '../../../base/bytes.ts';
 import { ByteReader } from '../../../base/codec.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import {
-  type CipherInput,
-  decrypt,
-  deriveKey,
-  type DiskKey,
-  encrypt,
-  mustFindKey,
-  nonceBytes,
-} from '../../encryption/cipher.ts';
-import { blockTagBytes, type BodyEncoding } from '../core/body-encoding.ts';
-import { blocksOf, type PutRecord, readBlockCrcs } from '../core/record-format.ts';
+import { decrypt, deriveKey, type DiskKey, encrypt, mustFindKey } from '../../encryption/cipher.ts';
+import { type BodyEncoding, storedOffsetOf } from '../core/body-encoding.ts';
+import { type PutRecord, readBlockCrcs } from '../core/record-format.ts';
+import { type Checking, checksumNonce, decryptBlocks, encryptBlocks, type StoredBlocks } from './block-cipher.ts';
 import { compressBlocks, expandBlock } from './compression.ts';
 
 export interface BodyFormat {
@@ -49,9 +41,6 @@ export interface PreparedBody {
 }
 
 const { blockBytes } = limits;
-const nonces = Array.from({ length: blocksOf(limits.chunkBytesMax) + 1 }, (_, number) =>
-  Buffer.alloc(nonceBytes).fill(number, nonceBytes - 1),
-);
 
 export class BodyCodec {
   #format: BodyFormat;
@@ -96,7 +85,7 @@ export class BodyCodec {
     const cipher = encoding?.cipher;
     if (cipher === undefined) return blockCrcs;
     const plain = decrypt(
-      inputOf(this.#recordKey(cipher), 0),
+      { key: this.#recordKey(cipher), nonce: checksumNonce },
       Buffer.concat([crcsToBytes(blockCrcs), Buffer.from(cipher.crcTag, 'hex')]),
     );
     if (plain === undefined) throw new OffshoreError('state-damaged', { part: 'chunk index' });
@@ -106,37 +95,18 @@ export class BodyCodec {
   /** Takes over `stored`, which holds the blocks from `first` to before `end`. Returns undefined if one is damaged. */
   async decode(
     body: BodyFields,
-    { first, end }: { readonly first: number; readonly end: number },
+    { first, end, checking }: { readonly first: number; readonly end: number; readonly checking: Checking },
     stored: Uint8Array,
   ): Promise<Uint8Array | undefined> {
-    const { cipher, lengths } = mustExist(body.encoding, 'only encoded bodies are decoded');
-    const key = cipher && this.#recordKey(cipher);
-    const length = Math.min(body.bytes, end * blockBytes) - first * blockBytes;
-    // Without compression, each block only moves forward over the tags before it.
-    const output = lengths.length === 0 ? stored : (chunkBuffers.take(length) ?? new Uint8Array(length));
-    for (let block = first, offset = 0; block < end; block += 1) {
-      const plainBytes = Math.min(blockBytes, body.bytes - block * blockBytes);
-      const sealed = stored.subarray(
-        offset,
-        offset + (lengths[block] ?? plainBytes) + (key === undefined ? 0 : blockTagBytes),
-      );
-      offset += sealed.length;
-      const packed = key === undefined ? sealed : decrypt(inputOf(key, block + 1), sealed);
-      const plain =
-        packed !== undefined && (lengths[block] ?? plainBytes) < plainBytes
-          ? await expandBlock(packed, end - first)
-          : packed;
-      if (
-        packed === undefined ||
-        plain?.length !== plainBytes ||
-        (key === undefined && crc32(plain) !== body.blockCrcs[block])
-      )
-        return undefined;
-      copyInto(output, (block - first) * blockBytes, plain);
-      if (key !== undefined) freeBuffer(packed);
-    }
-    if (output !== stored) chunkBuffers.release(stored);
-    return output.subarray(0, length);
+    const encoding = mustExist(body.encoding, 'only encoded bodies are decoded');
+    const key = encoding.cipher && this.#recordKey(encoding.cipher);
+    if (stored.length !== storedOffsetOf(body, end) - storedOffsetOf(body, first)) return undefined;
+    const lengths: number[] = [];
+    for (let block = first; block < end; block += 1) lengths.push(encoding.lengths[block] ?? plainBytesOf(body, block));
+    const isCompressed = encoding.lengths.length > 0;
+    const packed =
+      key === undefined ? stored : decryptBlocks(key, { first, lengths, stored }, isCompressed ? 'checked' : checking);
+    return packed !== undefined && isCompressed ? expandBlocks(body, { first, lengths, stored: packed }) : packed;
   }
 
   #encode({ parts, blockCrcs }: PlainBody, compressed: readonly Uint8Array[] | undefined): StoredBody {
@@ -149,11 +119,11 @@ export class BodyCodec {
     const salt = randomBytes(16);
     const key = deriveKey(diskKey.bytes, salt);
     // The checksum of a block of up to four bytes would reveal those bytes.
-    const [crcs, crcTag] = encrypt(inputOf(key, 0), crcsToBytes(blockCrcs));
+    const [crcs, crcTag] = encrypt({ key, nonce: checksumNonce }, crcsToBytes(blockCrcs));
     const cipher = { keyId: diskKey.id, salt: salt.toString('hex'), crcTag: toHex(crcTag) };
     return {
       fields: { bytes, blockCrcs: crcsFromBytes(crcs), encoding: { lengths, cipher } },
-      parts: encryptBlocks(key, compressed ?? splitIntoBlocks(parts)),
+      parts: [encryptBlocks(key, compressed ?? splitIntoBlocks(parts))],
     };
   }
 
@@ -165,24 +135,30 @@ export class BodyCodec {
   }
 }
 
-function encryptBlocks(key: Uint8Array, blocks: readonly Uint8Array[]): readonly Uint8Array[] {
-  const encryptBlock = (block: Uint8Array, at: number) => encrypt(inputOf(key, at + 1), block);
-  const length = totalBytes(blocks) + blocks.length * blockTagBytes;
-  if (length < limits.pooledBytesMin) return blocks.flatMap(encryptBlock);
-  const output = chunkBuffers.takeAligned(length);
+/** Takes over `stored`. Blocks that were not encrypted had no tag, so their checksums are compared. */
+async function expandBlocks(
+  body: BodyFields,
+  { first, lengths, stored }: StoredBlocks,
+): Promise<Uint8Array | undefined> {
+  const length = Math.min(body.bytes - first * blockBytes, lengths.length * blockBytes);
+  const output = chunkBuffers.take(length) ?? new Uint8Array(length);
   let offset = 0;
-  for (const [at, block] of blocks.entries()) {
-    for (const part of encryptBlock(block, at)) {
-      copyInto(output, offset, part);
-      offset += part.length;
-      freeBuffer(part);
-    }
+  for (const [at, packedBytes] of lengths.entries()) {
+    const plainBytes = plainBytesOf(body, first + at);
+    const packed = stored.subarray(offset, offset + packedBytes);
+    offset += packedBytes;
+    const plain = packedBytes < plainBytes ? await expandBlock(packed, lengths.length) : packed;
+    if (plain?.length !== plainBytes) return undefined;
+    if (body.encoding?.cipher === undefined && crc32(plain) !== body.blockCrcs[first + at]) return undefined;
+    // `set` would copy from an aligned buffer byte by byte.
+    Buffer.from(output.buffer, at * blockBytes, plainBytes).fill(plain);
   }
-  return [output];
+  chunkBuffers.release(stored);
+  return output;
 }
 
-function inputOf(key: Uint8Array, number: number): CipherInput {
-  return { key, nonce: mustExist(nonces[number], 'every block has a nonce') };
+function plainBytesOf({ bytes }: BodyFields, block: number): number {
+  return Math.min(blockBytes, bytes - block * blockBytes);
 }
 
 /** Copies only the blocks that span two parts. */
@@ -199,11 +175,6 @@ function splitIntoBlocks(parts: readonly Uint8Array[]): readonly Uint8Array[] {
     }
   }
   return blocks.map((pieces) => (pieces.length === 1 ? (pieces[0] as Uint8Array) : concatBytes(pieces)));
-}
-
-/** `set` would copy into an aligned buffer byte by byte. */
-function copyInto(target: Uint8Array, offset: number, source: Uint8Array): void {
-  Buffer.from(target.buffer, target.byteOffset + offset, source.length).fill(source);
 }
 
 function crcsToBytes(crcs: Uint32Array): Uint8Array {
