@@ -1,6 +1,7 @@
 // Measures the cost of a setting by alternating the same work between two running clusters that differ only in it.
 
 import { rm } from 'node:fs/promises';
+import { setTimeout } from 'node:timers/promises';
 import { mustExist } from '../../src/base/assert.ts';
 import { type ClusterOptions, writeRandomFile } from '../../test/cluster/live-cluster.ts';
 import { fetching } from '../rows/small-trees.ts';
@@ -8,12 +9,15 @@ import type { Bench } from './bench.ts';
 import type { Trial } from './contender.ts';
 import { checkFetched } from './fetched-file.ts';
 import { type OwnCluster, withOwnCluster } from './own-cluster.ts';
+import { cpuSecondsOf } from './process-usage.ts';
 import { Race, type RaceOptions } from './race.ts';
 import { writeRandomTree } from './random-tree.ts';
 import type { Result } from './result.ts';
 
 type Sides = Pick<RaceOptions, 'ours' | 'reference' | 'aim'>;
 type Clusters = Readonly<Record<'ours' | 'reference', OwnCluster>>;
+
+const quiet = { windowMs: 300, cpuSecondsMax: 0.025, windowsMax: 10 };
 
 export class PairedRaces {
   readonly #sides: Sides;
@@ -45,7 +49,14 @@ export class PairedRaces {
     const race = this.#races.get(options.name) ?? new Race({ ...this.#sides, ...options }, this.#bench);
     this.#races.set(options.name, race);
     const { ours, reference } = mustExist(this.#clusters, 'the clusters are running');
-    const trial = (cluster: OwnCluster): Trial => ({ groups: () => cluster.groups, ...trialOf(cluster) });
+    const trial = (cluster: OwnCluster): Trial => {
+      const given = trialOf(cluster);
+      const prepare = async (): Promise<void> => {
+        await given.prepare?.();
+        await untilQuiet([ours, reference]);
+      };
+      return { groups: () => cluster.groups, ...given, prepare };
+    };
     return race.round({ ours: trial(ours), reference: trial(reference) });
   }
 
@@ -80,5 +91,15 @@ export class PairedRaces {
       );
       for (const path of [file, source]) await rm(path, { recursive: true });
     }
+  }
+}
+
+/** A cluster flushes and compacts after its turn, which would be charged to the next turn of the other cluster. */
+async function untilQuiet(clusters: readonly OwnCluster[]): Promise<void> {
+  const cpuSeconds = (): number => clusters.reduce((sum, { groups }) => sum + cpuSecondsOf(groups), 0);
+  for (let window = 0; window < quiet.windowsMax; window += 1) {
+    const before = cpuSeconds();
+    await setTimeout(quiet.windowMs);
+    if (cpuSeconds() - before <= quiet.cpuSecondsMax) return;
   }
 }

@@ -35,9 +35,9 @@ export class S3Load implements Disposable {
   readonly #signal: AbortSignal;
   readonly #send = httpSend({}, { clock: nodeClock });
   readonly #signingKeys = new Map<string, string>();
-  /** The number of the latest `PUT` run, and the checksums of its objects. */
+  /** The number of the latest `PUT` run. */
   #generation = 0;
-  readonly #checksums: number[] = [];
+  readonly #checksums = new Map<string, number>();
 
   constructor(endpoint: S3Endpoint, signal: AbortSignal) {
     this.#endpoint = endpoint;
@@ -59,10 +59,11 @@ export class S3Load implements Disposable {
 
   /**
    * Returns the latency of each request in milliseconds. Verbs other than `PUT` use the objects of the latest `PUT`
-   * run.
+   * run, or of the run that came `runsBack` before it.
    */
-  async run(verb: Verb, { objects, bytes, clients }: Load): Promise<readonly number[]> {
+  async run(verb: Verb, { objects, bytes, clients }: Load, runsBack = 0): Promise<readonly number[]> {
     if (verb === 'PUT') this.#generation += 1;
+    const set = this.#generation - (verb === 'PUT' ? 0 : runsBack);
     const latencies: number[] = [];
     let next = 0;
     const client = async (): Promise<void> => {
@@ -70,7 +71,7 @@ export class S3Load implements Disposable {
       while (next < (verb === 'list' ? listings : objects)) {
         const startMs = performance.now();
         next += 1;
-        await this.#step(verb, next - 1, body);
+        await this.#step(verb, { set, number: next - 1 }, body);
         latencies.push(performance.now() - startMs);
       }
     };
@@ -82,18 +83,22 @@ export class S3Load implements Disposable {
     this.#send.close();
   }
 
-  async #step(verb: Verb, number: number, body: Buffer): Promise<unknown> {
-    const prefix = `set-${this.#generation}/${number % prefixCount}/`;
+  async #step(
+    verb: Verb,
+    { set, number }: { readonly set: number; readonly number: number },
+    body: Buffer,
+  ): Promise<unknown> {
+    const prefix = `set-${set}/${number % prefixCount}/`;
     if (verb === 'list')
       return this.#request('GET', `${bucket}?list-type=2&max-keys=100&prefix=${encodeURIComponent(prefix)}`);
     const path = `${bucket}/${prefix}${number}`;
     if (verb === 'PUT') {
       body.writeDoubleLE(Math.random());
-      this.#checksums[number] = crc32(body);
+      this.#checksums.set(path, crc32(body));
       return this.#request(verb, path, [body]);
     }
     const parts = await this.#request(verb, path);
-    if (verb === 'GET' && parts.reduce((sum, part) => crc32(part, sum), 0) !== this.#checksums[number])
+    if (verb === 'GET' && parts.reduce((sum, part) => crc32(part, sum), 0) !== this.#checksums.get(path))
       throw new Error(`${path} does not match its checksum`);
     return parts;
   }

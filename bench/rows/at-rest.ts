@@ -44,12 +44,12 @@ const s3Requests: Measure = async (races, clusters, bench) => {
         new S3Load({ url: cluster.live.url('s3-1'), ...(await addS3Key(cluster.live)) }, bench.signal),
       );
     for (const client of clients.values()) await client.untilReady();
-    for (let round = 0; round < bench.sizes.rounds; round += 1) {
-      for (const load of workloadsOf(bench)) {
-        if (load.verb === 'GET' && load.bytes <= limits.bundledBytesMax) await untilEvicted(bench);
-        const amount = load.verb === 'list' ? listings : load.objects;
+    for (const load of workloadsOf(bench)) {
+      if (load.verb === 'GET' && load.bytes <= limits.bundledBytesMax) await untilEvicted(bench);
+      const amount = load.verb === 'list' ? listings : load.objects;
+      for (let runsBack = bench.sizes.rounds - 1; runsBack >= 0; runsBack -= 1) {
         await races.round({ name: load.name, unit: 'operations/s', amount }, (cluster) => ({
-          work: async () => void (await clients.get(cluster)?.run(load.verb, load)),
+          work: async () => void (await clients.get(cluster)?.run(load.verb, load, runsBack)),
         }));
       }
     }
