@@ -9,7 +9,6 @@ import { LruCache } from '../../base/lru-cache.ts';
 import type { Caching, FileHandle, FileIo } from '../file-io.ts';
 import { type EncodedSize, storedOffsetOf } from './core/body-encoding.ts';
 import { blocksOf, type Location } from './core/record-format.ts';
-import type { Checking } from './encoding/block-cipher.ts';
 import type { BodyCodec } from './encoding/body-codec.ts';
 import { segmentPath } from './segment-pool.ts';
 
@@ -63,7 +62,7 @@ export class SegmentReader {
   async uncheckedBody(place: BodyPlace, range: ByteRange): Promise<Uint8Array | undefined> {
     if (place.encoding === undefined) return this.bytes(place.at.slot, place.at.offset + place.headBytes + range.start, range.end - range.start);
     const { offset, length } = blocksAround(place, range);
-    return this.#decoded(await this.bytes(place.at.slot, offset, length), place, range, 'unchecked');
+    return this.#codec.decode(place, range, await this.bytes(place.at.slot, offset, length), 'unchecked');
   }
 
   /** Raw bytes of a segment, fewer where the file ends; none when the disk cannot give them. */
@@ -97,13 +96,7 @@ export class SegmentReader {
   }
 
   #verified(stored: Uint8Array, place: BodyPlace, range: ByteRange): Promise<Uint8Array | undefined> | Uint8Array | undefined {
-    return place.encoding === undefined ? verified(stored, place, range) : this.#decoded(stored, place, range, 'checked');
-  }
-
-  #decoded(stored: Uint8Array, place: BodyPlace, range: ByteRange, checking: Checking): Promise<Uint8Array | undefined> {
-    const first = Math.floor(range.start / limits.blockBytes);
-    const from = first * limits.blockBytes;
-    return this.#codec.decode(place, { first, end: blocksOf(range.end), checking }, stored).then((blocks) => blocks?.subarray(range.start - from, range.end - from));
+    return place.encoding === undefined ? verified(stored, place, range) : this.#codec.decode(place, range, stored, 'checked');
   }
 
   /** Most chunks are read once: for a download, a scrub or a repair. Only those that are read again are worth the page cache. */

@@ -6,9 +6,10 @@ import { createCipheriv, createDecipheriv, type Cipher } from 'node:crypto';
 import { chunkBuffers } from '../../../async/chunk-buffers.ts';
 import { freeBuffer } from '../../../async/free-buffer.ts';
 import { mustExist } from '../../../base/assert.ts';
+import type { ByteRange } from '../../../base/byte-range.ts';
 import { totalBytes } from '../../../base/bytes.ts';
 import { limits } from '../../../base/limits.ts';
-import { nonceBytes } from '../../encryption/cipher.ts';
+import { decrypt, nonceBytes } from '../../encryption/cipher.ts';
 import { blockTagBytes } from '../core/body-encoding.ts';
 import { blocksOf } from '../core/record-format.ts';
 
@@ -74,6 +75,19 @@ export function decryptBlocks(key: Uint8Array, blocks: StoredBlocks, checking: C
     return undefined;
   }
   return stored.subarray(0, stored.length - steps.length * blockTagBytes);
+}
+
+/** Authenticates one block, and copies only `range` out of it. */
+export function decryptPart(
+  key: Uint8Array,
+  { block, stored }: { readonly block: number; readonly stored: Uint8Array },
+  range: ByteRange,
+): Uint8Array | undefined {
+  const plain = decrypt({ key, nonce: vectorsOf(block).nonce }, stored);
+  if (plain === undefined) return undefined;
+  const part = plain.slice(range.start, range.end);
+  freeBuffer(plain);
+  return part;
 }
 
 function transform(steps: readonly Step[], output: Uint8Array, gapBytes: number): void {

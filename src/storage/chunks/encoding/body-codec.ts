@@ -5,14 +5,22 @@ import { randomBytes } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { chunkBuffers } from '../../../async/chunk-buffers.ts';
 import { mustExist } from '../../../base/assert.ts';
+import type { ByteRange } from '../../../base/byte-range.ts';
 import { concatBytes, toHex, totalBytes } from '../../../base/bytes.ts';
 import { ByteReader } from '../../../base/codec.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { decrypt, deriveKey, type DiskKey, encrypt, mustFindKey } from '../../encryption/cipher.ts';
 import { type BodyEncoding, storedOffsetOf } from '../core/body-encoding.ts';
-import { type PutRecord, readBlockCrcs } from '../core/record-format.ts';
-import { type Checking, checksumNonce, decryptBlocks, encryptBlocks, type StoredBlocks } from './block-cipher.ts';
+import { blocksOf, type PutRecord, readBlockCrcs } from '../core/record-format.ts';
+import {
+  type Checking,
+  checksumNonce,
+  decryptBlocks,
+  decryptPart,
+  encryptBlocks,
+  type StoredBlocks,
+} from './block-cipher.ts';
 import { compressBlocks, expandBlock } from './compression.ts';
 
 export interface BodyFormat {
@@ -22,6 +30,8 @@ export interface BodyFormat {
 }
 
 type BodyFields = Pick<PutRecord, 'bytes' | 'blockCrcs' | 'encoding'>;
+
+type RecordCipher = NonNullable<BodyEncoding['cipher']>;
 
 export interface StoredBody {
   readonly fields: BodyFields;
@@ -45,6 +55,8 @@ const { blockBytes } = limits;
 export class BodyCodec {
   #format: BodyFormat;
   readonly #keys: DiskKey[];
+  /** Random reads cache their index rows, and a derived key lives as long as its row. */
+  readonly #recordKeys = new WeakMap<RecordCipher, Uint8Array>();
 
   constructor(format: BodyFormat, keys: readonly DiskKey[]) {
     this.#format = format;
@@ -92,21 +104,31 @@ export class BodyCodec {
     return crcsFromBytes(plain);
   }
 
-  /** Takes over `stored`, which holds the blocks from `first` to before `end`. Returns undefined if one is damaged. */
+  /** Takes over `stored`, which holds the blocks that `range` touches. Returns undefined if one is damaged. */
   async decode(
     body: BodyFields,
-    { first, end, checking }: { readonly first: number; readonly end: number; readonly checking: Checking },
+    range: ByteRange,
     stored: Uint8Array,
+    checking: Checking,
   ): Promise<Uint8Array | undefined> {
     const encoding = mustExist(body.encoding, 'only encoded bodies are decoded');
     const key = encoding.cipher && this.#recordKey(encoding.cipher);
+    const isCompressed = encoding.lengths.length > 0;
+    const first = Math.floor(range.start / blockBytes);
+    const end = blocksOf(range.end);
+    const wanted = { start: range.start - first * blockBytes, end: range.end - first * blockBytes };
+    if (key !== undefined && !isCompressed && end === first + 1) {
+      const part = decryptPart(key, { block: first, stored }, wanted);
+      chunkBuffers.release(stored);
+      return part;
+    }
     if (stored.length !== storedOffsetOf(body, end) - storedOffsetOf(body, first)) return undefined;
     const lengths: number[] = [];
     for (let block = first; block < end; block += 1) lengths.push(encoding.lengths[block] ?? plainBytesOf(body, block));
-    const isCompressed = encoding.lengths.length > 0;
     const packed =
       key === undefined ? stored : decryptBlocks(key, { first, lengths, stored }, isCompressed ? 'checked' : checking);
-    return packed !== undefined && isCompressed ? expandBlocks(body, { first, lengths, stored: packed }) : packed;
+    const plain = packed && isCompressed ? await expandBlocks(body, { first, lengths, stored: packed }) : packed;
+    return plain?.subarray(wanted.start, wanted.end);
   }
 
   #encode({ parts, blockCrcs }: PlainBody, compressed: readonly Uint8Array[] | undefined): StoredBody {
@@ -127,11 +149,13 @@ export class BodyCodec {
     };
   }
 
-  #recordKey({ keyId, salt }: NonNullable<BodyEncoding['cipher']>): Uint8Array {
-    return deriveKey(
-      mustFindKey(this.#keys, { id: keyId, what: 'a record of this store' }).bytes,
-      Buffer.from(salt, 'hex'),
-    );
+  #recordKey(cipher: RecordCipher): Uint8Array {
+    const cached = this.#recordKeys.get(cipher);
+    if (cached !== undefined) return cached;
+    const diskKey = mustFindKey(this.#keys, { id: cipher.keyId, what: 'a record of this store' });
+    const key = deriveKey(diskKey.bytes, Buffer.from(cipher.salt, 'hex'));
+    this.#recordKeys.set(cipher, key);
+    return key;
   }
 }
 
