@@ -51,6 +51,14 @@ async function screenshots(cluster: ServedCluster, browser: Browser): Promise<vo
       if (options.all === '' && !manualScreenshots.includes(view.name + suffix)) continue;
       await openView(tab, view);
       await tab.page.waitForTimeout(view.name === 'photos' ? 3000 : 300);
+      // Lazy images outside the viewport never load.
+      const isLoading = '(i) => !i.complete && i.checkVisibility() && i.getBoundingClientRect().top < innerHeight';
+      for (
+        let tries = 0;
+        tries < 100 && (await tab.page.evaluate(`[...document.images].some(${isLoading})`));
+        tries += 1
+      )
+        await tab.page.waitForTimeout(100);
       await tab.page.screenshot({ path: `${directory}/${view.name}${suffix}.png` });
     }
     await tab.close();
