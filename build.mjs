@@ -12,6 +12,7 @@ import { attributesPackage, copyAttributesAddon } from './scripts/build/attribut
 import { buildConsole } from './scripts/build/console.mjs';
 import { copyFfiAddon, ffiPackage } from './scripts/build/ffi-addon.mjs';
 import { copyAddons, levelAddon } from './scripts/build/level-addon.mjs';
+import { libraryFiles } from './scripts/build/library.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
 import { plainMembers } from './scripts/build/plain-members.mjs';
 import { withPlainWrappers } from './scripts/build/plain-wrappers.mjs';
@@ -51,6 +52,7 @@ export async function build(outDir = join(root, 'dist'), plugins = []) {
   const bundle = nameBundle(outDir, temporary);
   replace(join(outDir, compiledName(bundle, process)), compiledForm({ folder: outDir, bundle, node: process.execPath }));
   replace(join(outDir, 'LICENCES.txt'), licenceText(inputs, others));
+  for (const [name, content] of Object.entries(await libraryFiles())) replace(join(outDir, name), content);
   writeLauncher(outDir, bundle);
   removeOld(outDir, [...Object.values(addons).flatMap(Object.values), bundle]);
   return { addons, bundle, metafile, inputs, others };

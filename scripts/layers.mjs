@@ -44,6 +44,8 @@ export const layers = {
   // Trackers and seeders serve clients; they are none.
   nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
   roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'backup', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
+  // The second entry point. It shares the shell's search for trackers and keys.
+  library: { imports: [...ground, 'async', 'erasure', 'client', 'platform', 'src/roles/shell/', 'src/shell/configuration.ts', 'src/shell/cluster/trackers.ts', 'src/shell/core/remote-path.ts'], node: 'all' },
   main: { imports: [...ground, 'config', 'any-core', 'roles'], node: ['events'] },
   test: { imports: 'all', node: 'all' },
 };

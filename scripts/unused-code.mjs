@@ -13,8 +13,14 @@ const namesForTests = [
   'src/raft/core/describe.ts describeReady',
   'src/raft/core/types.ts noLimit',
 ];
-/** Entry points: the program, a module that scripts/build/level-addon.mjs injects, and the web console. */
-const roots = ['src/main.ts', 'src/platform/bundled-file.ts', 'src/console/page/main.tsx'];
+/** Entry points: the program, the library, the modules that the build injects, and the web console. */
+const roots = [
+  'src/main.ts',
+  'src/library/connect.ts',
+  'src/library/abort-controller.ts',
+  'src/platform/bundled-file.ts',
+  'src/console/page/main.tsx',
+];
 const rootNames = ['src/platform/bundled-file.ts loadLevelAddon'];
 
 /** Problems, one line each. */

@@ -1,6 +1,7 @@
 // The rows in the order in which they run.
 
 import { atRestRows } from './at-rest.ts';
+import { library } from './library.ts';
 import { backupToDirectory, backupToMinio } from './backup.ts';
 import { ec } from './ec.ts';
 import { failover } from './failover.ts';
@@ -19,4 +20,4 @@ import { threeLinks } from './three-links.ts';
 import { tls } from './tls.ts';
 import { s3 } from './s3.ts';
 
-export const rows: readonly Row[] = [putLarge, getLarge, objectStores, serve, backupToDirectory, backupToMinio, frozenSeeder, threeLinks, tls, ...atRestRows, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];
+export const rows: readonly Row[] = [putLarge, getLarge, objectStores, serve, backupToDirectory, backupToMinio, frozenSeeder, threeLinks, tls, ...atRestRows, library, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];

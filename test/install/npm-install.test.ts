@@ -77,7 +77,7 @@ async function asUser(use: (user: User, home: string) => Promise<void>): Promise
   });
 }
 
-/** The package must contain the program, its addons and its licences, but no tests, sources or scripts. */
+/** The package must contain the program, the library, its addons and its licences, but no tests, sources or scripts. */
 function assertOnlyProgramFiles(files: readonly string[]): void {
   const others = files.filter(
     (path) =>
@@ -85,7 +85,7 @@ function assertOnlyProgramFiles(files: readonly string[]): void {
         path,
       ),
   );
-  assert.equal(others, ['LICENSE', 'README.md', 'package.json']);
+  assert.equal(others, ['LICENSE', 'README.md', 'dist/library.cjs', 'dist/library.d.cts', 'package.json']);
   assert.ok(files.includes('dist/offshore'));
 }
 

@@ -1,0 +1,190 @@
+// The public interface of the `offshore` package (docs/library.md). The build ships this file as its type declarations,
+// so it imports only from Node.js. Programs depend on it: add to it, but never change or remove anything.
+
+import type { Readable, Writable } from 'node:stream';
+
+export type Connect = (options?: ConnectOptions) => Promise<FileSystem>;
+
+export interface Abortable {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Trackers and a key that are not given are found as the shell finds them. */
+export interface ConnectOptions extends Abortable {
+  readonly trackers?: string | readonly string[] | undefined;
+  /** As `offshore key add` prints it. It includes the addresses of the trackers. */
+  readonly key?: string | undefined;
+  readonly profile?: string | undefined;
+  /** How long one request is retried, in milliseconds. */
+  readonly timeout?: number | undefined;
+}
+
+export interface FileSystemError extends Error {
+  /** The POSIX code, such as `ENOENT`. */
+  readonly code: string;
+  /** OFFSHORE's more specific code, such as `not-found`. */
+  readonly offshoreCode: string;
+  readonly path?: string;
+  /** What a person can do about it. */
+  readonly hint?: string;
+}
+
+export interface Stats {
+  readonly size: number;
+  /** The type and the permissions, as in `node:fs`. */
+  readonly mode: number;
+  readonly ino: number;
+  readonly nlink: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly mtimeMs: number;
+  readonly ctimeMs: number;
+  readonly mtime: Date;
+  readonly ctime: Date;
+  /** An opaque value for `ifVersion`. */
+  readonly version: string;
+  isFile(): boolean;
+  isDirectory(): boolean;
+  isSymbolicLink(): boolean;
+}
+
+export interface Dirent extends Stats {
+  readonly name: string;
+  readonly parentPath: string;
+}
+
+export interface Conditional {
+  /** The call fails with `ESTALE` unless the file still has this `Stats.version`. */
+  readonly ifVersion?: string | undefined;
+}
+
+export interface ReadOptions extends Abortable, Conditional {}
+
+export interface ReadStreamOptions extends ReadOptions {
+  readonly encoding?: BufferEncoding | undefined;
+  readonly start?: number | undefined;
+  /** Inclusive, as in `node:fs`. */
+  readonly end?: number | undefined;
+}
+
+/** Create or replace; fail with `EEXIST` if the file exists; append. */
+export type WriteFlag = 'w' | 'wx' | 'a';
+
+export interface WriteOptions extends Conditional {
+  readonly encoding?: BufferEncoding | undefined;
+  /** Applies to an existing file too. */
+  readonly mode?: number | undefined;
+}
+
+export interface WriteFileOptions extends WriteOptions, Abortable {
+  readonly flag?: WriteFlag | undefined;
+}
+
+export interface WriteStreamOptions extends WriteOptions, Abortable {
+  readonly flags?: WriteFlag | undefined;
+}
+
+export type FileData = string | Uint8Array;
+
+export interface MkdirOptions {
+  readonly recursive?: boolean | undefined;
+  readonly mode?: number | undefined;
+}
+
+/** `ifVersion` refers to the source. */
+export interface RenameOptions extends Conditional {
+  /** The call fails with `EEXIST` if the destination exists. */
+  readonly ifAbsent?: boolean | undefined;
+}
+
+export interface CpOptions extends Abortable {
+  /** Required for a directory, whose destination must not exist. */
+  readonly recursive?: boolean | undefined;
+  readonly ifAbsent?: boolean | undefined;
+}
+
+export interface RmOptions extends Conditional {
+  readonly recursive?: boolean | undefined;
+}
+
+export interface WatchOptions extends Abortable {
+  readonly recursive?: boolean | undefined;
+  /** Reports the changes after this log index. The default is the moment when the iteration starts. */
+  readonly after?: number | undefined;
+}
+
+export interface WatchEvent {
+  /** `change`: a file was written, whether new or not, or attributes were set. `rename`: any other change of a name. */
+  readonly eventType: 'change' | 'rename';
+  /** Relative to the watched path. Empty for that path itself. */
+  readonly filename: string;
+  /** The log index of the change. Consecutive events may share it. */
+  readonly index: number;
+}
+
+export interface LockOptions extends Abortable {
+  readonly shared?: boolean | undefined;
+  /** Milliseconds to wait for other holders before failing with `EAGAIN`. The default is no limit. */
+  readonly wait?: number | undefined;
+}
+
+export interface Lock {
+  /** A fencing token: it is larger than the token of every earlier holder. */
+  readonly token: number;
+  /** Aborts when the lock could not be renewed, and another client may hold it. */
+  readonly signal: AbortSignal;
+  release(): Promise<void>;
+}
+
+/** Records the steps of a transaction. Nothing takes effect before the commit. */
+export interface Transaction {
+  writeFile(path: string, data: FileData, options?: WriteOptions & { readonly flag?: 'w' | 'wx' | undefined }): void;
+  mkdir(path: string, options?: MkdirOptions): void;
+  rename(from: string, to: string, options?: RenameOptions): void;
+  rm(path: string, options?: RmOptions): void;
+}
+
+export type Moment = 'now' | Date | { readonly snapshot: string } | { readonly index: number };
+
+export interface ReadableFileSystem {
+  stat(path: string, options?: Abortable): Promise<Stats>;
+  readdir(path: string, options: Abortable & { readonly withFileTypes: true }): Promise<Dirent[]>;
+  readdir(path: string, options?: Abortable & { readonly withFileTypes?: false }): Promise<string[]>;
+  readFile(
+    path: string,
+    options: BufferEncoding | (ReadOptions & { readonly encoding: BufferEncoding }),
+  ): Promise<string>;
+  readFile(path: string, options?: ReadOptions): Promise<Buffer>;
+  /** Reads one version, even if the file is replaced meanwhile. */
+  createReadStream(path: string, options?: BufferEncoding | ReadStreamOptions): Readable;
+  /** Aborts unfinished calls, and releases locks and connections. */
+  close(): Promise<void>;
+}
+
+export interface View extends ReadableFileSystem {
+  /** The log index that it shows. */
+  readonly index: number;
+}
+
+export interface FileSystem extends ReadableFileSystem {
+  /** Atomic, and durable when it resolves. */
+  writeFile(
+    path: string,
+    data: FileData | AsyncIterable<FileData>,
+    options?: BufferEncoding | WriteFileOptions,
+  ): Promise<void>;
+  /** The file appears just before `finish`. A stream that is destroyed before its end changes nothing. */
+  createWriteStream(path: string, options?: BufferEncoding | WriteStreamOptions): Writable;
+  mkdir(path: string, options?: MkdirOptions & Abortable): Promise<void>;
+  rename(from: string, to: string, options?: RenameOptions & Abortable): Promise<void>;
+  /** Atomic. The copy shares the stored bytes of its source. */
+  cp(from: string, to: string, options?: CpOptions): Promise<void>;
+  rm(path: string, options?: RmOptions & Abortable & { readonly force?: boolean | undefined }): Promise<void>;
+  watch(path: string, options?: WatchOptions): AsyncIterable<WatchEvent>;
+  /** An advisory lock on a name, which does not have to exist. */
+  lock(path: string, options?: LockOptions): Promise<Lock>;
+  /** A read-only view of one moment. Close it after use. */
+  at(moment: Moment, options?: Abortable): Promise<View>;
+  /** Commits all steps that `record` has added, in order, or none of them. */
+  transaction(record: (transaction: Transaction) => unknown, options?: Abortable): Promise<void>;
+}
