@@ -24,7 +24,7 @@ function encryptionRow(name: string, options: ClusterOptions, measure: Measure):
   return {
     name: `encrypted-${name}`,
     about: `${name} with encrypted disks; reference: a cluster without encryption`,
-    packages: name === 'mount' ? [...pageCachePackages, 'sqlite3', 'postgresql'] : [],
+    packages: name.startsWith('mount') ? [...pageCachePackages, 'sqlite3', 'postgresql'] : [],
     run(bench) {
       const races = new PairedRaces({ ours: 'encrypted', reference: 'unencrypted', aim: 0.85 }, bench);
       return races.run(options, async ({ ours, reference }) => {
@@ -83,8 +83,8 @@ const metadata: Measure = async (races, clusters, bench) => {
   }
 };
 
-const mount: Measure = async (races, _clusters, bench) => {
-  for (const script of ['sqlite', 'postgres', 'reads']) {
+const onMount = (...scripts: readonly string[]): Measure => async (races, _clusters, bench) => {
+  for (const script of scripts) {
     const { name, run } = await prepareProgram(bench, script);
     for (let round = 0; round < bench.sizes.rounds; round += 1)
       await races.round({ name, unit: 's', better: 'less', amount: 1, aim: 1.17 }, (cluster) => {
@@ -118,6 +118,8 @@ export const atRestRows: readonly Row[] = [
   encryptionRow('transfers', {}, (races) => races.transfers()),
   encryptionRow('s3', { s3: 1 }, s3Requests),
   encryptionRow('metadata', { seeders: 0 }, metadata),
-  encryptionRow('mount', {}, mount),
+  encryptionRow('mount', {}, onMount('sqlite', 'postgres')),
+  // Its turns take about a second, so it needs more rounds.
+  encryptionRow('mount-reads', {}, onMount('reads')),
   compression,
 ];

@@ -27,7 +27,7 @@ const rules = {
   ifAbsent: boolean,
   ifVersion: ['a version that stat returned', (value) => isText(value) && /^\d{1,15}-\d{1,15}$/.test(value)],
   key: text,
-  mode: ['an integer from 0 to 0o7777', (value) => isCount(value) && value <= 0o177777],
+  mode: ['a file mode such as 0o644', (value) => isCount(value) && value <= 0o177777],
   profile: text,
   recursive: boolean,
   shared: boolean,

@@ -6,7 +6,7 @@ import type { Rng } from '../base/rng.ts';
 import { buildTree } from '../client/history/tree-copy.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import { statIfThere } from '../client/stat-if-there.ts';
-import { mustExist } from '../base/assert.ts';
+import { mustBeDone } from '../client/wire/session.ts';
 import { forLevel, type GroupedOperation, type Operation, type Outcome } from '../model/operation.ts';
 import type { FileSystem, MkdirOptions, RenameOptions, RmOptions } from './api.ts';
 import { parsePath } from './arguments.ts';
@@ -52,9 +52,7 @@ export function namespaceOf(
 }
 
 export async function mustRun(files: RemoteFiles, operation: Operation, options: RunOptions): Promise<Outcome> {
-  const outcome = mustExist((await files.run([operation], options))[0], 'every operation has an outcome');
-  if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);
-  return outcome;
+  return mustBeDone((await files.run([operation], options))[0]);
 }
 
 export function mkdirOperation(path: string, { recursive, mode }: MkdirOptions): GroupedOperation {

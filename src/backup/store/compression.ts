@@ -1,5 +1,6 @@
 // Compresses blobs where that pays off. Photos, videos and archives are recognized from a sample, and left alone.
 
+import { promisify } from 'node:util';
 import { brotliCompress, brotliCompressSync, brotliDecompress, brotliDecompressSync, constants } from 'node:zlib';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -17,7 +18,7 @@ export async function compress(bytes: Uint8Array): Promise<EncodedBlob> {
   const packed =
     bytes.length <= limits.backupInlineBytesMax
       ? brotliCompressSync(bytes, options)
-      : await inThread((done) => brotliCompress(bytes, options, done));
+      : await promisify(brotliCompress)(bytes, options);
   return packed.length < 0.9 * bytes.length ? { codec: 1, bytes: packed } : { codec: 0, bytes };
 }
 
@@ -27,12 +28,6 @@ export async function decompress({ codec, bytes }: EncodedBlob, expectedBytes = 
   if (codec !== 1) throw new OffshoreError('version-unsupported', { codec });
   const options = { chunkSize: Math.max(expectedBytes + 64, 2 * bytes.length) };
   const isSmall = Math.max(bytes.length, expectedBytes) <= limits.backupInlineBytesMax;
-  const plain = isSmall
-    ? brotliDecompressSync(bytes, options)
-    : await inThread((done) => brotliDecompress(bytes, options, done));
+  const plain = isSmall ? brotliDecompressSync(bytes, options) : await promisify(brotliDecompress)(bytes, options);
   return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
-}
-
-function inThread(start: (done: (error: Error | null, result: Buffer) => void) => void): Promise<Buffer> {
-  return new Promise((resolve, reject) => start((error, result) => (error === null ? resolve(result) : reject(error))));
 }

@@ -160,9 +160,9 @@ function saysSessionGone(outcome: Outcome): boolean {
 }
 
 /** The outcome of a single operation as a value, or its error thrown. */
-export function mustBeDone(outcome: Outcome | undefined, about: { readonly path: string }): Extract<Outcome, { ok: true }> {
+export function mustBeDone(outcome: Outcome | undefined, about?: { readonly path: string }): Extract<Outcome, { ok: true }> {
   assert(outcome !== undefined, 'every operation has an outcome');
-  if (!outcome.ok) throw new OffshoreError(outcome.code, { path: about.path, ...outcome.details });
+  if (!outcome.ok) throw new OffshoreError(outcome.code, { ...(about && { path: about.path }), ...outcome.details });
   return outcome;
 }
 

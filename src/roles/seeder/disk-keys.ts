@@ -3,13 +3,12 @@
 
 import { randomBytes } from 'node:crypto';
 import { sleep } from '../../async/sleep.ts';
-import { fromHex } from '../../base/bytes.ts';
 import { hintOf, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { UpkeepOrders, UpkeepReport } from '../../model/upkeep.ts';
 import type { WrappingKeysAnswer } from '../../protocol/encryption-api.ts';
 import type { StoreFormat } from '../../storage/chunks/encoding/store-format.ts';
-import { type DiskKey, toDiskKey } from '../../storage/encryption/cipher.ts';
+import { type DiskKey, keyFromHex } from '../../storage/encryption/cipher.ts';
 import {
   diskKeyFile,
   openWrappings,
@@ -137,8 +136,4 @@ export class SeederDiskKeys {
       }
     }
   }
-}
-
-function keyFromHex(key: string): DiskKey {
-  return toDiskKey(fromHex(key));
 }

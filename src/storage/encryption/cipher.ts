@@ -2,6 +2,7 @@
 // anything itself. Callers derive a key from it and a random salt, so that they can count nonces from zero.
 
 import { createCipheriv, createDecipheriv, createHmac, randomBytes } from 'node:crypto';
+import { fromHex } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 
 export interface DiskKey {
@@ -75,4 +76,8 @@ export function mustFindKey(
 
 function wrapInput({ bytes }: DiskKey, purpose: string, salt: Uint8Array): CipherInput {
   return { key: deriveKey(bytes, salt), nonce: new Uint8Array(nonceBytes), associated: Buffer.from(purpose) };
+}
+
+export function keyFromHex(key: string): DiskKey {
+  return toDiskKey(fromHex(key));
 }

@@ -5,7 +5,7 @@ import { emptyBytes, fromHex, toHex } from '../../../base/bytes.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { errnoCodeOf } from '../../../platform/errno-code.ts';
-import { deriveKey, type DiskKey, toDiskKey } from '../../../storage/encryption/cipher.ts';
+import { deriveKey, type DiskKey, keyFromHex, toDiskKey } from '../../../storage/encryption/cipher.ts';
 import { openWrappings, toWrapping, type Wrapping } from '../../../storage/encryption/key-file.ts';
 import type { FileIo } from '../../../storage/file-io.ts';
 
@@ -45,7 +45,7 @@ export function wrappingKeyOf(
 }
 
 export function wrappingsOf(keys: TrackerKeys): readonly Wrapping[] {
-  const wrapWith = (key: string): Wrapping => toWrapping(toDiskKey(fromHex(key)), keys);
+  const wrapWith = (key: string): Wrapping => toWrapping(keyFromHex(key), keys);
   return [
     ...keys.pairs.map(({ wrappingKey, ownShare, unlockFile }) => ({ ...wrapWith(wrappingKey), ownShare, unlockFile })),
     ...(keys.recoveryKey === undefined ? [] : [wrapWith(keys.recoveryKey)]),
@@ -67,7 +67,7 @@ export function openWithShares(
 }
 
 export function diskKeysOf(keys: TrackerKeys): readonly DiskKey[] {
-  return keys.diskKeys.map((key) => toDiskKey(fromHex(key)));
+  return keys.diskKeys.map(keyFromHex);
 }
 
 export function toUnlockFile(path: string, bytes: Uint8Array): UnlockFile {

@@ -2,12 +2,12 @@
 // callers by the list of nodes in trust.json.
 
 import type { Context, Hono } from 'hono';
-import { fromHex, isHex } from '../../../base/bytes.ts';
+import { isHex } from '../../../base/bytes.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { unhealthy } from '../../../observe/health.ts';
 import { recoveryKeyHeader, storeKeyShareRequest, type UnlockAnswer } from '../../../protocol/encryption-api.ts';
-import { toDiskKey } from '../../../storage/encryption/cipher.ts';
+import { keyFromHex } from '../../../storage/encryption/cipher.ts';
 import { type ApiDeps, createApi } from '../../http/api.ts';
 import { answerJson, frameOf, mount, readJson, servingOf } from '../../http/exchange.ts';
 import type { Gate } from '../../http/gate.ts';
@@ -37,7 +37,7 @@ export function mountLockApi(app: Hono, { lock, identity }: LockApiDeps): void {
     if (!isHex(key, 64))
       throw new OffshoreError('bad-request', { field: recoveryKeyHeader, problem: 'must be 64 hex digits' });
     const wasLocked = lock?.isLocked === true;
-    if (wasLocked) lock.unlockWith(toDiskKey(fromHex(key)));
+    if (wasLocked) lock.unlockWith(keyFromHex(key));
     return answerJson(c, { name: identity?.node.name ?? '', wasLocked } satisfies UnlockAnswer);
   });
 }

@@ -1,13 +1,7 @@
 // Compresses and expands the blocks of a chunk with Brotli at quality 0, which every supported Node.js has.
 
-import {
-  type BrotliOptions,
-  brotliCompress,
-  brotliCompressSync,
-  brotliDecompress,
-  brotliDecompressSync,
-  constants,
-} from 'node:zlib';
+import { promisify } from 'node:util';
+import { brotliCompress, brotliCompressSync, brotliDecompress, brotliDecompressSync, constants } from 'node:zlib';
 import { limits } from '../../../base/limits.ts';
 import { looksRandom } from '../../../base/looks-random.ts';
 
@@ -26,7 +20,7 @@ export async function compressBlocks(blocks: readonly Uint8Array[]): Promise<rea
     const packed =
       blocks.length <= limits.inlineCodedBlocksMax
         ? brotliCompressSync(block, compressOptions)
-        : await inThread(brotliCompress, block, compressOptions);
+        : await promisify(brotliCompress)(block, compressOptions);
     // The copy releases the much larger output buffer.
     if (8 * packed.length <= 7 * block.length) result[at] = Buffer.from(packed);
   }
@@ -38,14 +32,8 @@ export async function expandBlock(packed: Uint8Array, blocks: number): Promise<U
   try {
     return blocks <= limits.inlineCodedBlocksMax
       ? brotliDecompressSync(packed, expandOptions)
-      : await inThread(brotliDecompress, packed, expandOptions);
+      : await promisify(brotliDecompress)(packed, expandOptions);
   } catch {
     return undefined;
   }
-}
-
-function inThread(run: typeof brotliCompress, input: Uint8Array, options: BrotliOptions): Promise<Uint8Array> {
-  return new Promise((resolve, reject) =>
-    run(input, options, (error, output) => (error === null ? resolve(output) : reject(error))),
-  );
 }
