@@ -183,8 +183,8 @@ export interface DraftStart {
     | { readonly kind: 'nothing'; readonly version: LogIndex }
     /** The caller knows the present version, so the trackers are not asked. */
     | { readonly kind: 'known'; readonly version: LogIndex; readonly manifest: CachedManifest };
-  /** The caller knows that no quota applies, so writes do not ask for one. */
-  readonly hasNoQuota?: boolean;
+  /** The caller knows that quotas allow this length, so writes up to it make no request. */
+  readonly allowedBytes?: number;
 }
 
 /** Takes over a version that replaces the one expected, and returns its number. Undefined declines it. */

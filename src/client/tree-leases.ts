@@ -13,8 +13,9 @@ export interface TreeLeases {
    * Undefined if another client is working in the tree, a quota applies there, the format level is too low, or the
    * release of an earlier lease cannot reach the trackers. The caller then writes through to the trackers. The path
    * must name a directory and contain no symbolic link. Throws `busy` while this client still holds a lease on it.
+   * With `quota`, the directory itself may have a quota, and the caller must keep its changes within it.
    */
-  take(path: string, signal: AbortSignal): Promise<TreeLeaseHandle | undefined>;
+  take(path: string, signal: AbortSignal, quota?: 'enforced'): Promise<TreeLeaseHandle | undefined>;
   /** Discards the journals that are waiting for their replay, and returns their number. Root only. */
   discardJournals(signal: AbortSignal): Promise<number>;
 }

@@ -109,7 +109,11 @@ export async function copy(call: DavCall): Promise<HttpReply> {
     const list: typeof files.list =
       depthOf(call, from, ['0', 'infinity']) === '0' ? async function* none() {} : (...args) => files.list(...args);
     const deps = {
-      files: { stat: (path: string) => files.stat(path, path === from.path ? 'final-symlink' : 'never', signal), list },
+      files: {
+        stat: (path: string) => files.stat(path, path === from.path ? 'final-symlink' : 'never', signal),
+        list,
+        formatLevel: () => files.formatLevel(signal),
+      },
       run: (operations: Parameters<typeof files.run>[0]) => files.run(operations, { signal, operationId }),
     };
     const { ino } = await buildTree(from.path, deps, { signal, times: 'kept' });

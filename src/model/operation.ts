@@ -158,8 +158,9 @@ export type SingleOperation =
   /**
    * Takes a lease on a directory and all below it (`tree-lease.ts`); one that the same client has there ends. The outcome says when it was granted (`version`), and
    * the first number that its holder may give to a node (`ino`). The path has no symbolic link. Format level 3.
+   * `quota`: the holder keeps within a quota of the directory itself, which would otherwise prevent the lease. Format level 5.
    */
-  | { readonly kind: 'take-lease'; readonly path: string }
+  | { readonly kind: 'take-lease'; readonly path: string; readonly quota?: 'enforced' }
   /**
    * Refused with `lease-lost` when the lease that was granted then has ended. `after`, the largest number that its holder has, asks for more of them: the outcome
    * says the next one that it may give (`ino`), unless it has used too few of the earlier ones.
@@ -171,9 +172,10 @@ export type SingleOperation =
   | { readonly kind: 'take-back'; readonly change: ChangeName; readonly conflicts: 'refuse' | 'overrule' }
   /**
    * Copies one version of a node, alone, into a tree that is built out of sight; without `into` it is the top of a new one. `attach` brings it to light.
-   * `times`: whether the copy keeps the time of what it is a copy of.
+   * `times`: whether the copy keeps the time of what it is a copy of. `link`: the source is already in that tree, and gets another name instead of a copy.
+   * Format level 5.
    */
-  | { readonly kind: 'copy-node'; readonly source: NodeVersion; readonly into?: { readonly directory: Ino; readonly name: string }; readonly times: 'kept' | 'now' }
+  | { readonly kind: 'copy-node'; readonly source: NodeVersion; readonly into?: { readonly directory: Ino; readonly name: string }; readonly times: 'kept' | 'now'; readonly link?: true }
   /** Puts the top of a tree that was removed, or built out of sight, in a place; what is there is removed whole. */
   | (Linked & { readonly kind: 'attach'; readonly ino: Ino; readonly path: string; readonly replace: 'allowed' | 'never' })
   /** The tree as it is, or as it was right after an earlier entry, stays readable until the snapshot is dropped. */
@@ -228,6 +230,8 @@ export function levelOfOperation(operation: Operation): number {
 }
 
 function needsLevel5(operation: SingleOperation): boolean {
+  if (operation.kind === 'take-lease') return operation.quota !== undefined;
+  if (operation.kind === 'copy-node') return operation.link !== undefined;
   return operation.kind === 'journal' || (operation.kind === 'make-directory' && (operation.inherit ?? operation.implied) !== undefined);
 }
 

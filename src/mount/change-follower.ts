@@ -14,7 +14,7 @@ export async function followChanges(context: MountContext, signal: AbortSignal):
   let after: LogIndex | undefined;
   while (!signal.aborted) {
     try {
-      for await (const { index, changes } of remote.watch('/', { scope: 'below', signal, ...(after === undefined ? {} : { after }) })) {
+      for await (const { index, changes } of remote.watch(context.table.rootPath, { scope: 'below', signal, ...(after === undefined ? {} : { after }) })) {
         context.hearing = 'well';
         after = index;
         for (const change of changes) tell(change, context);

@@ -47,8 +47,8 @@ export class ClusterMount {
   #running = 0;
   #onIdle: (() => void) | undefined;
 
-  constructor({ root, ...options }: MountOptions & { readonly root: NodeInfo }, deps: MountDeps) {
-    this.#context = new MountContext(options, new NodeTable(root), deps);
+  constructor({ root, rootPath, ...options }: MountOptions & { readonly root: NodeInfo; readonly rootPath?: string | undefined }, deps: MountDeps) {
+    this.#context = new MountContext(options, new NodeTable(root, rootPath), deps);
     this.#files = new FileCalls(this.#context, new ReadBlocks(this.#ending.signal, deps.cache));
     this.#attributes = new AttributeCalls(this.#context, this.#files);
     this.#names = new NameCalls(this.#context, this.#files, this.#attributes);
@@ -170,7 +170,7 @@ export class ClusterMount {
       case 'destroy': return [];
       case 'bad-name': throw new ErrnoError(call.wish === 'find' ? 'ENOENT' : 'EILSEQ');
       case 'unknown': throw new ErrnoError('ENOSYS');
-      case 'space': return [spaceAnswer(await names.space(signal))];
+      case 'space': return [spaceAnswer(await names.space(this.#context.table.get(request.node) ?? this.#context.table.root, signal))];
       case 'read': return await files.read(call.handle, { start: call.offset, end: call.offset + call.bytes }, signal);
       case 'write': await files.write(call.handle, call, request.thread); return [countAnswer(call.data.length)];
       case 'flush': await files.flush(call.handle, request.thread).finally(() => this.#locks.closed(request.node, call.owner)); return [];

@@ -2,7 +2,7 @@
 // just changed it asks for again: the times are the cluster's.
 
 import { concatBytes, emptyBytes } from '../base/bytes.ts';
-import { isOffshoreError, OffshoreError } from '../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
 import type { ContentId } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
@@ -17,6 +17,7 @@ import type { KernelNode, Place } from './core/node-table.ts';
 import { type SpecialFile, storedPosixMetadata, withPosixMetadata } from './core/posix-metadata.ts';
 import { renameFlags, version } from './core/protocol.ts';
 import { setGidBit } from './core/set-ids.ts';
+import { spaceOf } from './core/space.ts';
 import { DirectoryListing } from './directory-listing.ts';
 import type { Entries } from './leased/leased-files.ts';
 import type { FileCalls } from './file-calls.ts';
@@ -31,7 +32,6 @@ export interface Caller {
   readonly thread: number;
 }
 
-const spaceBlockBytes = 4096;
 
 type MadeFacts = Partial<NodeInfo> & Pick<NodeInfo, 'mode' | 'uid' | 'gid'>;
 type EmptyFile = Extract<Operation, { kind: 'publish' }> & { readonly attributes: MadeFacts };
@@ -244,11 +244,12 @@ export class NameCalls {
   }
 
   /** As files see it: what a copy of everything costs is taken off. */
-  async space(signal: AbortSignal): Promise<Space> {
-    const status = await this.#remote.status(signal);
-    const { totalBytes, freeBytes } = usableSpace(status, parseStorageClass(this.#context.table.root.info.storageClass ?? '') ?? defaultClass);
-    const { inodes } = status;
-    return { blockBytes: spaceBlockBytes, blocks: Math.floor(totalBytes / spaceBlockBytes), freeBlocks: Math.floor(freeBytes / spaceBlockBytes), inodes: inodes + 2 ** 32, freeInodes: 2 ** 32, nameBytesMax: limits.nameBytesMax };
+  async space(node: KernelNode, signal: AbortSignal): Promise<Space> {
+    const { table } = this.#context;
+    const path = table.pathOf(node);
+    const [status, quotas = []] = await Promise.all([this.#remote.status(signal), path === undefined ? [] : this.#remote.quotas(path, signal).catch(ignoreOffshoreError)]);
+    const storageClass = parseStorageClass(node.info.storageClass ?? table.root.info.storageClass ?? '') ?? defaultClass;
+    return spaceOf({ ...usableSpace(status, storageClass), inodes: status.inodes }, quotas);
   }
 
   get #remote(): MountContext['deps']['remote'] {

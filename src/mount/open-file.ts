@@ -124,6 +124,7 @@ export class OpenFile implements DraftOwner {
       this.#noteWriter(writer);
       const draft = this.#draft ?? await this.#writable({ kind: 'present' });
       const start = at === 'end' ? draft.bytes : at;
+      if (draft.reserve?.(start + data.length) === false) await this.#publish();
       this.#note('written');
       await draft.write(at, data);
       return start;
@@ -147,6 +148,7 @@ export class OpenFile implements DraftOwner {
   async resize(bytes: number): Promise<void> {
     await this.#turn(async () => {
       const draft = await this.#writable(bytes === 0 ? { kind: 'nothing', version: this.node.info.version } : { kind: 'present' });
+      if (draft.reserve?.(bytes) === false) await this.#publish();
       this.#note('written');
       this.#isResized = true;
       await draft.resize(bytes);
@@ -158,6 +160,7 @@ export class OpenFile implements DraftOwner {
     await this.#turn(async () => {
       const draft = await this.#writable({ kind: 'present' });
       if (draft.bytes >= bytes) return;
+      if (draft.reserve?.(bytes) === false) await this.#publish();
       this.#note('written');
       await draft.resize(bytes);
     });
@@ -308,7 +311,7 @@ export class OpenFile implements DraftOwner {
     const taken = this.#held;
     const { extended: held, ...attributes } = { mtimeMs: this.#changedMs, ...this.#held };
     const { name, value } = storedPosixMetadata(held);
-    const receipt = await draft.publish(path, { signal: this.#context.forever, doneMs: this.#touchedMs, attributes, ...(value === undefined ? {} : { extended: [{ name, value }] }) });
+    const receipt = await draft.publish(path, { signal: this.#context.forever, doneMs: this.#touchedMs, links: before.links, attributes, ...(value === undefined ? {} : { extended: [{ name, value }] }) });
     this.#notePublished(before, receipt);
     if (draft.merges !== merges) {
       this.node.cached = undefined;

@@ -135,7 +135,7 @@ const singles: KindsOf<WireSingleOperation> = {
       v.object({ kind: v.literal('heed'), change: v.picklist(['node', 'name']), tokens: v.array(randomId) }),
     ]),
   },
-  'take-lease': { path },
+  'take-lease': { path, quota: v.exactOptional(v.literal('enforced')) },
   'renew-lease': { top: ino, granted: logIndex, after: v.exactOptional(ino) },
   'drop-lease': { top: ino },
   journal: {
@@ -150,6 +150,7 @@ const singles: KindsOf<WireSingleOperation> = {
     source: objectOf<NodeVersion>({ ino, version: logIndex, until: v.exactOptional(changeName) }),
     into: v.exactOptional(v.object({ directory: ino, name: text })),
     times: v.picklist(['kept', 'now']),
+    link: v.exactOptional(v.literal(true)),
   },
   attach: { ino, path, replace, ...links },
   'make-snapshot': { name: text, at: v.exactOptional(logIndex) },

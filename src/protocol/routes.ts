@@ -34,7 +34,7 @@ const chunks = ['user', 'link', 'seeder'] as const;
 
 export const routes = {
   healthz: { roles: all, who: anyone, method: 'GET', pattern: '/healthz', about: 'Liveness probe: succeeds if the process responds. It ignores full disks and missing peers, which a restart cannot fix; `/readyz` reports them.' },
-  readyz: { roles: all, who: anyone, method: 'GET', pattern: '/readyz', about: 'Readiness probe: succeeds if the node can serve clients. Its disk must be writable, a tracker must know a leader, a seeder must be registered and following the feed, and a gateway must have reached a tracker.' },
+  readyz: { roles: all, who: anyone, method: 'GET', pattern: '/readyz', about: 'Readiness probe: succeeds if the node can serve clients. Its disk must be writable, a tracker must know a leader, a seeder must be registered and following the feed, and a gateway must have reached a tracker. With `?copies`, a seeder must also have fetched the chunks that it missed before its start.' },
   minioHealth: { roles: ['s3'], who: anyone, method: 'GET', pattern: '/minio/health/:probe', about: 'The probes of MinIO. `live` succeeds if the process responds. `ready` and `cluster` also require a leader.' },
   metrics: { roles: all, who: ['metrics', 'operator'], method: 'GET', pattern: '/metrics', about: 'Returns metrics in the Prometheus text format.' },
   logs: { roles: all, who: operators, method: 'GET', pattern: '/v1/logs', about: 'Returns the latest log records of this process: `level`, `scope=node|cluster`, `limit`. Pass `began` and `after` from the previous response to get only newer records.' },

@@ -56,6 +56,8 @@ export interface DiskAttributes {
 /** The cluster as a directory of this machine. */
 export interface MountWish {
   readonly directory: string;
+  /** The cluster's directory to mount; absent: `/`. */
+  readonly root?: string;
   readonly access: 'read' | 'write';
   readonly users: 'root' | 'all';
   /** Whether programs may run as their owners, and device nodes lead to devices; as usual, neither. */

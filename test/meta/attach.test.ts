@@ -39,6 +39,19 @@ test('a tree is seen when it is attached, not before, and shares the bytes', asy
   assert.equal(audit(await StateRows.of(world.machine)), []);
 });
 
+test('a detached tree can have hard links, but only to its own files', async () => {
+  const world = await StateWorld.ready(1);
+  const top = await build(world);
+  const { ino, version } = await world.must(await copyOf(world, '/d/f', { directory: top, name: 'g' }));
+  const link = { ...await copyOf(world, '/d/f', { directory: top, name: 'h' }), link: true } as Operation;
+  assert.is(await world.must(link).then(() => 'linked', () => 'refused'), 'refused');
+  await world.must({ ...link, source: { ino, version } } as Operation);
+  assert.equal(audit(await StateRows.of(world.machine)), []);
+  await world.command({ kind: 'collect-now', what: 'history' });
+  await forget(world);
+  assert.equal(audit(await StateRows.of(world.machine)), []);
+});
+
 test('a tree that nobody attaches goes as a removed one does, step by step', async () => {
   const world = await StateWorld.ready(1);
   await build(world);

@@ -48,13 +48,13 @@ export class ClusterDraft implements FileDraft {
 
   static async begin(
     path: string,
-    { ino, from, hasNoQuota = false }: DraftStart,
+    { ino, from, allowedBytes = 0 }: DraftStart,
     deps: DraftDeps,
     signal: AbortSignal,
   ): Promise<ClusterDraft> {
     const base = await baseOf(path, { ino, from }, deps.context, signal);
     const draft = new ClusterDraft(path, ino, base, deps);
-    if (hasNoQuota) draft.#check = undefined;
+    draft.#check?.allow(allowedBytes);
     if (from.kind === 'nothing') draft.#pending = { ...noChanges, truncatedTo: 0, mode: 'positioned' };
     return draft;
   }

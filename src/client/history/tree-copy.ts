@@ -1,6 +1,7 @@
 // Copies a tree of one moment without moving a byte: built out of sight, many nodes in each batch, from the top down. Whoever attaches it brings it to
 // light at once; if nobody does, it goes as a removed tree does.
 
+import { mustExist } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { Ino } from '../../base/ids.ts';
@@ -14,7 +15,7 @@ type CopyNode = Extract<Operation, { kind: 'copy-node' }>;
 
 /** `run`: where the copy is made; `files`: what is copied, best as of one moment. */
 export interface TreeCopyDeps {
-  readonly files: Pick<RemoteFiles, 'stat' | 'list'>;
+  readonly files: Pick<RemoteFiles, 'stat' | 'list' | 'formatLevel'>;
   run(operations: readonly Operation[]): Promise<readonly Outcome[]>;
 }
 
@@ -32,7 +33,7 @@ export interface BuiltTree {
 
 interface Planned {
   readonly path: string;
-  readonly isDirectory: boolean;
+  readonly node: NodeInfo;
   readonly operation: CopyNode;
 }
 
@@ -41,34 +42,53 @@ interface Directory {
   readonly ino: Ino;
 }
 
+/** From format level 5 on, names of one file within the tree remain hard links in the copy. */
 export async function buildTree(path: string, deps: TreeCopyDeps, options: TreeCopyOptions): Promise<BuiltTree> {
   const { signal, times, onProgress } = options;
   const plan = (at: string, node: NodeInfo, into?: CopyNode['into']): Planned =>
-    ({ path: at, isDirectory: node.kind === 'directory', operation: { kind: 'copy-node', source: versionOf(node), times, ...(into === undefined ? {} : { into }) } });
+    ({ path: at, node, operation: { kind: 'copy-node', source: versionOf(node), times, ...(into === undefined ? {} : { into }) } });
   const top = plan(path, await deps.files.stat(path, 'never', signal));
-  const [ino] = await copied([top], deps, signal);
-  if (ino === undefined) throw new OffshoreError('bad-answer', { path });
-  let nodes = 1;
-  let directories: Directory[] = top.isDirectory ? [{ path, ino }] : [];
-  while (directories.length > 0) {
-    const below: Directory[] = [];
-    let planned: Planned[] = [];
-    const copy = async (): Promise<void> => {
-      const inos = await copied(planned, deps, signal);
-      planned.forEach((each, i) => { if (each.isDirectory) below.push({ path: each.path, ino: inos[i] as Ino }); });
-      nodes += planned.length;
-      planned = [];
-      await onProgress?.(nodes);
-    };
+  const keepsLinks = await deps.files.formatLevel(signal) >= 5;
+  /** The copies of files that have several names, by the original's inode. */
+  const linked = new Map<Ino, NodeVersion | 'planned'>();
+  let below: Directory[] = [];
+  let planned = [top];
+  let nodes = 0;
+  const copy = async (): Promise<readonly NodeVersion[]> => {
+    const copies = await copied(planned, deps, signal);
+    planned.forEach(({ path: at, node }, i) => {
+      const made = mustExist(copies[i], 'every planned node is copied');
+      if (node.kind === 'directory') below.push({ path: at, ino: made.ino });
+      else if (linked.has(node.ino)) linked.set(node.ino, made);
+    });
+    nodes += planned.length;
+    planned = [];
+    if (nodes > 1) await onProgress?.(nodes);
+    return copies;
+  };
+  const add = async (next: Planned): Promise<void> => {
+    if (planned.push(next) >= limits.entryCommandsMax) await copy();
+  };
+  const { ino } = mustExist((await copy())[0], 'the top is copied');
+  const links: Planned[] = [];
+  while (below.length > 0) {
+    const directories = below;
+    below = [];
     for (const directory of directories) {
       for await (const { name, node } of deps.files.list(directory.path, signal)) {
-        planned.push(plan(joinPath(directory.path, name), node, { directory: directory.ino, name }));
-        if (planned.length >= limits.entryCommandsMax) await copy();
+        const next = plan(joinPath(directory.path, name), node, { directory: directory.ino, name });
+        if (linked.has(node.ino)) {
+          links.push(next);
+          continue;
+        }
+        if (keepsLinks && node.links > 1) linked.set(node.ino, 'planned');
+        await add(next);
       }
     }
     if (planned.length > 0) await copy();
-    directories = below;
   }
+  for (const each of links) await add({ ...each, operation: { ...each.operation, source: linked.get(each.node.ino) as NodeVersion, link: true } });
+  if (planned.length > 0) await copy();
   return { ino, nodes };
 }
 
@@ -76,9 +96,9 @@ function versionOf({ ino, version, until }: NodeInfo): NodeVersion {
   return { ino, version, ...(until === undefined ? {} : { until }) };
 }
 
-/** Numbers of the copies, in order. A version that was replaced after it was listed lies in history by then: it is looked up again. */
-async function copied(planned: readonly Planned[], { files, run }: TreeCopyDeps, signal: AbortSignal): Promise<readonly Ino[]> {
-  const inos: Ino[] = [];
+/** The copies, in order. A version that was replaced after it was listed lies in history by then: it is looked up again. */
+async function copied(planned: readonly Planned[], { files, run }: TreeCopyDeps, signal: AbortSignal): Promise<readonly NodeVersion[]> {
+  const copies: NodeVersion[] = [];
   let open = planned.map((each, at) => ({ ...each, at }));
   for (let round = 0; open.length > 0; round += 1) {
     const outcomes = await run(open.map(({ operation }) => operation));
@@ -89,11 +109,11 @@ async function copied(planned: readonly Planned[], { files, run }: TreeCopyDeps,
         again.push({ ...each, operation: { ...each.operation, source: versionOf(await files.stat(each.path, 'never', signal)) } });
         continue;
       }
-      const { ino } = mustBeDone(outcome, each);
-      if (ino === undefined) throw new OffshoreError('bad-answer', { path: each.path });
-      inos[each.at] = ino;
+      const { ino, version } = mustBeDone(outcome, each);
+      if (ino === undefined || version === undefined) throw new OffshoreError('bad-answer', { path: each.path });
+      copies[each.at] = { ino, version };
     }
     open = again;
   }
-  return inos;
+  return copies;
 }

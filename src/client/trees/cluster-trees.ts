@@ -39,7 +39,7 @@ export class ClusterTrees implements TreeLeases {
     this.#witnesses = new Witnesses(deps);
   }
 
-  async take(path: string, signal: AbortSignal): Promise<TreeLeaseHandle | undefined> {
+  async take(path: string, signal: AbortSignal, quota?: 'enforced'): Promise<TreeLeaseHandle | undefined> {
     const { trackers, level } = this.#deps;
     if (trackers.showsPast || !(await level.reaches(3, signal))) return undefined;
     if (!(await this.#waitForReleases(signal))) return undefined;
@@ -49,7 +49,7 @@ export class ClusterTrees implements TreeLeases {
     this.#leases.set(path, 'requested');
     let tree: ClusterTree | undefined;
     try {
-      tree = await this.#requestLease(path, signal);
+      tree = await this.#requestLease(path, signal, quota);
       return tree;
     } finally {
       if (tree === undefined) this.#leases.delete(path);
@@ -83,22 +83,22 @@ export class ClusterTrees implements TreeLeases {
     }
   }
 
-  async #requestLease(path: string, signal: AbortSignal): Promise<ClusterTree | undefined> {
+  async #requestLease(path: string, signal: AbortSignal, quota?: 'enforced'): Promise<ClusterTree | undefined> {
     const { trackers, level, clock, rng } = this.#deps;
-    const hasJournal = await level.reaches(5, signal);
+    const isLevel5 = await level.reaches(5, signal);
     if (this.#holder === undefined) {
       this.#holder = randomId(rng);
       trackers.holdAs(this.#holder);
     }
     const sent = readClocks(clock);
-    const outcome = await runOne({ kind: 'take-lease', path }, this.#deps, signal);
+    const outcome = await runOne({ kind: 'take-lease', path, ...(isLevel5 && quota && { quota }) }, this.#deps, signal);
     if (!outcome.ok && outcome.code === 'locked') return undefined;
     if (!outcome.ok) throw new OffshoreError(outcome.code, { path, ...outcome.details });
     const { version, ino: firstIno } = outcome;
     if (version === undefined || firstIno === undefined) throw new OffshoreError('bad-answer', { path });
     // No other client can replace the directory while the lease lasts. If this read fails, the lease is never renewed.
     const { node } = await trackers.read('node', { path, follow: 'never' }, nodeAnswer, signal);
-    const grant = { path, top: node.ino, version, firstIno, hasJournal, sent };
+    const grant = { path, top: node.ino, version, firstIno, hasJournal: isLevel5, sent };
     return ClusterTree.hold(grant, { ...this.#deps, witnesses: this.#witnesses });
   }
 

@@ -34,6 +34,11 @@ export class UploadCheck {
     return this.#freeBytes;
   }
 
+  /** For a caller that already knows that this length fits. */
+  allow(bytes: number): void {
+    this.#allowedBytes = Math.max(this.#allowedBytes, bytes);
+  }
+
   /** Checks without a request. */
   allows(bytes: number): boolean {
     return bytes <= this.#allowedBytes;

@@ -25,6 +25,8 @@ export interface Space {
   readonly blockBytes: number;
   readonly blocks: number;
   readonly freeBlocks: number;
+  /** Defaults to `freeBlocks`. It is less if the disks or an outer quota have less room than the nearest quota. */
+  readonly availableBlocks?: number;
   readonly inodes: number;
   readonly freeInodes: number;
   readonly nameBytesMax: number;
@@ -133,7 +135,7 @@ export function spaceAnswer(space: Space): Uint8Array {
   const out = new Out(80);
   out.long(0, space.blocks);
   out.long(8, space.freeBlocks);
-  out.long(16, space.freeBlocks);
+  out.long(16, space.availableBlocks ?? space.freeBlocks);
   out.long(24, space.inodes);
   out.long(32, space.freeInodes);
   out.int(40, space.blockBytes);

@@ -3,8 +3,10 @@
 // so that pages of two versions never meet.
 
 import { assert } from '../../base/assert.ts';
+import { joinPath } from '../../base/fs-path.ts';
 import type { ContentId, Ino } from '../../base/ids.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
+import { isWithin } from '../leased/core/paths.ts';
 import { rootId } from './protocol.ts';
 
 export interface KernelNode {
@@ -32,13 +34,16 @@ export interface Place {
 
 export class NodeTable {
   readonly root: KernelNode;
+  /** The mounted directory. All paths here are the cluster's. */
+  readonly rootPath: string;
   readonly #byId = new Map<number, KernelNode>();
   readonly #byIno = new Map<Ino, KernelNode>();
   #last = rootId;
   /** Rises whenever a known node gains a place or a directory loses one, which ends all cached paths. */
   #epoch = 1;
 
-  constructor(root: NodeInfo) {
+  constructor(root: NodeInfo, rootPath = '/') {
+    this.rootPath = rootPath;
     this.root = newNode(rootId, root);
     this.#byId.set(rootId, this.root);
     this.#byIno.set(root.ino, this.root);
@@ -147,12 +152,12 @@ export class NodeTable {
       names.push(place.name);
       at = place.parent;
     }
-    return `/${names.reverse().join('/')}`;
+    return names.length === 0 ? this.rootPath : joinPath(this.rootPath, names.reverse().join('/'));
   }
 
-  /** As far as directories are known; `left` are the names from there on, that of the path itself at least. */
+  /** As far as directories are known; `left` are the names from there on, that of the path itself at least, or none outside the mount. */
   #follow(path: string): { readonly directory: KernelNode; readonly left: readonly string[] } {
-    const left = path.split('/').filter((name) => name !== '');
+    const left = (isWithin(path, this.rootPath) ? path.slice(this.rootPath.length) : '').split('/').filter((name) => name !== '');
     let directory = this.root;
     while (left.length > 1) {
       const child = directory.children.get(left[0] ?? '');

@@ -73,6 +73,10 @@ export class BufferedDraft implements MountDraft {
     return this.#cluster?.hasRecords === true;
   }
 
+  reserve(bytes: number): boolean {
+    return this.#cluster?.reserve?.(bytes) !== false;
+  }
+
   /** A draft in memory is published instead, which sends nothing. */
   async journal(request: SyncRequest): Promise<boolean> {
     return (await this.#cluster?.journal?.(request)) === true;

@@ -10,7 +10,8 @@ import { limits } from '../../base/limits.ts';
 import type { TreeLeaseHandle, TreeLeases } from '../../client/tree-leases.ts';
 import type { GroupedChange } from './core/change-group.ts';
 import { LeaseBackoff } from './core/lease-backoff.ts';
-import { isWithin, parentOf, pathsOf } from './core/paths.ts';
+import { isWithin, overlaps, parentOf, pathsOf } from './core/paths.ts';
+import { QuotaBudget } from './core/quota-budget.ts';
 import { RepeatedMisses } from './core/repeated-misses.ts';
 import type { SharedTreeDeps } from './leased-tree-deps.ts';
 import { LeasedTree } from './leased-tree.ts';
@@ -38,6 +39,10 @@ export class LeaseManager {
   readonly #deps: LeaseManagerDeps;
   readonly #trees = new Set<LeasedTree>();
   readonly #backoff = new LeaseBackoff();
+  /** Directories that are known to have a quota. Below one, only that directory can be leased. */
+  readonly #quotaRoots = new Set<string>();
+  /** The root whose usage is being read. An overlapping direct request clears it, because it may change the usage. */
+  #measuredRoot: string | undefined;
   readonly #misses = new RepeatedMisses();
   readonly #mutex = new Mutex({ waitersMax: limits.mountWaitersMax });
   /** The direct requests to the trackers that are in flight. */
@@ -99,6 +104,7 @@ export class LeaseManager {
     });
     const claim: Claim = { paths, released };
     this.#claims.add(claim);
+    if (this.#measuredRoot !== undefined && this.claimed([this.#measuredRoot])) this.#measuredRoot = undefined;
     const changesRoot = (tree: LeasedTree): boolean =>
       part !== 'nothing' && paths.some((path) => path === tree.path || (part === 'name' && isWithin(tree.path, path)));
     try {
@@ -123,6 +129,15 @@ export class LeaseManager {
     }
   }
 
+  /** Call under a claim, before a direct request that may exceed the budgets of these trees. */
+  async releaseBudgets(isAffected: (tree: LeasedTree) => boolean): Promise<void> {
+    for (const tree of [...this.#trees]) {
+      if (tree.budget === undefined || !isAffected(tree)) continue;
+      this.#backoff.record(tree.path, 'recalled', this.#deps.clock.monotonicMs());
+      await this.#release(tree);
+    }
+  }
+
   /** Waits until all local changes are committed. Throws if a commit fails. */
   async flush(): Promise<void> {
     await Promise.all([...this.#trees].map((tree) => tree.files.flush().then(() => this.#flush(tree))));
@@ -143,12 +158,7 @@ export class LeaseManager {
   /** Resolves when the trackers have finished a change at, above or below one of the paths; undefined if there is none. */
   claimed(paths: readonly string[]): Promise<void> | undefined {
     for (const claim of this.#claims) {
-      if (
-        claim.paths.some((claimedPath) =>
-          paths.some((path) => isWithin(path, claimedPath) || isWithin(claimedPath, path)),
-        )
-      )
-        return claim.released;
+      if (claim.paths.some((claimedPath) => paths.some((path) => overlaps(path, claimedPath)))) return claim.released;
     }
     return undefined;
   }
@@ -178,34 +188,67 @@ export class LeaseManager {
   }
 
   async #acquire(directory: string): Promise<boolean> {
-    const { clock, leases } = this.#deps;
     return this.#mutex.run(this.#neverAborted, async () => {
       if ([...this.#trees].some(({ path }) => isWithin(directory, path))) return true;
       if (this.#trees.size >= limits.mountLeasesMax) return false;
-      const leased = [...this.#trees].map(({ path }) => path);
-      for (const root of this.#backoff.candidates(directory, leased, clock.monotonicMs())) {
-        const lease = await leases.take(root, this.#neverAborted).catch((error: unknown) => {
-          // For example, the directory does not exist. The change itself will get the same error.
-          if (isOffshoreError(error) && error.row.retry === 'never' && error.code !== 'no-tracker')
-            return 'impossible' as const;
-          throw error;
-        });
-        if (lease === 'impossible') continue;
-        if (lease === undefined) this.#backoff.record(root, 'refused', clock.monotonicMs());
-        else if (await this.#register(root, lease)) return true;
-      }
-      return false;
+      const quotaRoot = [...this.#quotaRoots].find((root) => isWithin(directory, root));
+      if (quotaRoot !== undefined) return this.#take(quotaRoot, []);
+      return this.#take(
+        directory,
+        [...this.#trees].flatMap(({ path, budget }) => (budget === undefined ? [path] : [])),
+      );
     });
   }
 
-  /** Returns false if the path has come to refer to another directory. */
+  /** `widenable`: the leased trees that a lease on a common ancestor may replace. */
+  async #take(directory: string, widenable: readonly string[]): Promise<boolean> {
+    const { clock, leases } = this.#deps;
+    for (const root of this.#backoff.candidates(directory, widenable, clock.monotonicMs())) {
+      this.#quotaRoots.delete(root);
+      const lease = await leases.take(root, this.#neverAborted, 'enforced').catch((error: unknown) => {
+        // For example, the directory does not exist. The change itself will get the same error.
+        if (isOffshoreError(error) && error.row.retry === 'never' && error.code !== 'no-tracker')
+          return 'impossible' as const;
+        throw error;
+      });
+      if (lease === 'impossible') continue;
+      if (lease !== undefined) {
+        if (await this.#register(root, lease)) return true;
+        continue;
+      }
+      const quotaRoot = root === directory ? await this.#findQuotaRoot(root) : undefined;
+      if (quotaRoot !== undefined && quotaRoot !== root && (await this.#take(quotaRoot, []))) return true;
+      this.#backoff.record(root, 'refused', clock.monotonicMs());
+    }
+    return false;
+  }
+
+  /** Undefined unless exactly one quota applies. */
+  async #findQuotaRoot(directory: string): Promise<string | undefined> {
+    const [nearest, outer] =
+      (await this.#deps.remote.quotas(directory, this.#neverAborted).catch(ignoreOffshoreError)) ?? [];
+    if (nearest === undefined || outer !== undefined || !isWithin(directory, nearest.path)) return undefined;
+    this.#addQuotaRoot(nearest.path);
+    return nearest.path;
+  }
+
+  #addQuotaRoot(path: string): void {
+    if (this.#quotaRoots.size >= limits.mountLeaseRestsMax) this.#quotaRoots.clear();
+    this.#quotaRoots.add(path);
+  }
+
+  /** Returns false if the path has come to refer to another directory, or its quota cannot be enforced locally. */
   async #register(path: string, lease: TreeLeaseHandle): Promise<boolean> {
     const { remote, clock } = this.#deps;
     try {
       // The new lease absorbs the leases below it.
       for (const tree of [...this.#trees]) if (isWithin(tree.path, path)) await this.#release(tree);
+      this.#measuredRoot = this.claimed([path]) === undefined ? path : undefined;
       const root = await remote.stat(path, 'never', lease.lost);
-      if (root.ino !== lease.top) {
+      const lacksBudget = root.quota !== undefined && (this.#measuredRoot !== path || new QuotaBudget(root).isExceeded);
+      if (root.quota !== undefined) this.#addQuotaRoot(path);
+      if (lacksBudget) this.#backoff.record(path, 'recalled', clock.monotonicMs());
+      if (root.ino !== lease.top || lacksBudget) {
         await lease.release();
         return false;
       }

@@ -188,8 +188,10 @@ export class LeasedDrafts {
 
   async #clusterDraft(path: string, { ino, from }: DraftStart, signal: AbortSignal): Promise<MountDraft> {
     const { remote, trees, versions, onLost } = this.#deps;
+    const tree = trees.covering(path);
+    const allowedBytes = tree === undefined ? 0 : (tree.budget?.freeBytes ?? Infinity);
     const begin = (start: DraftStart['from']): Promise<MountDraft> =>
-      remote.draft(path, { ino, from: start, hasNoQuota: trees.covering(path) !== undefined }, signal);
+      remote.draft(path, { ino, from: start, allowedBytes }, signal);
     const beginAtTrackers = (): Promise<MountDraft> =>
       begin(from.kind === 'present' ? from : { ...from, version: versions.committedOf(from.version) });
     const cached = from.kind === 'present' ? await this.#maybeCachedStart(path, ino, signal) : undefined;
@@ -201,7 +203,7 @@ export class LeasedDrafts {
       publishLocally: this.#backend.publish,
       onLost: () => onLost(ino),
     };
-    return new JournaledDraft(draft, { ino, from }, deps);
+    return new JournaledDraft(draft, { ino, from, ...(tree && { allowedBytes }) }, deps);
   }
 
   /** If the mount has the version's whole manifest, a draft need not wait until that version is committed. */

@@ -11,10 +11,11 @@ import type { DraftStart, RemoteFile, RemoteFiles } from '../../client/remote-fi
 import type { WatchOptions } from '../../client/watch.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
+import type { QuotaUse } from '../../model/tree-quota.ts';
 import type { WatchAnswer } from '../../protocol/watch-api.ts';
 import type { OperationOfKind } from './core/validation.ts';
 import type { CachedNode } from './core/tree-cache.ts';
-import { isWithin, parentOf, pathsOf } from './core/paths.ts';
+import { isWithin, mayGrow, parentOf, pathsOf } from './core/paths.ts';
 import { ProvisionalVersions } from './core/provisional-versions.ts';
 import { RewriteBudget } from './core/rewrite-budget.ts';
 import { LeasedDrafts } from './leased-drafts.ts';
@@ -28,7 +29,8 @@ import { SiblingReads } from './sibling-reads.ts';
 import type { User } from '../../model/permission.ts';
 
 /** What a mount needs of the cluster. */
-export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' | 'status' | 'locks' | 'history'> {
+export interface MountFiles
+  extends Pick<RemoteFiles, 'run' | 'open' | 'watch' | 'status' | 'quotas' | 'locks' | 'history'> {
   draft(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft>;
   stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo>;
   list(path: string, signal: AbortSignal): AsyncIterable<DirectoryEntry>;
@@ -97,6 +99,14 @@ export class LeasedFiles implements MountFiles {
 
   get history(): MountFiles['history'] {
     return this.#deps.remote.history;
+  }
+
+  /** The usage includes this mount's own changes. */
+  async quotas(path: string | undefined, signal: AbortSignal): Promise<readonly QuotaUse[]> {
+    const tree = path === undefined ? undefined : this.#trees.covering(path);
+    if (tree !== undefined && tree.budget === undefined) return [];
+    await tree?.flush(signal);
+    return this.#deps.remote.quotas(path, signal);
   }
 
   async stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo> {
@@ -301,6 +311,7 @@ export class LeasedFiles implements MountFiles {
   ): Promise<readonly Outcome[]> {
     const part = operations.every(({ kind }) => kind === 'set-attributes' || kind === 'set-extended') ? 'node' : 'name';
     return this.#trees.withClaim(operations.flatMap(pathsOf), part, async () => {
+      await this.#trees.releaseBudgets(({ path }) => operations.some((operation) => mayGrow(operation, path)));
       const outcomes = await this.#deps.remote.run(
         operations.map((each) => this.#versions.forTrackers(each)),
         options,

@@ -14,7 +14,7 @@ import type { RewriteBudget } from './core/rewrite-budget.ts';
 
 /** The same for all trees of a mount. */
 export interface SharedTreeDeps {
-  readonly remote: Pick<RemoteFiles, 'stat' | 'list' | 'manifests'>;
+  readonly remote: Pick<RemoteFiles, 'stat' | 'list' | 'manifests' | 'quotas'>;
   readonly contents: ContentStore;
   readonly clock: Clock;
   readonly versions: ProvisionalVersions;

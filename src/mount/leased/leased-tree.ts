@@ -95,6 +95,10 @@ export class LeasedTree {
     return this.#lost;
   }
 
+  get budget(): TreeCache['budget'] {
+    return this.#cache.budget;
+  }
+
   get state(): LeasedTreeState {
     return this.#state;
   }

@@ -6,6 +6,8 @@ import type { DraftPublishOptions, FileDraft, Receipt } from '../../client/remot
 export interface MountPublishOptions extends DraftPublishOptions {
   /** When the program made the change. Under a lease, the file's times are set from it. */
   readonly doneMs?: WallMillis | undefined;
+  /** How many names the file has. Each may be under another quota. */
+  readonly links?: number;
 }
 
 export type PlainPublishOptions = Pick<MountPublishOptions, 'attributes' | 'doneMs'>;
@@ -18,6 +20,8 @@ export interface MountDraft extends FileDraft {
   journal?(request: SyncRequest): Promise<boolean>;
   /** Some of its writes are only in the journal. Dropping it now costs the mount its lease. */
   readonly hasRecords?: boolean;
+  /** Call before it grows. False: publish it first, because a quota could refuse its synced writes with the new ones. */
+  reserve?(bytes: number): boolean;
 }
 
 export interface SyncRequest {

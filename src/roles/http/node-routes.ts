@@ -5,7 +5,7 @@ import type { Clock } from '../../base/clock.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import { isFrontendRole } from '../../model/access.ts';
 import type { ProgramVersion } from '../../model/program-version.ts';
-import { reportHealth, type HealthCheck } from '../../observe/health.ts';
+import { reportHealth, type Health, type HealthCheck } from '../../observe/health.ts';
 import type { LogMemory } from '../../observe/log-memory.ts';
 import type { OpenMetrics } from '../../observe/metrics.ts';
 import { headerNames, protocolVersion } from '../../protocol/headers.ts';
@@ -24,6 +24,8 @@ export interface NodeRoutesDeps {
   readonly live: readonly HealthCheck[];
   /** It can serve clients now. */
   readonly ready: readonly HealthCheck[];
+  /** A further check for `/readyz?copies`. It runs only if all others pass. */
+  readonly copies?: () => Promise<Health>;
   /** Brings gauges up to date before they are read. */
   readonly measure?: () => Promise<void> | void;
 }
@@ -33,7 +35,10 @@ export function mountNodeRoutes(app: Hono, deps: NodeRoutesDeps): void {
   // Whoever asks this restarts what fails: a process that can answer needs none, and one that cannot go on ends by itself.
   if (!isFrontendRole(deps.role)) mountAlarmArbiter(app, deps.clock);
   mount(app, 'healthz', (c) => health(c, [], deps));
-  mount(app, 'readyz', (c) => health(c, checks, deps));
+  mount(app, 'readyz', async (c) => {
+    const copies = c.req.query('copies') !== undefined && reportHealth(checks).body.ok ? await deps.copies?.() : undefined;
+    return health(c, copies === undefined ? checks : [...checks, { name: 'copies', check: () => copies }], deps);
+  });
   mount(app, 'metrics', async (c) => {
       await deps.measure?.();
       deps.metrics.set('offshore_ready', { role: deps.role }, reportHealth(checks).body.ok ? 1 : 0);

@@ -29,6 +29,7 @@ import { mountPagesApi } from './api/pages.ts';
 import { mountRangesApi } from './api/ranges.ts';
 import { mountSeederStatus } from './api/status.ts';
 import { mountWakeApi } from './api/wake.ts';
+import { CatchUp } from './catch-up.ts';
 import { SeederDiskKeys } from './disk-keys.ts';
 import { SeederIdentity } from './identity.ts';
 import { register, signOut, type RegistrationDeps, type RegistrationOptions } from './registration.ts';
@@ -92,7 +93,9 @@ export class Seeder {
       this.#fail = resolve;
     });
     this.app = createApi({ log, clock, metrics, cluster: () => identity.cluster(), gate: deps.gate, onBug: this.#fail });
+    const catchUp = new CatchUp();
     mountNodeRoutes(this.app, {
+      copies: () => catchUp.check(this.station().store),
       name: identity.name, role: 'seeder', program: deps.program, metrics, logs: deps.logs, clock: deps.clock, measure: () => this.#station?.measure(),
       live: [{ name: 'store', check: () => storeHealth(this.#station) }], ready: [{ name: 'feed', check: () => feedHealth(this.#station, this.#refusal) }],
     });

@@ -7,6 +7,9 @@ import { messageOf, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { onAbort } from '../../async/abort.ts';
 import type { BlockCache } from '../../client/read/block-cache.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import { statIfThere } from '../../client/stat-if-there.ts';
+import type { NodeInfo } from '../../model/node-info.ts';
 import { ClusterMount } from '../../mount/cluster-mount.ts';
 import { countSyncs, countUpTo } from '../../observe/on-busy.ts';
 import { openDiskCache } from '../../platform/disk-block-cache.ts';
@@ -33,7 +36,7 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
   return {
     serve: async (wish, remote, { mounted, warn, connectAs }, signal) => {
       // A cluster that does not answer is told before there is a directory that hangs.
-      const root = await remote.stat('/', 'never', signal);
+      const root = await statRoot(wish, remote, signal);
       const me = await remote.access.me(signal);
       const own = ownerOf(wish, me);
       const callers = connectAs && new CallerClients(remote, connectAs);
@@ -47,7 +50,7 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       const onBusy = (): void => tuneCompiler('early');
       const counters = { onSync: countSyncs(nodeClock, onBusy), onRemove: countUpTo(limits.busyRemovals, onBusy) };
       const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
-      const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
+      const mount = new ClusterMount({ root, rootPath: wish.root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
         { remote: callers?.remote ?? remote, ...cached, device: callers?.wrapDevice(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn, ...counters });
       const off = onAbort(signal, () => void end(mount, device).catch(warnOf(warn)));
       maybeRaisePriority();
@@ -71,6 +74,14 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
   };
 }
 
+/** Leases and watches need a path without symbolic links. */
+async function statRoot({ root = '/' }: MountWish, remote: RemoteFiles, signal: AbortSignal): Promise<NodeInfo> {
+  if (root === '/') return remote.stat(root, 'never', signal);
+  const info = await statIfThere(remote, root, await remote.formatLevel(signal) >= 2 ? 'none' : 'never', signal);
+  if (info?.kind === 'directory') return info;
+  throw new OffshoreError(info === undefined ? 'not-found' : 'not-a-directory', {}, { message: `The cluster has no directory ${quoteName(root)}` });
+}
+
 /** Undefined where the mount shows owners as the cluster has them: with root's key, and without a key. */
 function ownerOf({ as, powers = [] }: MountWish, me: MeAnswer['user']): MountUser | undefined {
   if (as !== undefined && (me?.uid !== 0 || me.scopes.length > 0)) throw new OffshoreError('permission-denied', {}, { message: "-o as=caller requires root's key" });
@@ -90,12 +101,10 @@ async function openKept(kept: NonNullable<MountWish['kept']>, directory: string)
 
 /** Whoever still uses the directory loses it, and nothing that was written. */
 async function end(mount: ClusterMount, device: FuseDevice): Promise<void> {
-  try {
-    await device.endIdle();
-  } catch {
-    await mount.save();
-    await device.end();
-  }
+  const isIdle = await device.endIdle().then(() => true, () => false);
+  // Bind mounts keep an unmounted file system alive, until a supervisor kills this process.
+  await mount.save();
+  if (!isIdle) await device.end();
 }
 
 async function startServing(words: readonly string[], { directory, log }: { readonly directory: string; readonly log: string }, signal: AbortSignal): Promise<{ readonly pid: number }> {

@@ -1,11 +1,12 @@
-// Keeps quotas out of leased trees. `apply` grants a lease but cannot search the tree for quotas, which could take
-// unbounded time. So the leader searches after the grant, when no other client can set a quota there, and drops the
-// lease before its holder learns of it. If the holder later moves a directory with a quota into the tree, the lease is
-// recalled.
+// Keeps quotas out of leased trees, except for the quota that a tree's root had when it was leased. `apply` grants a
+// lease but cannot search the tree for quotas, which could take unbounded time. So the leader searches after the grant,
+// when no other client can set a quota there, and drops the lease before its holder learns of it. If the holder later
+// brings a quota into the tree, the lease is recalled.
 
 import type { Ino } from '../../base/ids.ts';
-import type { Operation, Outcome } from '../../model/operation.ts';
+import { type Operation, type Outcome, singlesOf } from '../../model/operation.ts';
 import type { BatchCommand } from '../../storage/meta/core/command.ts';
+import { quotaTable } from '../../storage/meta/core/records/records-names.ts';
 import type { Proposer } from './proposer.ts';
 import { metaMachine, readLocal, type TrackerRaft } from './tracker-raft.ts';
 
@@ -53,7 +54,12 @@ export async function recallLeasesWithQuotas(
     lease.holder === holder && lease.recalled === undefined ? [lease.top] : [],
   );
   if (leasedRoots.length === 0) return;
-  const roots = await treesWithQuotas(leasedRoots, raft);
+  const nested = await treesWithQuotas(leasedRoots, raft);
+  const mayChangeQuota = singlesOf(operations).some(({ kind }) => kind === 'set-quota' || kind === 'take-back');
+  const { rows } = metaMachine(raft);
+  const roots = leasedRoots.filter(
+    (top) => nested.includes(top) || (mayChangeQuota && rows.get(quotaTable, top) !== undefined),
+  );
   if (roots.length > 0) await proposer.one({ kind: 'recall-leases', tops: roots }, signal, 'frees');
 }
 
@@ -81,7 +87,7 @@ async function confirmOrDropLease(
   return false;
 }
 
-/** The trees that contain a quota. */
+/** The trees that have a quota below their root. */
 async function treesWithQuotas(roots: readonly Ino[], raft: LeaseQuotasDeps['raft']): Promise<readonly Ino[]> {
   const hasQuota = await readLocal(raft, (queries) => Promise.all(roots.map((top) => queries.isBoundedBelow(top))));
   return roots.filter((_, at) => hasQuota[at]);

@@ -19,17 +19,17 @@ export function leasesDue(view: PinnedView, now: ClusterAge = clockOf(view)): re
 }
 
 /**
- * Whether there is a quota at or below `root`. Scans the quotas or, if there are many, the tree. Also returns true if
+ * Whether there is a quota strictly below `root`. Scans the quotas or, if there are many, the tree. Also returns true if
  * both are too large to scan.
  */
 export async function hasQuotaBelow(view: PinnedView, root: Ino): Promise<boolean> {
   const rows = await view.scan(quotaTable, {}, limits.leaseQuotasMax);
   if (rows.length < limits.leaseQuotasMax)
-    return rows.some(({ body }) => [...selfAndAncestors(view, readU64(body, 0) as Ino)].includes(root));
+    return rows.some(({ body }) => [...selfAndAncestors(view, readU64(body, 0) as Ino)].includes(root, 1));
   if ((view.get(standingTable, root)?.tally?.treeInodes ?? 0) > limits.leaseTreeNodesMax) return true;
   const directories = [root];
   for (const directory of directories) {
-    if (view.get(quotaTable, directory) !== undefined) return true;
+    if (directory !== root && view.get(quotaTable, directory) !== undefined) return true;
     for await (const { row } of rowsOf(view, direntTable, { from: u64(directory), to: u64(directory + 1) }))
       if (row.kind === 'directory') directories.push(row.ino);
   }

@@ -199,6 +199,7 @@ export class AccessWorld {
     const queries = (): UserQueries => this.queries(by);
     const files: Parameters<typeof buildTree>[1]['files'] = {
       stat: (each) => queries().stat(each, 'never', at),
+      formatLevel: async () => 5,
       async *list(each) {
         yield* (await queries().list(each, { limit: 100 }, at)).entries;
       },

@@ -149,6 +149,7 @@ function link(tree: TreeCache, { from, to, replace }: OperationOfKind<'link'>, c
   if (target.node !== undefined) return replace === 'never' ? refused('exists', to) : needsTrackers;
   if (hasExternalLinks(node)) return needsTrackers;
   if (node.info.links >= limits.namesMax) return refused('names-full', from);
+  if (tree.budget?.reserveName(node.info) === false) return needsTrackers;
   node.info = { ...node.info, links: node.info.links + 1 };
   tree.put(target.directory, target.name, node, context.number);
   const change = {

@@ -66,6 +66,7 @@ export function createNode(
 ): AppliedLocally | CacheMiss {
   const { ino, version, wallMs, number } = context;
   if (ino === undefined) return { unknown: 'number' };
+  if (tree.budget?.reserveName({ ino, kind: info.kind, bytes: info.bytes }) === false) return needsTrackers;
   const node = tree.createNode({ ino, version, links: 1, ctimeMs: wallMs, mtimeMs: wallMs, ...info }, 'complete');
   node.changed = number;
   tree.put(dentry.directory, dentry.name, node, number);

@@ -17,6 +17,19 @@ export function isWithin(path: string, ancestor: string): boolean {
   );
 }
 
+/** Whether one path is at or below the other. */
+export function overlaps(left: string, right: string): boolean {
+  return isWithin(left, right) || isWithin(right, left);
+}
+
+/** Whether the operation can add to the usage of the tree at `root`. */
+export function mayGrow(operation: Operation, root: string): boolean {
+  const { kind } = operation;
+  if (kind === 'remove' || kind === 'set-attributes' || kind === 'set-extended') return false;
+  const inside = pathsOf(operation).filter((path) => isWithin(path, root)).length;
+  return kind === 'rename' ? inside === 1 : inside > 0;
+}
+
 /** The deepest common ancestor of two paths. */
 export function commonAncestor(left: string, right: string): string {
   let ancestor = left;

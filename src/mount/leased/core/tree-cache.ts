@@ -12,6 +12,7 @@ import type { Outcome } from '../../../model/operation.ts';
 import type { StoredVersion } from '../../../model/stored-version.ts';
 import { parentOf } from './paths.ts';
 import type { User } from '../../../model/permission.ts';
+import { QuotaBudget } from './quota-budget.ts';
 
 /** A small file is in memory. The chunks of a large one are stored. */
 export type PendingBody = Uint8Array | StoredVersion;
@@ -76,6 +77,8 @@ export class TreeCache {
   readonly root: CachedNode;
   readonly path: string;
   readonly user: User | undefined;
+  /** Undefined if the root has no quota. */
+  readonly budget: QuotaBudget | undefined;
   readonly #byIno = new Map<Ino, CachedNode>();
   #names = 0;
   #generation = 1;
@@ -85,6 +88,7 @@ export class TreeCache {
   /** `user` is the user of the mount's key; absent for root, and for a mount without a key. */
   constructor(path: string, root: NodeInfo, user?: User) {
     this.user = user;
+    this.budget = root.quota && new QuotaBudget(root);
     this.path = path;
     this.root = newNode(root, 'partial');
     this.root.names = 1;

@@ -69,6 +69,7 @@ export function publish(
   const before = node?.info ?? { mode: defaultMode, ...ownerIn(tree, dentry.directory) };
   const { mode = before.mode, uid = before.uid, gid = before.gid, mtimeMs } = newAttributes;
   const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
+  if (node !== undefined && tree.budget?.reserveGrowth(node.info, bytes) === false) return needsTrackers;
   // The fields are listed, in the order that `createNode` gives them, because spreading large objects is slow.
   const info = { mtimeMs, kind: 'file', mode, uid, gid, bytes, contentId, ...after } as const;
   const applied =

@@ -14,7 +14,7 @@ import type {
 import type { PatchStep } from '../../../model/patch.ts';
 import { journalFileBytesMax } from '../../../model/tree-lease.ts';
 import { fileRecord } from '../../../protocol/journal-record.ts';
-import { isInBuckets } from '../core/paths.ts';
+import { isInBuckets, isWithin } from '../core/paths.ts';
 import type { ProvisionalVersions } from '../core/provisional-versions.ts';
 import type { DirtySpan } from '../core/dirty-ranges.ts';
 import type { DraftBackend } from '../buffered-draft.ts';
@@ -48,8 +48,11 @@ export class JournaledDraft implements MountDraft {
   #stepsSynced = 0;
   /** The tree whose journal may have records of this draft. */
   #tree: LeasedTree | undefined;
+  /** Beyond this length the trackers check the quota, for which they must know the file. */
+  #uncheckedBytes: number;
 
-  constructor(draft: FileDraft, { ino, from }: DraftStart, deps: JournaledDraftDeps) {
+  constructor(draft: FileDraft, { ino, from, allowedBytes = Infinity }: DraftStart, deps: JournaledDraftDeps) {
+    this.#uncheckedBytes = allowedBytes;
     this.#draft = draft;
     this.#ino = ino;
     this.#deps = deps;
@@ -69,6 +72,10 @@ export class JournaledDraft implements MountDraft {
     return this.#tree !== undefined;
   }
 
+  reserve(bytes: number): boolean {
+    return this.#tree?.budget?.reserveLength({ ino: this.#ino, bytes: this.bytes, links: 1 }, bytes) !== false;
+  }
+
   read(range: DirtySpan): Promise<Uint8Array> {
     return this.#draft.read(range);
   }
@@ -80,7 +87,7 @@ export class JournaledDraft implements MountDraft {
 
   writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
     const offset = at === 'end' ? this.bytes : at;
-    if (this.#draft.writeAtOnce?.(at, bytes) !== true) return false;
+    if (!this.reserve(offset + bytes.length) || this.#draft.writeAtOnce?.(at, bytes) !== true) return false;
     this.#recordStep({ kind: 'write', offset, bytes });
     return true;
   }
@@ -107,6 +114,7 @@ export class JournaledDraft implements MountDraft {
     const version = versions.maybeCommittedOf(base.version);
     if (node?.ino !== ino || node.links > 1 || node.version !== version || tree.state !== 'held') return false;
     if (trees.claimed([path]) !== undefined || tree.files.has(ino) !== this.hasRecords) return false;
+    if (tree.budget?.reserveLength(node, this.bytes) === false) return false;
     this.#tree = tree;
     this.#unsynced = undefined;
     // The same `fsync` needs the other changes of the tree next, and reports their failure then.
@@ -159,7 +167,7 @@ export class JournaledDraft implements MountDraft {
     return this.#draft.handOver?.(path, queue, options.signal);
   }
 
-  async #publishAtTrackers(path: string, options: DraftPublishOptions): Promise<Receipt> {
+  async #publishAtTrackers(path: string, { links = 1, ...options }: MountPublishOptions): Promise<Receipt> {
     const { trees, versions } = this.#deps;
     // Upload the chunks while earlier changes are being committed.
     const storing = this.#draft.store?.();
@@ -171,6 +179,8 @@ export class JournaledDraft implements MountDraft {
       // A base that was lost must match no version, because its chunks may have been collected.
       const { base } = this.#draft;
       if (base !== undefined) this.#draft.renumber?.(versions.maybeCommittedOf(base.version) ?? noVersion);
+      if (!this.hasRecords && !(await this.#reserveForPublish(path)))
+        await trees.releaseBudgets((tree) => links > 1 || isWithin(path, tree.path));
       return this.#draft.publish(path, { ...options, ...(await this.#fence(path)) });
     });
     const receipt = await publishing.finally(() => settled);
@@ -178,8 +188,22 @@ export class JournaledDraft implements MountDraft {
     return receipt;
   }
 
+  /** False if no budget covers the publish. */
+  async #reserveForPublish(path: string): Promise<boolean> {
+    const tree = this.#deps.trees.covering(path);
+    const node = tree?.budget && (await tree.flushAndStat(path, this.#deps.signal).catch(ignoreOffshoreError));
+    if (tree?.budget === undefined || node?.ino !== this.#ino) return false;
+    // If the file has changed, appended bytes go behind its new end.
+    const isRebased = node.version !== this.#draft.base?.version;
+    return tree.budget.reserveLength(node, this.bytes + (isRebased ? node.bytes : 0));
+  }
+
   /** The trackers enforce the quota, and may not yet know about files that were removed locally. */
   async #writeWithinQuota(at: number | 'end', bytes: Uint8Array): Promise<void> {
+    if ((at === 'end' ? this.bytes : at) + bytes.length > this.#uncheckedBytes) {
+      await this.#deps.trees.flushGroups();
+      this.#uncheckedBytes = Infinity;
+    }
     try {
       await this.#draft.write(at, bytes);
     } catch (error) {

@@ -1,5 +1,6 @@
 // mount and umount: the cluster as a directory of this machine, for every program there is. The command serves the directory until it is unmounted or stopped.
 
+import { posix } from 'node:path';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
@@ -17,6 +18,7 @@ export class Mount extends ShellCommand {
     details: `Requires root, Linux and /dev/fuse. Runs until Ctrl-C or umount, in the foreground unless --detach is given.
 -o accepts a comma-separated list of these options:
 ro  mount read-only
+root=PATH  mount only this directory of the cluster; the path must be absolute
 allow_other  allow access by users other than root
 cache=TIME  cache names and attributes for TIME (default: 30s; 0 disables the cache)
 suid, dev  enable set-id bits and device nodes; use only if you trust every machine that can access the cluster
@@ -111,14 +113,20 @@ function toWish(given: readonly string[], localPath: (typed: string) => string):
     else if (option === 'sync' || option === 'async') wish = { ...wish, writes: option === 'sync' ? 'synced' : 'behind' };
     else if (option === 'suid' || option === 'dev') wish = { ...wish, powers: [...(wish.powers ?? []), option] };
     else if (option === 'nosuid' || option === 'nodev') wish = { ...wish, powers: (wish.powers ?? []).filter((power) => `no${power}` !== option) };
+    else if (name === 'root' && value !== undefined) wish = { ...wish, root: mustRootPath(value) };
     else if (name === 'cache' && value !== undefined) wish = { ...wish, cacheMs: value === '0' ? 0 : mustDuration(value, '-o cache') };
     else if (name === 'cache-dir' && value !== undefined && value !== '') folder = localPath(value);
     else if (name === 'cache-size' && value !== undefined) bytesMax = mustCacheSize(value);
-    else throw new UsageProblem(`invalid mount option ${quoteName(option)}: valid options are ro, rw, allow_other, suid, dev, cache=TIME, locks=here, sync, as=caller, cache-dir=DIR and cache-size=SIZE`);
+    else throw new UsageProblem(`invalid mount option ${quoteName(option)}: valid options are ro, rw, root=PATH, allow_other, suid, dev, cache=TIME, locks=here, sync, as=caller, cache-dir=DIR and cache-size=SIZE`);
   }
   if (folder !== undefined) return { ...wish, kept: { folder, bytesMax: bytesMax ?? limits.diskCacheBytesDefault } };
   if (bytesMax !== undefined) throw new UsageProblem('-o cache-size requires cache-dir=DIR');
   return wish;
+}
+
+function mustRootPath(text: string): string {
+  if (!text.startsWith('/')) throw new UsageProblem('-o root must be an absolute path, such as /photos');
+  return posix.resolve(text);
 }
 
 function mustCacheSize(text: string): number {

@@ -5,7 +5,7 @@ import { unreachable } from '../../../base/assert.ts';
 import { levelOfOperation, type GroupedOperation, type Operation, type Outcome, type SingleOperation } from '../../../model/operation.ts';
 import type { WriteBackInfo } from '../../../model/tree-lease.ts';
 import { checkUserQuotas } from './accounts/user-quota.ts';
-import { attach, copyNode } from './namespace/attach.ts';
+import { attach, copyNode, linkNode } from './namespace/attach.ts';
 import { setPolicy } from './namespace/attributes.ts';
 import type { BatchCommand, SessionMark } from './command.ts';
 import { type Context, Refusal, refusal, type Steps } from './context.ts';
@@ -245,7 +245,7 @@ function perform(context: Context, batch: BatchCommand, operation: SingleOperati
     case 'drop-lease': return dropLease(context, operation, batch);
     case 'journal': return appendToJournal(context, operation, batch);
     case 'take-back': return takeBack(context, operation, batch.operation);
-    case 'copy-node': return copyNode(context, operation);
+    case 'copy-node': return operation.link ? linkNode(context, operation) : copyNode(context, operation);
     case 'attach': return attach(context, operation);
     case 'make-snapshot': return makeSnapshot(context, operation, batch.user);
     case 'drop-snapshot': return dropSnapshot(context, operation);

@@ -43,8 +43,14 @@ export function authorizeUndo(
 export function authorizeCopyNode(
   { draft }: Context,
   permissions: PermissionChecker,
-  { source, into }: OperationOf<'copy-node'>,
+  { source, into, link }: OperationOf<'copy-node'>,
 ): boolean {
+  const root = into && topOf(draft, into.directory);
+  const mayAdd =
+    into === undefined ||
+    root === undefined ||
+    (permissions.isOwn(into.directory) && permissions.isOwn(root) && permissions.namesOf(root).length === 0);
+  if (link) return mayAdd && permissions.isOwn(source.ino);
   const stored =
     source.until === undefined
       ? undefined
@@ -55,13 +61,8 @@ export function authorizeCopyNode(
   const isReadableNow =
     current === undefined ||
     (permissions.has(current, 'r') && permissions.canReach(source.ino, current.kind === 'directory' ? 'list' : 'read'));
-  if (!permissions.has(permissions.withGrant(source.ino, version, source.until?.index), 'r') || !isReadableNow)
-    return false;
-  const root = into === undefined ? undefined : topOf(draft, into.directory);
   return (
-    into === undefined ||
-    root === undefined ||
-    (permissions.isOwn(into.directory) && permissions.isOwn(root) && permissions.namesOf(root).length === 0)
+    mayAdd && isReadableNow && permissions.has(permissions.withGrant(source.ino, version, source.until?.index), 'r')
   );
 }
 

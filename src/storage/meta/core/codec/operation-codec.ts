@@ -16,7 +16,7 @@ import { lockModes } from '../records/records-locks.ts';
 import { editLockStepShape } from '../claims/edit-lock-shapes.ts';
 
 /** Tags that stand for an option of an operation, or wrap operations. */
-const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory', 'witnessed-journal'] as const;
+const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory', 'witnessed-journal', 'take-quota-lease', 'link-node'] as const;
 type FormTag = (typeof formTags)[number];
 
 export function isFormTag(tag: string): tag is FormTag {
@@ -31,7 +31,7 @@ export const operationTags = [
   'exchange', 'together', 'publish-with-attributes', 'without-links',
   'take-lease', 'renew-lease', 'drop-lease', 'told',
   'edit-lock',
-  'make-inheriting-directory', 'make-implied-directory', 'journal', 'witnessed-journal',
+  'make-inheriting-directory', 'make-implied-directory', 'journal', 'witnessed-journal', 'take-quota-lease', 'link-node',
 ] as const satisfies readonly (OperationKind | FormTag)[];
 
 const parentModes = ['must-exist', 'make'] as const;
@@ -164,6 +164,8 @@ function tagOf(operation: Operation): (typeof operationTags)[number] {
   if (operation.kind === 'make-directory' && operation.inherit !== undefined) return 'make-inheriting-directory';
   if (operation.kind === 'make-directory' && operation.implied) return 'make-implied-directory';
   if (operation.kind === 'journal' && operation.witnessed) return 'witnessed-journal';
+  if (operation.kind === 'take-lease' && operation.quota !== undefined) return 'take-quota-lease';
+  if (operation.kind === 'copy-node' && operation.link) return 'link-node';
   return operation.kind;
 }
 
@@ -228,6 +230,7 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
     case 'drop-lock': return { kind, path: reader.text(), owner: readHexField(reader, 16) };
     case 'edit-lock': return { kind, path: reader.text(), step: editLockStepShape.read(reader) };
     case 'take-lease': return { kind, path: reader.text() };
+    case 'take-quota-lease': return { kind: 'take-lease', path: reader.text(), quota: 'enforced' };
     case 'renew-lease': {
       const lease = { kind, top: reader.varint() as Ino, granted: reader.varint() as LogIndex };
       const after = reader.varint();
@@ -237,8 +240,9 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
     case 'journal': return { kind, ...journalShape.read(reader) };
     case 'witnessed-journal': return { kind: 'journal', ...journalShape.read(reader), witnessed: true };
     case 'take-back': return { kind, change: readSince(reader), conflicts: readVariant(reader, conflictModes) };
-    case 'copy-node': {
-      const head = { kind, source: readVersion(reader), times: readVariant(reader, timeModes) };
+    case 'copy-node':
+    case 'link-node': {
+      const head = { kind: 'copy-node', source: readVersion(reader), times: readVariant(reader, timeModes), ...(kind === 'link-node' && { link: true as const }) } as const;
       return { ...head, ...(readVariant(reader, ['top', 'below'] as const) === 'top' ? {} : { into: { directory: reader.varint() as Ino, name: reader.text() } }) };
     }
     case 'make-snapshot': {

@@ -51,7 +51,7 @@ export function checkUnleased({ draft, leased }: Context, operation: SingleOpera
 /** The leader checks afterwards whether there is a quota below the directory. Here that could take unbounded time. */
 export function takeLease(
   context: Context,
-  { path }: Extract<Operation, { kind: 'take-lease' }>,
+  { path, quota }: Extract<Operation, { kind: 'take-lease' }>,
   batch: BatchCommand,
 ): Outcome {
   const { draft, index, age } = context;
@@ -60,7 +60,11 @@ export function takeLease(
   const found = mustResolve(draft, path, 'none');
   if (found.kind === 'entry' && found.dirent.kind !== 'directory') throw refusal('not-a-directory', { path });
   const top = inoOf(found);
-  if ([...selfAndAncestors(draft, top)].some((ino) => draft.get(quotaTable, ino) !== undefined))
+  if (
+    [...selfAndAncestors(draft, top)]
+      .slice(quota === 'enforced' ? 1 : 0)
+      .some((ino) => draft.get(quotaTable, ino) !== undefined)
+  )
     throw refusal('locked', { path, reason: 'a quota counts there' });
   if (context.actor !== undefined && quotaBytesOf(draft, context.actor.uid) !== undefined)
     throw refusal('locked', { path, reason: 'the user has a quota' });

@@ -7,6 +7,7 @@ import { allocate } from '../allocate.ts';
 import { type Context, now, refusal } from '../context.ts';
 import { type InodeDraft, insertInode } from '../history/history.ts';
 import { createNode } from './make.ts';
+import { giveName, isReachable } from './names.ts';
 import { checkName } from './path.ts';
 import { contentIndexTable, detachedTable, direntTable, historyTable, type Inode, inodeTable, isGivenUp, standingTable } from '../records/records-names.ts';
 import { attachNode, detachNode } from './remove.ts';
@@ -15,15 +16,36 @@ import { propagateRetention, withoutShortRule } from '../retention/carry.ts';
 import { checkDepth, standingOf, tallyOf, topOf, touchDirectory } from './tree.ts';
 import { asCopiedBy } from '../access/batch-user.ts';
 
+type CopyNode = Extract<Operation, { kind: 'copy-node' }>;
+
 /** Shares the bytes of the version that is copied. */
-export function copyNode(context: Context, { source, into, times }: Extract<Operation, { kind: 'copy-node' }>): Outcome {
+export function copyNode(context: Context, { source, into, times }: CopyNode): Outcome {
   const version = mustVersion(context, source);
   const inode = withoutShortRule(context, { ...asCopiedBy(context.actor, version), ...originOf(context, source.ino, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs });
-  const ino = into === undefined ? createTop(context, inode) : createBelow(context, inode, into);
+  const ino = into === undefined ? createTop(context, inode) : addBelow(context, inode, into, () =>
+    createNode(context, { parent: into.directory, name: into.name }, { path: into.name, inode, content: 'shared', group: 'own' }));
   if (inode.kind === 'directory' && inode.retention !== undefined) propagateRetention(context, ino);
   // Nobody can see it yet, so there is no change to tell, to prune or to take back: `attach` is that.
   context.touched = new Map();
   return { ok: true, index: context.index, ino, version: context.index };
+}
+
+/** A hard link within one tree that is being built. */
+export function linkNode(context: Context, { source, into }: CopyNode): Outcome {
+  const { draft } = context;
+  const { ino, version } = source;
+  const inode = mustVersion(context, { ino, version });
+  if (inode.kind === 'directory') throw refusal('is-a-directory', { ino });
+  if (into === undefined || topOf(draft, ino) !== topOf(draft, into.directory) || isReachable(draft, ino)) {
+    throw refusal('bad-request', { ino, reason: 'both names must be in the same detached tree' });
+  }
+  checkName(into.name, into.name);
+  addBelow(context, inode, into, () => {
+    giveName(context, ino, { parent: into.directory, name: into.name });
+    return ino;
+  });
+  context.touched = new Map();
+  return { ok: true, index: context.index, ino, version };
 }
 
 /** Keys and links recognize a restored directory by it. */
@@ -51,7 +73,7 @@ function createTop(context: Context, inode: InodeDraft): Ino {
   return ino;
 }
 
-function createBelow(context: Context, inode: InodeDraft, { directory, name }: { readonly directory: Ino; readonly name: string }): Ino {
+function addBelow(context: Context, inode: InodeDraft, { directory, name }: NonNullable<CopyNode['into']>, addEntry: () => Ino): Ino {
   const { draft } = context;
   const top = topOf(draft, directory);
   const since = top === undefined ? undefined : standingOf(draft, top).removed;
@@ -59,7 +81,7 @@ function createBelow(context: Context, inode: InodeDraft, { directory, name }: {
   if (draft.get(inodeTable, directory)?.kind !== 'directory') throw refusal('not-a-directory', { ino: directory });
   if (draft.get(direntTable, { parent: directory, name }) !== undefined) throw refusal('exists', { path: name });
   const { mtimeMs } = tallyOf(draft, directory);
-  const ino = createNode(context, { parent: directory, name }, { path: name, inode, content: 'shared', group: 'own' });
+  const ino = addEntry();
   // A copy of a directory has the time that it was given, however long it takes to fill it.
   touchDirectory(context, directory, mtimeMs);
   draft.update(detachedTable, { since, ino: top }, (sums) => ({ ...sums, bytes: sums.bytes + (inode.kind === 'file' ? inode.bytes : 0), inodes: sums.inodes + 1 }));
