@@ -11,6 +11,7 @@ import { compiledForm, compiledName, writeLauncher } from './scripts/build/launc
 import { attributesPackage, copyAttributesAddon } from './scripts/build/attributes-addon.mjs';
 import { buildConsole } from './scripts/build/console.mjs';
 import { copyFfiAddon, ffiPackage } from './scripts/build/ffi-addon.mjs';
+import { kubernetesBundle, kubernetesBundleName } from './scripts/build/kubernetes.mjs';
 import { copyAddons, levelAddon } from './scripts/build/level-addon.mjs';
 import { libraryFiles } from './scripts/build/library.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
@@ -48,7 +49,9 @@ export async function build(outDir = join(root, 'dist'), plugins = []) {
   });
   writeFileSync(temporary, await withQuickSpreads(withPlainWrappers(readFileSync(temporary, 'latin1'))), 'latin1');
   const others = [[addons.attributes, attributesPackage], [addons.ffi, ffiPackage]].flatMap(([names, folder]) => (Object.keys(names).length === 0 ? [] : [partOf(folder)]));
-  const inputs = [...Object.keys(metafile.inputs), ...page.inputs];
+  const kubernetes = await kubernetesBundle();
+  replace(join(outDir, kubernetesBundleName), kubernetes.text);
+  const inputs = [...Object.keys(metafile.inputs), ...page.inputs, ...kubernetes.inputs];
   const bundle = nameBundle(outDir, temporary);
   replace(join(outDir, compiledName(bundle, process)), compiledForm({ folder: outDir, bundle, node: process.execPath }));
   replace(join(outDir, 'LICENCES.txt'), licenceText(inputs, others));

@@ -46,6 +46,9 @@ export const layers = {
   roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'backup', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
   // The second entry point. It shares the shell's search for trackers and keys.
   library: { imports: [...ground, 'async', 'erasure', 'client', 'platform', 'src/roles/shell/', 'src/shell/configuration.ts', 'src/shell/cluster/trackers.ts', 'src/shell/core/remote-path.ts'], node: 'all' },
+  csi: { imports: [...ground, 'async', 'client', 'platform'], node: ['fs/promises', 'os', 'path'] },
+  // The third entry point, which the program loads on demand.
+  kubernetes: { imports: [...ground, 'async', 'client', 'csi', 'protocol', 'security', 'platform', 'src/library/open-client.ts', 'src/roles/access/node-identity.ts'], node: 'all' },
   main: { imports: [...ground, 'config', 'any-core', 'roles'], node: ['events'] },
   test: { imports: 'all', node: 'all' },
 };
@@ -53,6 +56,8 @@ export const layers = {
 /** Each npm package has one home: a file, or a folder where it is the tool of a whole layer. Tests may use any. */
 export const packageHomes = {
   level: ['src/storage/kv/kv-level.ts'],
+  '@grpc/grpc-js': ['src/csi/wire/'],
+  protobufjs: ['src/csi/wire/'],
   clipanion: ['src/shell/'],
   'get-east-asian-width': ['src/shell/'],
   hono: ['src/roles/', 'src/gateway/'],

@@ -56,6 +56,8 @@ const proofs = {
   backup: { folder: 'backup', on: 'executable', about: 'off-site backups to real S3 servers, and the restore of everything' },
   'moving-in': { folder: 's3/moving-in', on: 'executable', about: 'imports from real S3 servers, and bucket notifications under faults' },
   library: { folder: 'library', on: 'executable', about: 'large streams through the installed library while the leader is killed' },
+  'csi-sanity': { folder: 'kubernetes/sanity', on: 'executable', about: 'the CSI driver under the suite of kubernetes-csi/csi-test' },
+  kubernetes: { script: 'test/kubernetes/chart/run', about: 'the Helm chart and docs/kubernetes.md, on a real kubelet' },
   bisync: { folder: 'dav/bisync', on: 'executable', about: 'two-way sync by the recipe of docs/mac-and-windows.md' },
   alarms: { folder: 'alarms', on: 'executable', about: 'one message for each failure, by webhook and mail' },
   'three-pcs': { folder: 'three-pcs', about: 'the commands of docs/three-pcs.md' },

@@ -13,9 +13,10 @@ const namesForTests = [
   'src/raft/core/describe.ts describeReady',
   'src/raft/core/types.ts noLimit',
 ];
-/** Entry points: the program, the library, the modules that the build injects, and the web console. */
+/** Entry points: the program, its Kubernetes commands, the library, the modules that the build injects, and the web console. */
 const roots = [
   'src/main.ts',
+  'src/kubernetes/run.ts',
   'src/library/connect.ts',
   'src/library/abort-controller.ts',
   'src/platform/bundled-file.ts',

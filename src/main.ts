@@ -25,6 +25,7 @@ async function main(argv: readonly string[]): Promise<number> {
   if (first === undefined) return showUsage(generalHelp);
   if (first === 'cluster') return argv.length === 1 ? showUsage(clusterHelp) : asksHelp ? show(clusterHelp) : (await import('./roles/local-cluster/run-cluster.ts')).runCluster(argv.slice(1));
   if (first === 'serve' || first === 'join' || first === 'service') return asksHelp ? show(first === 'serve' ? serveHelp : joinHelp) : (await import('./roles/join/run-join.ts')).runJoin(argv);
+  if (first === 'csi' || first === 'kubernetes') return (await import('./roles/kubernetes-bundle.ts')).runKubernetesBundle(argv);
   if (first === 'prepare-disks') return (await import('./roles/local-cluster/prepare-disks.ts')).prepareDisks(argv.slice(1));
   if (first === 'health') return (await import('./roles/health-probe/health-probe.ts')).runHealthProbe(argv.slice(1));
   if (first === 'version' || first === '--version') return showVersion(argv.includes('--json'));

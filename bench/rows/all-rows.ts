@@ -19,5 +19,6 @@ import { scale } from './scale.ts';
 import { threeLinks } from './three-links.ts';
 import { tls } from './tls.ts';
 import { s3 } from './s3.ts';
+import { volumeRow } from './volume.ts';
 
-export const rows: readonly Row[] = [putLarge, getLarge, objectStores, serve, backupToDirectory, backupToMinio, frozenSeeder, threeLinks, tls, ...atRestRows, library, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];
+export const rows: readonly Row[] = [putLarge, getLarge, objectStores, serve, backupToDirectory, backupToMinio, frozenSeeder, threeLinks, tls, volumeRow, ...atRestRows, library, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];

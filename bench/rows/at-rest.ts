@@ -83,16 +83,18 @@ const metadata: Measure = async (races, clusters, bench) => {
   }
 };
 
-const onMount = (...scripts: readonly string[]): Measure => async (races, _clusters, bench) => {
-  for (const script of scripts) {
-    const { name, run } = await prepareProgram(bench, script);
-    for (let round = 0; round < bench.sizes.rounds; round += 1)
-      await races.round({ name, unit: 's', better: 'less', amount: 1, aim: 1.17 }, (cluster) => {
-        const trial = trialOn(cluster, run, bench, `${script}-${round}`);
-        return { ...trial, check: async () => trial.check?.().finally(() => cluster.unmount()) };
-      });
-  }
-};
+const onMount =
+  (...scripts: readonly string[]): Measure =>
+  async (races, _clusters, bench) => {
+    for (const script of scripts) {
+      const { name, run } = await prepareProgram(bench, script);
+      for (let round = 0; round < bench.sizes.rounds; round += 1)
+        await races.round({ name, unit: 's', better: 'less', amount: 1, aim: 1.17 }, (cluster) => {
+          const trial = trialOn(cluster, run, bench, `${script}-${round}`);
+          return { ...trial, check: async () => trial.check?.().finally(() => cluster.unmount()) };
+        });
+    }
+  };
 
 const compression: Row = {
   name: 'compression',

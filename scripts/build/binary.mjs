@@ -7,6 +7,7 @@ import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { join } from 'node:path';
 import { build } from '../../build.mjs';
 import { root } from '../source-files.mjs';
+import { kubernetesBundleName } from './kubernetes.mjs';
 import { binaryLauncher, compiledForm } from './launcher.mjs';
 import { licenceText } from './licences.mjs';
 import { installedRuntime, putProgramInto, withoutSymbols } from './runtime.mjs';
@@ -20,7 +21,7 @@ mkdirSync(work, { recursive: true });
 const runtime = installedRuntime();
 const { addons: bySystem, bundle, inputs, others } = await build();
 const addons = Object.values(bySystem).flatMap((names) => names['linux-x64'] ?? []);
-for (const file of [...addons, bundle]) copyFileSync(join(dist, file), join(work, file));
+for (const file of [...addons, bundle, kubernetesBundleName]) copyFileSync(join(dist, file), join(work, file));
 const node = write('node', withoutSymbols(readFileSync(runtime.executable)), 0o755);
 write('launcher.cjs', binaryLauncher);
 write('compiled', compiledForm({ folder: work, bundle, node }));
@@ -32,7 +33,7 @@ write('config.json', JSON.stringify({
   disableExperimentalSEAWarning: true,
   // Its own form would hold what is compiled before anything ran, which is little.
   useCodeCache: false,
-  assets: { bundle, compiled: 'compiled', ...Object.fromEntries(addons.map((addon) => [addon, addon])), 'LICENCES.txt': 'LICENCES.txt' },
+  assets: { bundle, compiled: 'compiled', [kubernetesBundleName]: kubernetesBundleName, ...Object.fromEntries(addons.map((addon) => [addon, addon])), 'LICENCES.txt': 'LICENCES.txt' },
 }));
 const { status, stdout, stderr } = spawnSync(node, ['--experimental-sea-config', 'config.json'], { cwd: work, encoding: 'utf8' });
 if (status !== 0) throw new Error(`Node.js could not build the single executable: ${stdout}${stderr}`);

@@ -6,7 +6,7 @@ import { compiledForm, compiledName } from '../build/launcher.mjs';
 import { root } from '../source-files.mjs';
 
 const dist = join(root, 'dist');
-for (const bundle of readdirSync(dist).filter((name) => name.endsWith('.cjs'))) {
+for (const bundle of readdirSync(dist).filter((name) => /^offshore-.+\.cjs$/.test(name))) {
   const file = join(dist, compiledName(bundle, process));
   if (!existsSync(file)) writeFileSync(file, compiledForm({ folder: dist, bundle, node: process.execPath }));
 }

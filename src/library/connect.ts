@@ -1,89 +1,11 @@
-// The entry point of the package. It finds the trackers and the key as the shell does, and builds a client. The process
-// belongs to the caller: nothing here may handle a signal, set a V8 flag or keep the process alive while idle.
+// The entry point of the package.
 
-import { subtle } from 'node:crypto';
-import { toHex } from '../base/bytes.ts';
-import { isOffshoreError, OffshoreError } from '../base/errors.ts';
-import type { ChunkId } from '../base/ids.ts';
-import { limits } from '../base/limits.ts';
-import { createServingClient } from '../client/offshore-client.ts';
-import type { ChunkHasher } from '../erasure/chunk-hasher.ts';
-import { type Credential, keyString } from '../model/access-strings.ts';
-import { hashInline, nameInline } from '../platform/hash-pool.ts';
-import { httpSend } from '../platform/http-send.ts';
-import { nodeClock as clock } from '../platform/node-clock.ts';
-import { sha256Of } from '../platform/node-crypto.ts';
-import { nodeRng } from '../platform/node-rng.ts';
-import { findKey, keyFromEnvironment } from '../roles/shell/find-key.ts';
-import { sendWithKey } from '../roles/shell/machine-logins.ts';
-import { findTrackers, parseTrackers } from '../shell/cluster/trackers.ts';
-import { Configuration } from '../shell/configuration.ts';
-import type { Connect, ConnectOptions, FileSystem } from './api.ts';
-import { invalidArgument } from './arguments.ts';
+import type { Connect } from './api.ts';
 import { Calls } from './calls.ts';
 import { fileSystemOf } from './file-system.ts';
+import { openClient } from './open-client.ts';
 
 export const connect: Connect = (options = {}) =>
-  new Calls().run({ name: 'connect', options, supported: ['trackers', 'key', 'profile', 'timeout'] }, (signal) =>
-    open(options, signal),
+  new Calls().run({ name: 'connect', options, supported: ['trackers', 'key', 'profile', 'timeout'] }, async (signal) =>
+    fileSystemOf(await openClient(options, signal)),
   );
-
-/** It uses Node's own threads, because the executable's pool of workers changes a V8 flag. */
-const hasher: ChunkHasher = {
-  name: async (bytes) =>
-    bytes.length <= limits.hashInlineBytesMax
-      ? nameInline(bytes)
-      : (toHex(new Uint8Array(await subtle.digest('SHA-256', bytes))) as ChunkId),
-  hash: async (bytes) => hashInline(bytes),
-};
-
-async function open(options: ConnectOptions, signal: AbortSignal): Promise<FileSystem> {
-  const credential = options.key === undefined ? undefined : parseKey(options.key);
-  const trackers = await trackersOf(options, credential);
-  const [plain, rng] = [httpSend({}, { clock }), nodeRng()];
-  const key = credential === undefined ? await findKey(trackers, process.env, { send: plain, clock }) : { credential };
-  const send = key === undefined ? plain : sendWithKey(key, { trackers }, { plain, clock, rng });
-  const files = createServingClient(
-    { trackers, hasKey: key !== undefined, timeoutMs: options.timeout ?? limits.requestTimeoutMs },
-    { send, clock, rng, hasher, sha256: sha256Of },
-  );
-  const closeSockets = (): void => {
-    send.close();
-    plain.close();
-  };
-  const fileSystem = fileSystemOf({ files, rng, closeSockets });
-  try {
-    // A wrong key or an unreachable cluster must fail here, not in some later call.
-    await files.history.indexOf({ kind: 'now' }, signal);
-    return fileSystem;
-  } catch (error) {
-    await fileSystem.close();
-    if (!isOffshoreError(error, 'unreachable') && !isOffshoreError(error, 'timeout')) throw error;
-    const hint =
-      "Check that the cluster is running. To use another one, set the option 'trackers' or OFFSHORE_TRACKER.";
-    throw new OffshoreError(
-      'no-tracker',
-      { hint },
-      { cause: error, message: `No tracker is responding at ${trackers.join(', ')}` },
-    );
-  }
-}
-
-function parseKey(text: string): Credential {
-  const credential = keyString.parse(text);
-  if (credential === undefined) throw invalidArgument("The option 'key' must be a key that `offshore key add` printed");
-  return credential;
-}
-
-async function trackersOf(
-  { trackers, profile }: ConnectOptions,
-  credential: Credential | undefined,
-): Promise<readonly string[]> {
-  if (trackers !== undefined) return parseTrackers([trackers].flat().join(','));
-  if (credential !== undefined) return credential.trackers;
-  const { env } = process;
-  const { problem, options } = await Configuration.load(env, profile);
-  if (problem !== undefined) throw invalidArgument(`Cannot use the configuration file: ${problem}`);
-  const saved = keyFromEnvironment(env)?.trackers.join(',') ?? options.get('tracker');
-  return findTrackers({ flag: undefined, profile: saved }, { env, cwd: process.cwd() });
-}

@@ -1,24 +1,18 @@
 // Assembles the calls of one connection, and owns the locks that `close` must release.
 
 import { mustNotBeAborted, onAbort } from '../async/abort.ts';
-import type { Rng } from '../base/rng.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import type { FileSystem, Lock, LockOptions, Moment, View } from './api.ts';
 import { parseMoment, parsePath } from './arguments.ts';
 import { Calls } from './calls.ts';
 import { namespaceOf } from './namespace.ts';
+import type { OpenClient } from './open-client.ts';
 import { readsOf } from './reads.ts';
 import { commit, recordSteps } from './transaction.ts';
 import { watchEvents } from './watch-events.ts';
 import { writesOf } from './writes.ts';
 
-export interface FileSystemDeps {
-  readonly files: RemoteFiles;
-  readonly rng: Rng;
-  closeSockets(): void;
-}
-
-export function fileSystemOf({ files, rng, closeSockets }: FileSystemDeps): FileSystem {
+export function fileSystemOf({ files, rng, close: closeClient }: OpenClient): FileSystem {
   const calls = new Calls();
   const locks = new Set<Lock>();
   let closed: Promise<void> | undefined;
@@ -41,8 +35,7 @@ export function fileSystemOf({ files, rng, closeSockets }: FileSystemDeps): File
   const close = async (): Promise<void> => {
     calls.close();
     await Promise.all([...locks].map(({ release }) => release()));
-    await files.close();
-    closeSockets();
+    await closeClient();
   };
 
   return {

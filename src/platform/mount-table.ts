@@ -8,14 +8,29 @@ import { OffshoreError } from '../base/errors.ts';
 /** How mounts of ours are told from others. */
 export const mountType = 'fuse.offshore';
 
+export interface MountRow {
+  readonly path: string;
+  readonly type: string;
+  /** Equal for a file system and its bind mounts. */
+  readonly device: string;
+  /** The directory of the file system that is mounted. */
+  readonly root: string;
+  readonly flags: readonly string[];
+}
+
+/** Oldest first. */
+export function listMounts(): readonly MountRow[] {
+  const unescaped = (text: string): string => text.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)));
+  return readFileSync('/proc/self/mountinfo', 'utf8').trimEnd().split('\n').map((line) => {
+    const [, , device = '', root = '', path = '', flags = '', ...rest] = line.split(' ');
+    return { path: unescaped(path), type: rest[rest.indexOf('-') + 1] ?? '', device, root: unescaped(root), flags: flags.split(',') };
+  });
+}
+
 /** Type of the newest file system at exactly this directory. */
 export function mountedAt(directory: string): string | undefined {
-  const rows = readFileSync('/proc/self/mountinfo', 'utf8').trimEnd().split('\n').map((line) => {
-    const fields = line.split(' ');
-    return { path: (fields[4] ?? '').replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8))), type: fields[fields.indexOf('-') + 1] };
-  });
   // The kernel writes the bytes of names.
-  return rows.findLast(({ path }) => path === directory || Buffer.from(path, 'latin1').toString() === directory)?.type;
+  return listMounts().findLast(({ path }) => path === directory || Buffer.from(path, 'latin1').toString() === directory)?.type;
 }
 
 /** Mounts with an open /dev/fuse; `options` as mount(8) takes them. */
@@ -38,7 +53,7 @@ function umountArguments(directory: string, how: 'idle' | 'detach' | 'abort'): s
   return ['-i', ...(how === 'idle' ? [] : how === 'detach' ? ['-l'] : ['-f', '-l']), directory];
 }
 
-async function runTool(tool: string, args: readonly string[], device?: number): Promise<void> {
+export async function runTool(tool: string, args: readonly string[], device?: number): Promise<void> {
   const child = spawn(tool, args, { stdio: ['ignore', 'ignore', 'pipe', ...(device === undefined ? [] : [device])], env: { ...process.env, LC_ALL: 'C' } });
   let said = '';
   child.stderr?.on('data', (part: Buffer) => { said += part.toString(); });

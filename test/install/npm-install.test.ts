@@ -85,7 +85,14 @@ function assertOnlyProgramFiles(files: readonly string[]): void {
         path,
       ),
   );
-  assert.equal(others, ['LICENSE', 'README.md', 'dist/library.cjs', 'dist/library.d.cts', 'package.json']);
+  assert.equal(others, [
+    'LICENSE',
+    'README.md',
+    'dist/kubernetes.cjs',
+    'dist/library.cjs',
+    'dist/library.d.cts',
+    'package.json',
+  ]);
   assert.ok(files.includes('dist/offshore'));
 }
 

@@ -3,6 +3,7 @@
 import { chunkBugs } from './bugs/chunks.ts';
 import { collectionBugs } from './bugs/collection.ts';
 import { electionBugs } from './bugs/elections.ts';
+import { volumeBugs } from './bugs/volumes.ts';
 import { encryptionBugs } from './bugs/encryption.ts';
 import { erasureBugs } from './bugs/erasure.ts';
 import { grantBugs } from './bugs/grants.ts';
@@ -20,4 +21,4 @@ import { storageBugs } from './bugs/storage.ts';
 import { timeTravelBugs } from './bugs/time-travel.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
-export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs];
+export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs, ...volumeBugs];

@@ -20,6 +20,8 @@ import { World } from './world.ts';
 
 export interface ScriptOptions {
   readonly seeders: number;
+  readonly seed?: number;
+  readonly trace?: Trace;
   /** Default: one. */
   readonly trackers?: number;
   /** Beside those that keep the planner from moving chunks for balance. */
@@ -34,8 +36,8 @@ export class Script {
   readonly world: World;
 
   /** Trackers `t1`, …, and seeders `s1`, `s2`, … that have their numbers. New files have two copies in a class of one partition, at `s1` and `s2`. */
-  static async begin({ seeders, trackers = 1, settings = [] }: ScriptOptions): Promise<Script> {
-    const world = new World({ seed: 1, trace: new Trace(), clockDrift: 0 });
+  static async begin({ seeders, trackers = 1, settings = [], seed = 1, trace = new Trace() }: ScriptOptions): Promise<Script> {
+    const world = new World({ seed, trace, clockDrift: 0 });
     const script = new Script(world);
     const initial = Array.from({ length: trackers }, (_, at) => ({ name: `t${at + 1}` as NodeName, url: `http://t${at + 1}` }));
     for (const _ of initial) {

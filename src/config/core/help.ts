@@ -20,6 +20,7 @@ Usage:
   offshore --role=gateway …          run a gateway: the console, WebDAV and links
   offshore --role=s3 …               serve the directory /s3 to S3 clients
   offshore --role=tracker,seeder …   run several roles in one process
+  offshore csi controller|node …     run the CSI driver for Kubernetes
   offshore health [--url URL]        exit 0 if a node is ready, else 5
   offshore version [--json]
   offshore licences [--texts]        list bundled components and their licences

@@ -34,17 +34,20 @@ export interface SimFile {
 }
 
 export class SimMount {
+  readonly warnings: string[] = [];
   readonly #context: MountContext;
   readonly #files: FileCalls;
   readonly #names: NameCalls;
   #parent: KernelNode;
 
-  /** `directory` is the name of a top-level directory. */
+  /** `directory` is relative to the root. */
   static async start(directory: string, { files, process }: { files: RemoteFiles; process: Clock }, seed = 1) {
     const table = new NodeTable(await files.stat('/', 'never', signal));
     const deps = { remote: files, device, clock: process, rng: seededRng(seed), machineOf: () => '0123456789' };
-    const mount = new SimMount(new MountContext({ cacheMs: 0 }, table, { ...deps, warn: () => undefined }));
-    mount.#parent = await mount.#lookup(directory);
+    const mount: SimMount = new SimMount(
+      new MountContext({ cacheMs: 0 }, table, { ...deps, warn: (text) => mount.warnings.push(text) }),
+    );
+    for (const name of directory.split('/')) mount.#parent = await mount.#lookup(name);
     return mount;
   }
 
@@ -78,6 +81,10 @@ export class SimMount {
   rename(from: string, to: string, mode: keyof typeof renameFlags = 'never'): Promise<void> {
     const parent = this.#parent;
     return this.#names.rename({ parent, name: from }, { parent, name: to }, renameFlags[mode], caller);
+  }
+
+  async link(from: string, name: string): Promise<void> {
+    await this.#names.link(await this.#lookup(from), { parent: this.#parent, name });
   }
 
   remove(name: string): Promise<void> {
