@@ -152,8 +152,9 @@ function topMount(path: string): MountRow | undefined {
   return listMounts().findLast((row) => row.path === path);
 }
 
+/** Before Linux 6.2, invalidating a cached name marks it as deleted, although the bind mount still works. */
 function isBindOf(id: string, row: MountRow | undefined): boolean {
-  return row?.type === mountType && row.root === `/${id}`;
+  return row?.type === mountType && [`/${id}`, `/${id}//deleted`].includes(row.root);
 }
 
 /** As the mount table spells it. The last component is not examined, because it may be a dead mount. */

@@ -1,7 +1,7 @@
 // Failures with the gRPC status that the CSI specification requires for them. Kubernetes shows the message as an event.
 
 import type { ErrorCodeName } from '../base/error-codes.ts';
-import { hintOf, isOffshoreError, messageOf } from '../base/errors.ts';
+import { hintOf, isOffshoreError, messageOf, type OffshoreError } from '../base/errors.ts';
 
 type StatusName =
   | 'INVALID_ARGUMENT'
@@ -37,10 +37,16 @@ const statuses: Partial<Record<ErrorCodeName, StatusName>> = {
 export function toCsiError(error: unknown): CsiError {
   if (error instanceof CsiError) return error;
   if (!isOffshoreError(error)) return new CsiError('INTERNAL', messageOf(error));
-  return new CsiError(
-    statuses[error.code] ?? 'UNAVAILABLE',
-    `OFFSHORE: ${error.message}. ${hintOf(error) ?? ''}`.trim(),
-  );
+  return new CsiError(statuses[error.code] ?? 'UNAVAILABLE', explain(error));
+}
+
+/** One line for a pod's log or events. The usual hints for keys and outages are meant for a person at a shell. */
+export function explain(error: OffshoreError): string {
+  const { code, message, details } = error;
+  if (code === 'no-tracker' || code === 'unreachable' || code === 'timeout')
+    return `Cannot reach the OFFSHORE cluster: ${message}. Check that its trackers are running.`;
+  if (code === 'key-refused' && details['hint'] === undefined) return `${message}. Replace the key in OFFSHORE_KEY.`;
+  return `${message}. ${hintOf(error) ?? ''}`.trim();
 }
 
 export function mustBeSet<Value>(value: Value | null | undefined, field: string): Value {

@@ -5,11 +5,12 @@ import { resolve } from 'node:path';
 import { sleep } from '../async/sleep.ts';
 import { ignoreOffshoreError, OffshoreError } from '../base/errors.ts';
 import { kubernetesLimits as limits } from '../base/limits/kubernetes.ts';
+import type { RemoteFiles } from '../client/remote-files.ts';
 import { BindMounts } from '../csi/bind-mounts.ts';
 import { controllerService } from '../csi/controller-service.ts';
 import { identityService, registrationService } from '../csi/identity-services.ts';
 import { nodeService } from '../csi/node-service.ts';
-import { makeParent, Volumes } from '../csi/volumes.ts';
+import { makeParent, Volumes, volumesPath } from '../csi/volumes.ts';
 import { serveGrpc } from '../csi/wire/server.ts';
 import { openClient } from '../library/open-client.ts';
 import { nodeClock } from '../platform/node-clock.ts';
@@ -27,14 +28,7 @@ export const csiController: Command<'socket' | 'name'> = {
     const stopped = once(signal, 'abort');
     const { files, close } = await openClient({}, signal);
     try {
-      const user = await files.access.me(signal);
-      if (user !== undefined && (user.uid !== 0 || user.scopes.length > 0))
-        throw new OffshoreError(
-          'permission-denied',
-          { hint: 'As root, run: offshore key add csi-controller' },
-          { message: 'The controller requires a key of root without --path or --rights, because it sets quotas' },
-        );
-      await files.history.runWhole([makeParent('volume')], { signal });
+      await prepareVolumes(files, signal);
       const services = {
         'csi.v1.Identity': identityService({ name, version }),
         'csi.v1.Controller': controllerService(new Volumes(files, signal)),
@@ -72,3 +66,22 @@ export const csiNode: Command<'socket' | 'name' | 'node' | 'mount'> = {
     }
   },
 };
+
+/** Creates `/volumes`. In a closed cluster, it also checks the key, and that other users cannot enter that directory. */
+async function prepareVolumes(files: RemoteFiles, signal: AbortSignal): Promise<void> {
+  const user = await files.access.me(signal);
+  if (user !== undefined && (user.uid !== 0 || user.scopes.length > 0)) {
+    const message = 'The controller requires a key of root without --path or --rights, because it sets quotas';
+    throw new OffshoreError(
+      'permission-denied',
+      { hint: 'As root, run: offshore key add csi-controller' },
+      { message },
+    );
+  }
+  await files.history.runWhole([makeParent('volume')], { signal });
+  const { mode } = await files.stat(volumesPath, 'never', signal);
+  if (user !== undefined && (mode & 0o001) !== 0) {
+    const message = `Every user of the cluster could write to the volumes in ${volumesPath}`;
+    throw new OffshoreError('permission-denied', { hint: `Run: offshore chmod 700 ${volumesPath}` }, { message });
+  }
+}

@@ -1,7 +1,8 @@
 // The entry point of the commands that the Helm chart runs: parses their options, and reports their failures.
 
 import { parseArgs } from 'node:util';
-import { hintOf, isOffshoreError, messageOf } from '../base/errors.ts';
+import { isOffshoreError, messageOf } from '../base/errors.ts';
+import { explain } from '../csi/csi-error.ts';
 import type { Command } from './command.ts';
 import { csiController, csiNode } from './csi-commands.ts';
 import { initNode } from './init-node.ts';
@@ -36,7 +37,7 @@ export async function run(argv: readonly string[], version: string): Promise<num
     return 0;
   } catch (error) {
     if (!isOffshoreError(error)) throw error;
-    log(`${error.message}. ${hintOf(error) ?? ''}`.trim());
+    log(explain(error));
     return error.row.exit;
   }
 }

@@ -72,6 +72,13 @@ test('the controller refuses to start with a key that cannot set quotas', async 
   assert.match(stderr, 'requires a key of root without --path');
 });
 
+test('the controller refuses to start while all users can enter /volumes', async () => {
+  await cluster.must(['chmod', '755', '/volumes']);
+  const { stderr } = await cluster.start(['csi', 'controller', '--socket=other.sock']).done;
+  await cluster.must(['chmod', '700', '/volumes']);
+  assert.match(stderr, 'offshore chmod 700 /volumes');
+});
+
 skipGroupIf(missingForMount(), () => {
   test('pods on two nodes share writes and locks', async () => {
     await driver.createVolume('both', MiB);

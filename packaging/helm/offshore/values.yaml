@@ -20,10 +20,35 @@ cluster:
   hostNetwork: false
   domain: cluster.local
   # `args` adds options of the role, such as --zone=attic. `size` cannot be changed after the installation.
-  tracker: { replicas: 3, size: 10Gi, args: [], resources: {}, nodeSelector: {}, tolerations: [] }
-  seeder: { replicas: 3, size: 100Gi, args: [], resources: {}, nodeSelector: {}, tolerations: [] }
-  gateway: { replicas: 1, size: 100Mi, args: [], resources: {}, nodeSelector: {}, tolerations: [] }
-  s3: { replicas: 1, size: 100Mi, args: [], resources: {}, nodeSelector: {}, tolerations: [] }
+  # Keep the requests: a pod without them gets almost no processor time on a busy host, and is evicted first.
+  tracker:
+    replicas: 3
+    size: 10Gi
+    resources: { requests: { cpu: 100m, memory: 256Mi } }
+    args: []
+    nodeSelector: {}
+    tolerations: []
+  seeder:
+    replicas: 3
+    size: 100Gi
+    resources: { requests: { cpu: 100m, memory: 256Mi } }
+    args: []
+    nodeSelector: {}
+    tolerations: []
+  gateway:
+    replicas: 1
+    size: 100Mi
+    resources: { requests: { cpu: 100m, memory: 128Mi } }
+    args: []
+    nodeSelector: {}
+    tolerations: []
+  s3:
+    replicas: 1
+    size: 100Mi
+    resources: { requests: { cpu: 100m, memory: 128Mi } }
+    args: []
+    nodeSelector: {}
+    tolerations: []
   # An Ingress is created if a host is set.
   ingress:
     hosts: { gateway: "", s3: "" }

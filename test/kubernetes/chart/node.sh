@@ -138,7 +138,7 @@ serve_names() {
 
 add_local_volumes() {
   local at
-  for at in $(seq 16); do
+  for at in $(seq 24); do
     mkdir -p "disks/$at"
     cat << END
 ---

@@ -33,6 +33,10 @@ run_steps() {
   step 'the driver works alone, and names a wrong key' driver_alone
   step 'a deleted claim removes its volume' delete_claims
   step 'a reinstalled chart finds its files' reinstall
+  step 'after a stolen secret, the Job asks for the new one and renews the keys' stolen_secret
+  step 'the cluster shrinks by a seeder, and grows to five trackers' resize_cluster
+  step 'while the cluster is away, claims and pods say so' cluster_away
+  step "the cluster works alone on the host's network, and names a missing secret" cluster_alone
   echo 'all steps passed'
 }
 
@@ -102,7 +106,7 @@ upgrade_under_load() {
     n=$((n + 1)); head -c 200000 /dev/urandom > $n; cp $n /data; sha256sum $n; sleep 0.3; done' > sums &
   local writer=$!
   upgrade --set image.tag=next
-  ours rollout status statefulset
+  ours rollout status statefulset --timeout=10m
   eventually evict offshore-seeder-0
   prints 'disruption budget' evict offshore-seeder-1
   kubectl exec demo-0 -- touch /tmp/stop
@@ -172,4 +176,51 @@ reinstall() {
   helm -n offshore install offshore $chart -f values.yaml --set cluster.seeder.replicas=4 --wait --wait-for-jobs --timeout 10m
   offshore login --data /disk/data
   prints '^hello$' offshore cat "/volumes/$(volume_of restored)/greeting"
+}
+
+stolen_secret() {
+  offshore secret rotate --stolen --yes > offshore.secret
+  helm -n offshore upgrade offshore $chart --reuse-values
+  eventually prints 'does not match' ours describe pods -l app.kubernetes.io/component=prepare
+  ours create secret generic offshore-secret --from-file=secret=offshore.secret --dry-run=client -o yaml | ours replace -f -
+  upgrade
+  ours delete pods -l 'app.kubernetes.io/component in (controller, mounter)'
+  kubectl apply -f demo.yaml
+  eventually kubectl exec demo-1 -- touch /data/file
+  offshore login --data /disk/data
+}
+
+resize_cluster() {
+  local pod
+  offshore seeder decommission offshore-seeder-3 --yes
+  helm -n offshore upgrade offshore $chart --reuse-values --set cluster.seeder.replicas=3,cluster.tracker.replicas=5
+  add_tracker() {
+    offshore login --data /disk/data
+    offshore tracker add $1 "$(offshore node ls | awk "/ $1 / { print \$4 }")" --yes
+  }
+  for pod in offshore-tracker-{3,4}; do eventually add_tracker $pod; done
+  ours rollout status statefulset --timeout=10m
+  kubectl exec demo-0 -- ls /data/file
+}
+
+cluster_away() {
+  ours scale statefulset/offshore-tracker --replicas=0
+  ours wait --for=delete pods -l app.kubernetes.io/component=tracker --timeout=5m
+  sed 's/demo/away/; s/shared/away/' demo.yaml | kubectl apply -f -
+  kubectl scale statefulset/demo --replicas=3
+  eventually prints 'Cannot reach the OFFSHORE cluster' kubectl describe pvc/away
+  eventually prints 'The OFFSHORE cluster is not responding' kubectl describe pod/demo-2
+  helm -n offshore uninstall offshore
+}
+
+cluster_alone() {
+  helm -n offshore install host $chart -f values.yaml --set driver.enabled=false,cluster.hostNetwork=true,cluster.secretName=later \
+    --set cluster.tracker.replicas=1,cluster.seeder.replicas=1,cluster.gateway.replicas=0,cluster.s3.replicas=0
+  eventually prints 'The cluster secret is missing' ours describe pod/host-tracker-0
+  "$root/dist/offshore" secret make > host.secret
+  ours create secret generic later --from-file=secret=host.secret
+  ours rollout status statefulset/host-seeder --timeout=10m
+  echo $api host-{tracker-0.host-trackers,seeder-0.host-seeders}.offshore.svc.cluster.local > outside-hosts
+  mount --bind outside-hosts /etc/hosts
+  OFFSHORE_TRACKER=http://$api:7000 "$root/dist/offshore" shell -e -c "login; put $root/README.md /; cat /README.md" < host.secret | cmp - "$root/README.md"
 }

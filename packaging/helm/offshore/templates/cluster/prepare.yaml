@@ -52,6 +52,7 @@ spec:
         - name: prepare
           {{- include "offshore.image" . | nindent 10 }}
           {{- include "offshore.restrictedContainer" . | nindent 10 }}
+          resources: { requests: { cpu: 50m, memory: 64Mi } }
           args:
             - kubernetes
             - prepare

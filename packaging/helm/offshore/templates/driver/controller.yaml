@@ -45,6 +45,7 @@ spec:
         - name: controller
           {{- include "offshore.image" . | nindent 10 }}
           {{- include "offshore.restrictedContainer" . | nindent 10 }}
+          resources: { requests: { cpu: 50m, memory: 64Mi } }
           args: [csi, controller, --socket=/csi/csi.sock, --name={{ .Values.driver.name }}]
           env: {{- include "offshore.key" (list . "controller") | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError

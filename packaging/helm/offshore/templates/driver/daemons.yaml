@@ -60,6 +60,7 @@ spec:
       containers:
         - name: plugin
           {{- include "offshore.daemonContainer" $ | nindent 10 }}
+          resources: { requests: { cpu: 50m, memory: 64Mi } }
           args: [csi, node, --socket=/registry/{{ .name }}.sock, --name={{ .name }}, --node=$(NODE), --mount=/host/volumes]
           env: [{ name: NODE, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }]
           volumeMounts:
