@@ -36,8 +36,10 @@ export function without(tree: Tree, path: string): Tree {
 
 /** Whatever `source` has at `path` is at `to` as well, in place of what was there; an empty path is all of it. */
 export function withNodes(tree: Tree, { source, path, to, as }: { readonly source: Tree; readonly path: string; readonly to: string; readonly as: 'the-same' | 'copies' }): Tree {
+  // One copy of each file, so its names remain hard links.
+  const copies = new Map([...source.nodes.values()].map((node) => [node, node === 'directory' || as === 'the-same' ? node : { ...node }]));
   const added = [...source.nodes].filter(([name]) => isWithin(name, path))
-    .map(([name, node]) => [to + name.slice(path.length), node === 'directory' || as === 'the-same' ? node : { ...node }] as const);
+    .map(([name, node]) => [to + name.slice(path.length), copies.get(node) ?? node] as const);
   return { ...tree, nodes: new Map([...without(tree, to).nodes, ...above(to), ...added]) };
 }
 

@@ -104,15 +104,18 @@ export function withNew(tree: FileTree, spot: Omit<Spot, 'id'>, node: ModelNode)
   return withName(withNode(tree, tree.size, node), spot, tree.size);
 }
 
-/** Each name of a copy is a file of its own. */
-export function withCopy(tree: FileTree, source: { readonly tree: FileTree; readonly id: NodeId }): readonly [FileTree, NodeId] {
+/** Hard links within the source remain hard links in the copy. */
+export function withCopy(tree: FileTree, source: { readonly tree: FileTree; readonly id: NodeId }, copies = new Map<NodeId, NodeId>()): readonly [FileTree, NodeId] {
+  const earlier = copies.get(source.id);
+  if (earlier !== undefined) return [tree, earlier];
   const node = nodeOf(source.tree, source.id);
   const id = tree.size;
+  copies.set(source.id, id);
   let next = withNode(tree, id, node);
   if (node.kind === 'file') return [next, id];
   const names = new Map<string, NodeId>();
   for (const [name, child] of node.names) {
-    const [more, copy] = withCopy(next, { tree: source.tree, id: child });
+    const [more, copy] = withCopy(next, { tree: source.tree, id: child }, copies);
     names.set(name, copy);
     next = more;
   }
