@@ -8,6 +8,11 @@ export async function openLoginLink(tab: BrowserTab, url: string): Promise<void>
   await tab.button(/^Account of/).waitFor();
 }
 
+/** Waits for the login page, because the previous page may have fields with the same labels. */
+export async function logOut(tab: BrowserTab): Promise<void> {
+  await Promise.all([tab.page.waitForEvent('load'), tab.choose(/^Account of/, 'Log out')]);
+}
+
 export async function logInWithPassword(tab: BrowserTab, user: string, password: string): Promise<void> {
   await tab.fill({ Username: user, Password: password });
   await tab.button('Log in').click();

@@ -7,6 +7,7 @@ import { BrowserTab, launch, missingBrowser } from '../console/browser.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { ConsoleClient } from '../interfaces/clients/console.ts';
 import { skipIf } from '../support/skip.ts';
+import { logOut } from './console-steps.ts';
 import { IdentityProvider } from './identity-provider.ts';
 import { ServedCluster } from './served-cluster.ts';
 
@@ -201,7 +202,7 @@ test('in Chromium, root renames the provider, and a user connects her account, l
     await tab.choose('Account of anna', 'Account');
     await tab.button('Connect').click();
     await tab.waitForText('You can log in with your Family account');
-    await tab.choose('Account of anna', 'Log out');
+    await logOut(tab);
     await tab.button('Continue with Family').click();
     await tab.button('Account of anna').waitFor();
     await tab.close();

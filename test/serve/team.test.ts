@@ -24,6 +24,7 @@ import {
   createOwner,
   invitePerson,
   logInWithPassword,
+  logOut,
   openLoginLink,
   saveSecret,
 } from './console-steps.ts';
@@ -57,7 +58,7 @@ function declareBrowserTests(): void {
     await openLoginLink(anna, /http\S+setup#\S+/.exec(cluster.machine().welcome)?.[0] ?? '');
     await saveSecret(anna, cluster.path('secret'));
     await createOwner(anna, 'Anna Berg', 'correct horse');
-    await anna.choose('Account of root', 'Log out');
+    await logOut(anna);
     await anna.page.getByText('Log in as root').click();
     await anna.page
       .locator('[type=file]')
@@ -125,14 +126,14 @@ function declareBrowserTests(): void {
   });
 
   test('the owner logs in with her password, and a member sets one and logs in again', async () => {
-    await anna.choose('Account of root', 'Log out');
+    await logOut(anna);
     await logInWithPassword(anna, 'Anna', 'correct horse');
     await dan.page.getByRole('link', { name: 'Set a password' }).click();
     await dan.button('Set a password').click();
     await dan.fill({ 'New password': 'battery staple', 'Repeat the password': 'battery staple' });
     await dan.button('Save').click();
     await dan.waitForText('Saved your password');
-    await dan.choose('Account of dan', 'Log out');
+    await logOut(dan);
     await logInWithPassword(dan, 'dan', 'battery staple');
   });
 
