@@ -3,8 +3,9 @@
 // setup code from the processor's caches, and setup would cost more than the cipher.
 
 import { createCipheriv, createDecipheriv, type Cipher } from 'node:crypto';
-import { chunkBuffers } from '../../../async/chunk-buffers.ts';
+import { ChunkBuffers, chunkBuffers } from '../../../async/chunk-buffers.ts';
 import { freeBuffer } from '../../../async/free-buffer.ts';
+import { registerReclaimableMemory } from '../../../async/reclaimable-memory.ts';
 import { mustExist } from '../../../base/assert.ts';
 import type { ByteRange } from '../../../base/byte-range.ts';
 import { totalBytes } from '../../../base/bytes.ts';
@@ -31,16 +32,21 @@ interface Step {
 
 export const checksumNonce = new Uint8Array(nonceBytes);
 
+/** A chunk and its ciphertext are held at the same time. In one pool, they would keep evicting each other's buffers. */
+export const ciphertextBuffers = new ChunkBuffers();
+ciphertextBuffers.onReturn = (bytes) => chunkBuffers.onReturn?.(bytes);
+registerReclaimableMemory(ciphertextBuffers);
+
 const vectors = Array.from({ length: blocksOf(limits.chunkBytesMax) }, (_, block) => {
   const nonce = Buffer.alloc(nonceBytes).fill(block + 1, nonceBytes - 1);
   // GCM encrypts in counter mode, starting from the nonce and the number 2 (NIST SP 800-38D, 7.1).
   return { nonce, counter: Buffer.concat([nonce, Uint8Array.of(0, 0, 0, 2)]) };
 });
 
-/** Each block is followed by its tag. A large result belongs to `chunkBuffers`. */
+/** Each block is followed by its tag. A large result belongs to `ciphertextBuffers`. */
 export function encryptBlocks(key: Uint8Array, blocks: readonly Uint8Array[]): Uint8Array {
   const length = totalBytes(blocks) + blocks.length * blockTagBytes;
-  const output = length < limits.pooledBytesMin ? Buffer.allocUnsafe(length) : chunkBuffers.takeAligned(length);
+  const output = length < limits.pooledBytesMin ? Buffer.allocUnsafe(length) : ciphertextBuffers.takeAligned(length);
   const steps = blocks.map((input, block) => ({
     input,
     cipher: createCipheriv('aes-256-gcm', key, vectorsOf(block).nonce),

@@ -16,6 +16,7 @@ import { blocksOf, type PutRecord, readBlockCrcs } from '../core/record-format.t
 import {
   type Checking,
   checksumNonce,
+  ciphertextBuffers,
   decryptBlocks,
   decryptPart,
   encryptBlocks,
@@ -88,7 +89,7 @@ export class BodyCodec {
         return stored;
       },
       release: () => {
-        if (stored.fields.encoding?.cipher !== undefined) for (const part of stored.parts) chunkBuffers.release(part);
+        for (const part of stored.parts) ciphertextBuffers.release(part);
       },
     };
   }
