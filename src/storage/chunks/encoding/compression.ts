@@ -5,7 +5,8 @@ import { brotliCompress, brotliCompressSync, brotliDecompress, brotliDecompressS
 import { limits } from '../../../base/limits.ts';
 import { looksRandom } from '../../../base/looks-random.ts';
 
-const { blockBytes, compressionSampleBytes } = limits;
+const { blockBytes } = limits;
+const sampleBytes = limits.compressionSampleBytes;
 const compressOptions = {
   chunkSize: blockBytes + 64,
   params: { [constants.BROTLI_PARAM_QUALITY]: 0, [constants.BROTLI_PARAM_LGWIN]: 18 },
@@ -17,7 +18,7 @@ export async function compressBlocks(blocks: readonly Uint8Array[]): Promise<rea
   const result = [...blocks];
   for (const [at, block] of blocks.entries()) {
     // Sampling is bound by cache misses. A quarter of the sample recognizes 99% of random blocks.
-    if (looksRandom(block, compressionSampleBytes / 4) || looksRandom(block, compressionSampleBytes)) continue;
+    if (looksRandom(block, sampleBytes / 4) || looksRandom(block, sampleBytes)) continue;
     const packed =
       blocks.length <= limits.inlineCodedBlocksMax
         ? brotliCompressSync(block, compressOptions)
