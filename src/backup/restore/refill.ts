@@ -36,12 +36,14 @@ export async function refillCluster(
   };
   const store = async (listed: ListedChunk, inner: AbortSignal): Promise<void> => {
     const bytes = await repository.read({ id: listed.chunk, bytes: listed.bytes }, inner);
-    if (bytes === undefined) missingBytes += listed.bytes;
-    else {
-      await backups.storeChunk(listed, bytes, inner);
-      storedBytes += listed.bytes;
-      onProgress(storedBytes);
+    if (bytes === undefined) {
+      // A chunk that is newer than the backup may only have too few copies, which healing corrects.
+      if (!(await backups.canReadChunk(listed, inner))) missingBytes += listed.bytes;
+      return;
     }
+    await backups.storeChunk(listed, bytes, inner);
+    storedBytes += listed.bytes;
+    onProgress(storedBytes);
   };
   await backups.withState(undefined, signal, async (state) => {
     for await (const page of state.chunks({ list: 'all', recheck: [] }))

@@ -27,6 +27,7 @@ export interface BackupAdmin {
   ): Promise<Result>;
   /** Returns verified bytes. */
   readChunk(chunk: ListedChunk, signal: AbortSignal): Promise<Uint8Array>;
+  canReadChunk(chunk: ListedChunk, signal: AbortSignal): Promise<boolean>;
   /** The chunks of which the seeders have fewer copies than a write requires. */
   lackingChunks(chunks: readonly ListedChunk[], signal: AbortSignal): Promise<readonly ListedChunk[]>;
   storeChunk(chunk: ListedChunk, bytes: Uint8Array, signal: AbortSignal): Promise<void>;

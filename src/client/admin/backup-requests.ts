@@ -37,6 +37,10 @@ export function clusterBackups(
       bandwidth.run({ bytes, direction: 'down' }, signal, () =>
         reader.read({ path: '', storageClass: classOf(classCode), chunk, bytes }, signal),
       ),
+    canReadChunk: ({ chunk, bytes, classCode }, signal) =>
+      bandwidth.run({ bytes, direction: 'down' }, signal, () =>
+        reader.canRead({ path: '', storageClass: classOf(classCode), chunk, bytes }, signal),
+      ),
     async lackingChunks(chunks, signal) {
       const lacking: ListedChunk[] = [];
       for (const code of new Set(chunks.map(({ classCode }) => classCode))) {

@@ -90,6 +90,20 @@ export class ChunkReader {
     }
   }
 
+  /** Whether the seeders can supply the chunk now. Unlike `read`, it does not wait for a copy to come back. */
+  async canRead(chunk: ChunkToRead, signal: AbortSignal): Promise<boolean> {
+    const tries: Tries = { seeders: new Set(), others: 0, wrong: 0 };
+    // The second attempt uses a fresh layout.
+    const options = { ...this.#retry, attemptsMax: 2, backoff: { baseMs: 1, capMs: 1 } };
+    try {
+      await retry((attempt) => this.#attempt(chunk, tries, attempt), options, this.#deps, signal);
+      return true;
+    } catch (error) {
+      if (!isOffshoreError(error) || signal.aborted) throw error;
+      return false;
+    }
+  }
+
   /**
    * Whole blocks of a chunk, for which the checksums of their seeder vouch (`block-reader.ts`). Undefined when they do not come, are wrong, or are late: then the
    * whole chunk is needed.
