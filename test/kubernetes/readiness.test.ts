@@ -1,11 +1,9 @@
 // The probe that makes a rolling upgrade wait for each seeder.
 
-import { randomBytes } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { until } from '../cluster/cluster-status.ts';
-import { withCluster } from '../cluster/live-cluster.ts';
+import { withCluster, writeRandomFile } from '../cluster/live-cluster.ts';
 
 test('/readyz?copies fails until a restarted seeder has fetched what it missed', async () => {
   await withCluster({ trackers: 1, access: 'open', shell: 'in-process' }, async (cluster) => {
@@ -19,7 +17,7 @@ test('/readyz?copies fails until a restarted seeder has fetched what it missed',
         return result.startsWith('200') || result;
       });
     await cluster.cluster('kill', 'seeder-2');
-    await writeFile(cluster.path('file'), randomBytes(100_000));
+    await writeRandomFile(cluster.path('file'), 100_000);
     await cluster.must(['put', 'file', '/file']);
     for (const source of ['seeder-1', 'seeder-3']) await cluster.cluster('kill', source);
 
