@@ -21,6 +21,7 @@ import type { Registry } from './framework/registry.ts';
 import { TerminalStdin } from './repl/terminal-stdin.ts';
 import { ShellSession } from './session.ts';
 import type { ShellDeps, ShellIo } from './shell-io.ts';
+import { openStdin } from './streams/prompting-input.ts';
 import { StreamSink } from './streams/sink.ts';
 import { Stoppable } from './stoppable.ts';
 import { encodingWarning, trimContinuations } from './text/script-text.ts';
@@ -48,9 +49,8 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
   const source = new StreamSource(io.stdin);
   const isInteractive = options.mode.kind === 'shell' && options.mode.commands.length === 0 && options.mode.file === undefined && io.stdin.isTTY === true;
   const terminal = new TerminalStdin();
-  const stdin: Input = isInteractive ? terminal : new ByteInput(source.pull, { isTerminal: io.stdin.isTTY === true, showPrompt: async (prompt) => {
-    if (io.stdin.isTTY !== true) return;
-    await stderr.write(prompt);
+  const stdin: Input = isInteractive ? terminal : openStdin(io.stdin, { pull: source.pull, write: async (text) => {
+    await stderr.write(text);
     await stderr.flush();
   } });
   const isQuiet = argv.some((word) => ['-q', '--quiet', '--json'].includes(word));

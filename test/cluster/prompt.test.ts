@@ -68,6 +68,39 @@ test('a session: completion, columns that follow the window, Ctrl-C, Ctrl-R, a p
   assert.is(await terminal.ended, 3);
 }));
 
+test('a command does not show the secret that it asks for, and leaves the terminal as it was', () => onTerminal(['bash', '--norc', '--noprofile', '-i'], async (terminal) => {
+  const secret = (await cluster.must(['secret', 'show'])).stdout.trim();
+  const check = `'${executable}' secret check; echo "status $?"; stty -a | grep -ow -e '-\\?echo' -e '-\\?icanon'\r`;
+  await terminal.shows('bash>');
+
+  terminal.type(check);
+  await terminal.shows('Paste your copy of the secret:');
+  terminal.type(`${secret.slice(0, 20)}\r${secret.slice(20)}x\x7f\r`);
+  await terminal.shows('Paste your copy of the secret:', '(paste the rest, or press Enter twice)', 'Your copy matches the cluster secret', 'status 0', 'icanon', 'echo', 'bash>');
+
+  terminal.type(check);
+  await terminal.shows('Paste your copy of the secret:');
+  terminal.type('OFS\x03');
+  await terminal.shows('status 130', 'icanon', 'echo', 'bash>');
+}));
+
+test('the shell neither shows nor remembers a secret that a command asks for', () => onTerminal([process.execPath, executable, 'shell'], async (terminal) => {
+  const secret = (await cluster.must(['secret', 'show'])).stdout.trim();
+  await terminal.shows('$');
+
+  terminal.type('secret check\r');
+  await terminal.shows('Paste your copy of the secret:');
+  terminal.type(`${secret.slice(0, 10)}\x1b[200~${secret.slice(10, 20)}\n${secret.slice(20)}\x1b[201~\r`);
+  await terminal.shows('$ secret check', 'Paste your copy of the secret:', 'Your copy matches the cluster secret', '$');
+
+  terminal.type('\x1b[A');
+  await terminal.shows('$ secret check');
+  terminal.type('\r');
+  await terminal.shows('Paste your copy of the secret:');
+  terminal.type('OFS\x03');
+  await terminal.shows('Paste your copy of the secret: ^C', '$');
+}));
+
 test('bash completes commands and paths of the cluster with the script of offshore completion', () => onTerminal(['bash', '--norc', '--noprofile', '-i'], async (terminal) => {
   await terminal.shows('bash>');
   terminal.type(`mkdir -p bin; ln -sf '${executable}' bin/offshore; PATH="$PWD/bin:$PATH"; source <(offshore completion bash); clear\r`);

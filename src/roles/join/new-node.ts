@@ -16,7 +16,8 @@ import {
 } from '../../model/access-strings.ts';
 import { parseNodeUrl } from '../../platform/http-send.ts';
 import { addressToward } from '../../platform/local-address.ts';
-import { ByteInput, StreamSource } from '../../shell/streams/input.ts';
+import { StreamSource } from '../../shell/streams/input.ts';
+import { openStdin } from '../../shell/streams/prompting-input.ts';
 import { readPasted } from '../../shell/text/pasted-text.ts';
 import { isPortFree } from '../local-cluster/node-process.ts';
 
@@ -98,9 +99,7 @@ export async function readInvitation(): Promise<string> {
   const fromEnvironment = process.env['OFFSHORE_INVITE'] ?? '';
   if (fromEnvironment !== '') return fromEnvironment;
   const source = new StreamSource(process.stdin);
-  const isTerminal = process.stdin.isTTY === true;
-  const showPrompt = async (prompt: string): Promise<void> => void (isTerminal && process.stderr.write(prompt));
-  const input = new ByteInput(source.pull, { isTerminal, showPrompt });
+  const input = openStdin(process.stdin, { pull: source.pull, write: async (text) => void process.stderr.write(text) });
   return readPasted(input, 'Paste the invitation: ', new AbortController().signal).finally(() => source.close());
 }
 

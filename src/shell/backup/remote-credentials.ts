@@ -17,10 +17,10 @@ export async function askCredentials(
   signal: AbortSignal,
 ): Promise<RemoteCredentials> {
   const variable = (name: string): string | undefined => session.lookup(name)?.trim() || undefined;
-  const ask = async (name: string, what: string): Promise<string> => {
+  const ask = async (name: string, what: string, echo: 'on' | 'off'): Promise<string> => {
     const text =
       variable(name) ??
-      (await input.nextLine({ prompt: `${what} for ${url}: `, signal }))
+      (await input.nextLine({ prompt: `${what} for ${url}: `, echo, signal }))
         ?.trim()
         .replace(new RegExp(`^(?:export )?${name}=`), '');
     if (text) return text;
@@ -29,8 +29,8 @@ export async function askCredentials(
   };
   const [caFile, sessionToken, region] = ['AWS_CA_BUNDLE', 'AWS_SESSION_TOKEN', 'AWS_REGION'].map(variable);
   return mustBeValid(remoteCredentials, {
-    accessKey: await ask('AWS_ACCESS_KEY_ID', 'Access key'),
-    secretKey: await ask('AWS_SECRET_ACCESS_KEY', 'Secret key'),
+    accessKey: await ask('AWS_ACCESS_KEY_ID', 'Access key', 'on'),
+    secretKey: await ask('AWS_SECRET_ACCESS_KEY', 'Secret key', 'off'),
     ...(sessionToken && { sessionToken }),
     ...(region && { region }),
     ...(caFile && { ca: await readNamedFile(session, 'AWS_CA_BUNDLE', signal) }),

@@ -7,7 +7,8 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { Completion } from '../completion/completion-source.ts';
 import { escapeControls, paint } from '../core/format.ts';
-import type { Input } from '../streams/input.ts';
+import { editHiddenLine } from '../streams/hidden-line.ts';
+import type { Input, LineRequest } from '../streams/input.ts';
 import type { TerminalInput, TerminalOutput } from '../shell-io.ts';
 import { HistorySearch } from './history-search.ts';
 import { PasteFilter, pasteMode } from './paste-filter.ts';
@@ -82,6 +83,8 @@ export class LineEditor implements Input {
   #delayed = '';
   #reader: ((typed: Typed) => void) | undefined;
   #search: HistorySearch | undefined;
+  /** What was typed of a line that is not shown. readline never receives it. */
+  #hidden: string | undefined;
   #redraw: () => void = () => undefined;
   #state: 'open' | 'ended' = 'open';
 
@@ -124,12 +127,13 @@ export class LineEditor implements Input {
   }
 
   /** Shows the prompt and waits for a line, Ctrl-C, Ctrl-D on an empty line, or the terminal going away. */
-  readLine(prompt: string): Promise<Typed> {
+  readLine(prompt: string, echo: LineRequest['echo'] = 'on'): Promise<Typed> {
     const waiting = this.#lines.shift();
     if (waiting !== undefined) return Promise.resolve({ kind: 'line', text: waiting });
     if (this.#state === 'ended') return Promise.resolve({ kind: 'hang-up' });
     return new Promise((resolve) => {
       this.#reader = resolve;
+      this.#hidden = echo === 'off' ? '' : undefined;
       this.#options.output.write(`${this.#freshLine}${pasteMode.on}`);
       this.#readline.setPrompt(prompt);
       this.#readline.prompt();
@@ -139,14 +143,14 @@ export class LineEditor implements Input {
     });
   }
 
-  async nextLine(options: { readonly prompt: string; readonly signal: AbortSignal }): Promise<string | undefined> {
+  async nextLine(options: LineRequest): Promise<string | undefined> {
     options.signal.throwIfAborted();
     const onAbort = (): void => this.#settle({ kind: 'interrupt' });
     options.signal.addEventListener('abort', onAbort, { once: true });
     try {
-      const typed = await this.readLine(options.prompt);
+      const typed = await this.readLine(options.prompt, options.echo);
       // An answer is no command: it is not remembered.
-      if (typed.kind === 'line' && this.#history[0] === typed.text) this.#history.shift();
+      if (typed.kind === 'line' && options.echo !== 'off' && this.#history[0] === typed.text) this.#history.shift();
       if (typed.kind === 'interrupt') {
         // A --timeout ends its own command only.
         if (!options.signal.aborted) this.#options.onInterrupt();
@@ -238,6 +242,7 @@ export class LineEditor implements Input {
   #key(piece: string): void {
     if (piece === ctrlZ) return void this.#suspend();
     if (this.#reader === undefined) return this.#keyWhileBusy(piece);
+    if (this.#hidden !== undefined) return this.#hiddenKey(this.#hidden, piece);
     if (this.#search !== undefined) return this.#searchKey(this.#search, piece);
     if (piece === ctrlC) {
       this.#delayed = '';
@@ -272,6 +277,10 @@ export class LineEditor implements Input {
   /** Into the line at the cursor; lines before the last one are shown above it, as lines that go on are. */
   #paste(lines: readonly string[]): void {
     if (this.#reader === undefined) return this.#keyWhileBusy(lines.join('\r'));
+    if (this.#hidden !== undefined) {
+      this.#hidden += lines.join('\n');
+      return;
+    }
     if (this.#search !== undefined) return this.#searchKey(this.#search, lines[0] ?? '');
     if (lines.length > 1) {
       const { line, cursor } = this.#readline;
@@ -297,6 +306,16 @@ export class LineEditor implements Input {
     } else if (this.#typeAhead.length + piece.length <= limits.typeAheadBytesMax) {
       this.#typeAhead += piece;
     }
+  }
+
+  #hiddenKey(typed: string, piece: string): void {
+    const edit = editHiddenLine(typed, piece);
+    if (edit.kind === 'editing') {
+      this.#hidden = edit.text;
+      return;
+    }
+    this.#options.output.write(edit.kind === 'interrupt' ? '^C\n' : '\n');
+    this.#settle(edit);
   }
 
   #searchKey(search: HistorySearch, piece: string): void {
@@ -334,6 +353,7 @@ export class LineEditor implements Input {
     const reader = this.#reader;
     this.#reader = undefined;
     this.#search = undefined;
+    this.#hidden = undefined;
     this.#held = [];
     // Programs that run now, and whatever comes after the shell, want their pastes as keys.
     if (reader !== undefined) this.#options.output.write(pasteMode.off);

@@ -1,6 +1,6 @@
 // Stdin of a session with a prompt: the line editor has the terminal, and commands read what it gives them.
 
-import type { Input } from '../streams/input.ts';
+import type { Input, LineRequest } from '../streams/input.ts';
 import type { LineEditor } from './line-editor.ts';
 
 export class TerminalStdin implements Input {
@@ -8,7 +8,7 @@ export class TerminalStdin implements Input {
   /** Set by `runRepl`: the editor needs the session first, and the session its input. */
   editor: LineEditor | undefined;
 
-  nextLine(options: { readonly prompt: string; readonly signal: AbortSignal }): Promise<string | undefined> {
+  nextLine(options: LineRequest): Promise<string | undefined> {
     return this.editor?.nextLine(options) ?? Promise.resolve(undefined);
   }
 

@@ -7,10 +7,18 @@ import { MiB, limits } from '../../base/limits.ts';
 import { detectEncoding } from '../../base/text-file.ts';
 import type { TerminalInput } from '../shell-io.ts';
 
+export interface LineRequest {
+  /** Shown only on a terminal. */
+  readonly prompt: string;
+  /** `off`: a terminal does not show the line. */
+  readonly echo?: 'on' | 'off';
+  readonly signal: AbortSignal;
+}
+
 export interface Input {
   readonly isTerminal: boolean;
-  /** The next line without its end; undefined at the end. `prompt` shows only where a person types. */
-  nextLine(options: { readonly prompt: string; readonly signal: AbortSignal }): Promise<string | undefined>;
+  /** The next line without its end; undefined at the end. */
+  nextLine(request: LineRequest): Promise<string | undefined>;
   bytes(signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
@@ -20,20 +28,16 @@ export type Pull = (signal: AbortSignal) => Promise<Uint8Array | undefined>;
 const newline = 10;
 
 export class ByteInput implements Input {
-  readonly isTerminal: boolean;
+  readonly isTerminal = false;
   #pull: Pull;
-  readonly #showPrompt: ((prompt: string) => Promise<void>) | undefined;
   #rest: Uint8Array = emptyBytes;
   #hasBegun = false;
 
-  constructor(pull: Pull, options: { readonly isTerminal: boolean; readonly showPrompt?: (prompt: string) => Promise<void> } = { isTerminal: false }) {
+  constructor(pull: Pull) {
     this.#pull = pull;
-    this.isTerminal = options.isTerminal;
-    this.#showPrompt = options.showPrompt;
   }
 
-  async nextLine(options: { readonly prompt: string; readonly signal: AbortSignal }): Promise<string | undefined> {
-    await this.#showPrompt?.(options.prompt);
+  async nextLine(options: LineRequest): Promise<string | undefined> {
     if (!this.#hasBegun) await this.#beginText(options.signal);
     const parts: Uint8Array[] = [];
     let total = 0;

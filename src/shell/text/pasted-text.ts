@@ -10,6 +10,7 @@ export async function readPasted(input: Input, prompt: string, signal: AbortSign
   for (let count = 0; count < limits.pastedLinesMax && text.length < limits.shellLineBytesMax; count += 1) {
     const line = await input.nextLine({
       prompt: count === 0 ? prompt : '(paste the rest, or press Enter twice) ',
+      echo: 'off',
       signal,
     });
     if (line === undefined) break;

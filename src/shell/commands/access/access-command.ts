@@ -120,7 +120,7 @@ export abstract class AccessCommand extends ShellCommand {
 
   /** For a secret that has no recognizable form. */
   protected async readLine(label: string): Promise<string> {
-    const line = (await this.answers.nextLine({ prompt: `${label}: `, signal: this.signal }))?.trim();
+    const line = (await this.answers.nextLine({ prompt: `${label}: `, echo: 'off', signal: this.signal }))?.trim();
     if (line) return line;
     throw new OffshoreError('bad-option', {}, { message: `Expected the ${label.toLowerCase()} on standard input` });
   }

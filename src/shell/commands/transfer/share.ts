@@ -55,7 +55,7 @@ Links require a gateway (offshore --role=gateway).`,
     if (method !== 'GET' && method !== 'PUT') throw new UsageProblem('--method must be GET or PUT');
     if (this.pin && method === 'PUT') throw new UsageProblem('--pin cannot be used with --method PUT. An upload link never overwrites a version that is newer than the link');
     const stdin = this.run.stdin.isTerminal ? this.session.options.stdin : this.run.stdin;
-    const password = this.password ? await stdin.nextLine({ prompt: 'Password for the link: ', signal: this.signal }) ?? '' : undefined;
+    const password = this.password ? await stdin.nextLine({ prompt: 'Password for the link: ', echo: 'off', signal: this.signal }) ?? '' : undefined;
     if (password !== undefined && password.length < limits.passwordLengthMin) throw new UsageProblem(`the password must have at least ${limits.passwordLengthMin} characters`);
     return this.each(await this.remoteOperands(this.operands), 'cannot share', async ({ path }) => {
       const { shares } = await this.remote();
