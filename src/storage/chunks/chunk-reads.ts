@@ -57,7 +57,8 @@ export class ChunkReads {
     const row = this.#cachedRow(key);
     if (row === undefined || row.verifiedMs === 0 || range.end > row.bytes) return undefined;
     const blocks = await (reader.bodyNow(row, range) ?? reader.body(row, range, 'mostly-once'));
-    if (blocks === undefined) return undefined;
+    // Decrypted pages are already a copy.
+    if (blocks === undefined || !chunkBuffers.isCheckedOut(blocks)) return blocks;
     const pages = Buffer.from(blocks);
     chunkBuffers.release(blocks);
     return pages;
