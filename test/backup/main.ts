@@ -1,8 +1,9 @@
 // `npm run prove -- backup` checks the promises of off-site backups with real processes and real S3 servers.
 
 import { randomBytes } from 'node:crypto';
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import * as assert from 'uvu/assert';
+import { writeMixedTree } from '../../bench/harness/mixed-tree.ts';
 import { pause } from '../chaos/harms.ts';
 import { fill } from '../large-state/fill.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
@@ -16,8 +17,8 @@ const options = toldOptions(
   {
     name: 'backup',
     about:
-      'Restores a lost cluster, damages targets, and measures one change among many files. Needs minio, garage and weed on the PATH.',
-    names: ['disaster', 'damage', 'million'],
+      'Restores a lost cluster, damages targets, and measures one change among many files and the memory of a large backup. Needs minio, garage and weed on the PATH.',
+    names: ['disaster', 'damage', 'million', 'memory'],
   },
   {
     targets: some(['directory', ...serverNames], 'disaster, damage: the targets'),
@@ -28,7 +29,8 @@ const options = toldOptions(
 
 const small = { trackers: 1, seeders: 1, shell: 'in-process' } as const;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
-const onTargets = options.names.filter((name) => name !== 'million');
+const onTargets = options.names.filter((name) => name === 'disaster' || name === 'damage');
+const longMs = 3_600_000;
 
 async function runOn(kind: string, create: (name: string) => Promise<TestTarget>): Promise<void> {
   for (const name of onTargets) {
@@ -39,31 +41,54 @@ async function runOn(kind: string, create: (name: string) => Promise<TestTarget>
   }
 }
 
-async function changeOneOfMany(cluster: LiveCluster): Promise<void> {
+/** Runs a round in a new process, which must stay under 400 MiB. */
+async function measureRound(cluster: LiveCluster, label: string, bytesMax: number): Promise<void> {
   const directory = cluster.path('target');
   const size = (): number =>
     readdirSync(directory, { recursive: true }).reduce((sum, name) => sum + statSync(`${directory}/${name}`).size, 0);
-  const round = async (label: string, bytesMax: number): Promise<void> => {
-    const [before, startMs] = [size(), performance.now()];
-    const { child, done } = cluster.start(['backup', 'now'], { timeoutMs: 3_600_000 });
-    let peakMiB = 0;
-    while (!(await Promise.race([done, pause(20)])))
-      if (child.exitCode === null) peakMiB = Math.max(peakMiB, peakMemoryMiB(child.pid ?? 0));
-    print(
-      `${label}: ${size() - before} bytes in ${((performance.now() - startMs) / 1000).toFixed(1)} s, ${peakMiB.toFixed(0)} MiB of memory`,
-    );
-    assert.ok((await done).code === 0 && size() - before <= bytesMax && peakMiB < 400, (await done).stderr);
-  };
-  const change = () =>
-    cluster.must(['put', '-', '/large/000000/file-500.txt'], { stdin: randomBytes(2000).toString('hex') });
-  const { inodes } = await fill(cluster.trackerUrls, options.files, () => undefined);
+  const [before, startMs] = [size(), performance.now()];
+  const { child, done } = cluster.start(['backup', 'now'], { timeoutMs: longMs });
+  let peakMiB = 0;
+  while (!(await Promise.race([done, pause(20)])))
+    if (child.exitCode === null) peakMiB = Math.max(peakMiB, peakMemoryMiB(child.pid ?? 0));
+  print(
+    `${label}: ${size() - before} bytes in ${((performance.now() - startMs) / 1000).toFixed(1)} s, ${peakMiB.toFixed(0)} MiB of memory`,
+  );
+  assert.ok((await done).code === 0 && size() - before <= bytesMax && peakMiB < 400, (await done).stderr);
+}
+
+async function addTarget(cluster: LiveCluster): Promise<void> {
   await saveSecret(cluster);
-  await cluster.must(['backup', 'add', 'usb', directory]);
-  await round(`the first backup of ${inodes} files`, Infinity);
-  await change().then(() => round('one changed file', 2 ** 20));
-  await round('an idle round', 0);
+  await cluster.must(['backup', 'add', 'usb', cluster.path('target')]);
+}
+
+function change(cluster: LiveCluster, path: string): Promise<unknown> {
+  return cluster.must(['put', '-', path], { stdin: randomBytes(2000).toString('hex') });
+}
+
+async function changeOneOfMany(cluster: LiveCluster): Promise<void> {
+  const path = '/large/000000/file-500.txt';
+  const { inodes } = await fill(cluster.trackerUrls, options.files, () => undefined);
+  await addTarget(cluster);
+  await measureRound(cluster, `the first backup of ${inodes} files`, Infinity);
+  await change(cluster, path);
+  await measureRound(cluster, 'one changed file', 2 ** 20);
+  await measureRound(cluster, 'an idle round', 0);
   for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'tracker-1');
-  await change().then(() => round('one changed file, after a restart of the tracker', 2 ** 20));
+  await change(cluster, path);
+  await measureRound(cluster, 'one changed file, after a restart of the tracker', 2 ** 20);
+}
+
+/** The 5 GB of the benchmark, in ten times as many files. */
+async function backUpManyFiles(cluster: LiveCluster): Promise<void> {
+  const source = cluster.path('files');
+  writeMixedTree(source, { bytes: 5e9, documents: 210_000 });
+  await cluster.must(['put', '-rq', source, '/files'], { timeoutMs: longMs });
+  rmSync(source, { recursive: true });
+  await addTarget(cluster);
+  await measureRound(cluster, 'the first backup', Infinity);
+  await change(cluster, '/files/documents/0/0/0');
+  await measureRound(cluster, 'one changed file', 2 ** 20);
 }
 
 for (const kind of onTargets.length === 0 ? [] : options.targets) {
@@ -72,4 +97,5 @@ for (const kind of onTargets.length === 0 ? [] : options.targets) {
   else await withServer(kind, (server) => runOn(kind, (name) => newBucket(server, name)));
 }
 if (options.names.includes('million')) await withCluster(small, changeOneOfMany);
+if (options.names.includes('memory')) await withCluster({ trackers: 1, seeders: 1 }, backUpManyFiles);
 print(`${options.names.length} passed, 0 failed`);
