@@ -152,12 +152,12 @@ skipGroupIf(missingForMount(), () => {
     assert.match(await failure(two.publish('crash', 'late')), /^UNAVAILABLE: .*mounter/);
     await two.bash('umount -l volumes; mkdir volumes/crash');
     assert.match(await failure(two.publish('crash', 'late')), /^UNAVAILABLE: .*nothing is mounted/);
-    await call(two.socket, 'NodeUnpublishVolume', { id: 'crash', target: two.targetOf('leaves') });
+    await two.unpublish('crash', 'leaves');
     assert.equal(readdirSync(two.targetOf('stays')), []);
     await two.bash('rmdir volumes/crash');
     await two.startMounter();
     assert.is(await two.bash(waitFor('cat stays/mount/f')), 'synced');
-    await call(two.socket, 'NodeUnpublishVolume', { id: 'crash', target: two.targetOf('stays') });
+    await two.unpublish('crash', 'stays');
     assert.is(await two.bash('ls stays; ls volumes/crash'), 'vol_data.json\nf');
   });
 

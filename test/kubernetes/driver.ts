@@ -8,7 +8,7 @@ import { Client, credentials, status } from '@grpc/grpc-js';
 import { mustExist } from '../../src/base/assert.ts';
 import { decode, encode } from '../../src/csi/wire/schema.ts';
 import { accessModes, services } from '../../src/csi/wire/services.ts';
-import { executable, type LiveCluster } from '../cluster/live-cluster.ts';
+import { executable, type LiveCluster, pause } from '../cluster/live-cluster.ts';
 
 export const shared = { mount: {}, access: { mode: accessModes.manyWriters } };
 
@@ -102,6 +102,17 @@ export class Driver {
           JSON.stringify({ driverName: 'csi.offshore', volumeHandle: id }),
         );
         return call(socket, 'NodePublishVolume', { id, target: targetOf(pod), capability: shared, ...more });
+      },
+      /** Like the kubelet, it retries while the plugin is busy with the target, as when it binds a volume again. */
+      async unpublish(id: string, pod: string): Promise<unknown> {
+        for (;;) {
+          try {
+            return await call(socket, 'NodeUnpublishVolume', { id, target: targetOf(pod) });
+          } catch (error) {
+            if (!String(error).includes('ABORTED')) throw error;
+            await pause(50);
+          }
+        }
       },
       /** Returns standard output and standard error. */
       bash: (script: string) =>
