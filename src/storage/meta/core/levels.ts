@@ -11,7 +11,7 @@ import { levelOfSetting } from './settings.ts';
 export const firstLevel = 1;
 
 /** Newest level this program can apply. */
-export const supportedLevel = 5;
+export const supportedLevel = 6;
 
 /**
  * The level that the state must have before its log may contain the command. At a lower level, some trackers might be
