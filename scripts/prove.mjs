@@ -37,6 +37,8 @@ const proofs = {
   'mount-files': { folder: 'mount-files', on: 'executable', about: 'random file operations on a mount' },
   'shared-mounts': { folder: 'shared-mounts', with: ['network-process'], on: 'executable', about: 'several mounts in one directory' },
   'mount-kills': { folder: 'mount-kills', on: 'executable', about: 'synced data after a mount is killed' },
+  'open-files': { folder: 'open-files', on: 'executable', about: 'files that stay open on two mounts while their names change' },
+  'wrong-answers': { folder: 'wrong-answers', on: 'executable', about: 'backups and imports when the other server answers one request wrongly' },
   'database-kills': { folder: 'database-kills', on: 'executable', about: 'SQLite and PostgreSQL after their mount is killed' },
   'many-mounts': { folder: 'many-mounts', on: 'executable', about: 'fifty mounts of one cluster' },
   rebalance: { folder: 'rebalance', on: 'executable', about: 'growing from three seeders to six' },
