@@ -15,6 +15,7 @@ import { idleLimits } from './limits/idle.ts';
 import { journalLimits } from './limits/journal.ts';
 import { linkLimits } from './limits/links.ts';
 import { day, GiB, hour, KiB, MiB, minute, second } from './limits/measures.ts';
+import { mountLimits } from './limits/mount.ts';
 import { s3Limits } from './limits/s3.ts';
 import { stateLimits } from './limits/state.ts';
 import { uploadLimits } from './limits/uploads.ts';
@@ -33,6 +34,7 @@ export const limits = {
   ...idleLimits,
   ...journalLimits,
   ...linkLimits,
+  ...mountLimits,
   ...s3Limits,
   ...stateLimits,
   ...uploadLimits,
@@ -763,7 +765,7 @@ export const limits = {
   /** A disk that others fill makes it give way; it looks so often what there is to give. */
   diskCacheLookMs: 1 * minute,
   /** A growing file that was cut finer meanwhile is read on by who has it open when it has up to so many bytes: they must be compared. */
-  mountComparedBytesMax: 64 * MiB,
+  mountComparedBytesMax: 1 * GiB,
   /** Requests for one file that wait for each other; more are refused. */
   mountWaitersMax: 4096,
   /** Own changes that are remembered until they are heard of; others are taken for somebody else's, which costs a few questions. */

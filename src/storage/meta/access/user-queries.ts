@@ -45,6 +45,7 @@ import type {
 import { planUndo } from '../query-undo.ts';
 import { type WatchRequest, watched } from '../query-watch.ts';
 import { ReadFilter } from './read-filter.ts';
+import { visiblePathOf } from './visible-path.ts';
 import type { EditLock } from '../../../model/edit-lock.ts';
 import { editLocks } from '../query-edit-locks.ts';
 import * as names from '../query-names.ts';
@@ -87,6 +88,10 @@ export class UserQueries {
       const node = await past.stat(pastView(view, at), path, follow);
       return filter === undefined ? node : filter.redactVersion(node);
     });
+  }
+
+  pathOf(ino: Ino, near: string): Promise<string | undefined> {
+    return this.#query(async (view, filter) => visiblePathOf(view, filter, { ino, near }));
   }
 
   /** A listing includes attributes, so it requires both read and search permission on the directory. */

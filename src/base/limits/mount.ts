@@ -1,0 +1,12 @@
+// Limits of a mount's open files.
+
+import { second } from './measures.ts';
+
+export const mountLimits = {
+  /** An open file is published this long after its first unpublished write, and again this long after a failure. */
+  mountWriteBackMs: 3 * second,
+  /** One call follows a node through this many moves, and then fails with ESTALE. */
+  mountMovesFollowedMax: 16,
+  /** Threads that are remembered to be repeating an `open`; beyond that, the oldest gets ESTALE again. */
+  mountReopeningThreadsMax: 1000,
+} as const;
