@@ -27,7 +27,7 @@ export class NodeStats implements Stats {
     this.uid = node.uid;
     this.gid = node.gid;
     this.mtimeMs = node.mtimeMs;
-    this.ctimeMs = node.ctimeMs;
+    this.ctimeMs = node.movedMs ?? node.ctimeMs;
     this.version = versionOf(node);
     this.#kind = node.kind;
   }

@@ -30,6 +30,8 @@ export interface NodeInfo extends Attributes {
   /** Bytes of a file, length of a symlink's target, 0 for a directory. */
   readonly bytes: number;
   readonly ctimeMs: WallMillis;
+  /** When the node got this name, if that was after `ctimeMs`. It is the ctime that stat(2) reports. */
+  readonly movedMs?: WallMillis;
   readonly links: number;
   readonly contentId?: ContentId;
   /** `copies=3`: class of a file's version, or the policy set on a directory itself (absent: inherited). */

@@ -29,6 +29,7 @@ export const nodeInfo = objectOf<NodeInfo>({
   gid: whole,
   mtimeMs: wallMs,
   ctimeMs: wallMs,
+  movedMs: v.exactOptional(wallMs),
   links: whole,
   contentId: v.exactOptional(contentId),
   storageClass: v.exactOptional(v.string()),

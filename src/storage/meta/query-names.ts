@@ -13,7 +13,7 @@ import { describe, describeInode } from './core/namespace/describe.ts';
 import { hex, readHex, readU64, readUtf8, u64, utf8 } from './core/records/key.ts';
 import { contentTable, pageTable } from './core/records/records-content.ts';
 import {
-  contentIndexTable, type DirentName, direntTable, type FileInode, historyPrefix, historyTable, type Inode, inodeTable, namesTable, standingTable,
+  contentIndexTable, type Dirent, type DirentName, direntTable, type FileInode, historyPrefix, historyTable, type Inode, inodeTable, namesTable, standingTable,
 } from './core/records/records-names.ts';
 import { linksOf } from './core/namespace/names.ts';
 import { settingsFact } from './core/records/records-facts.ts';
@@ -25,7 +25,8 @@ import type { ContentMatch, FileBody, FileManifest, FileTarget, Listing, ListPag
 
 export async function stat(view: PinnedView, path: string, follow: Follow): Promise<NodeInfo> {
   mustBeFounded(view);
-  return describe(view, inoOf(mustResolve(view, path, follow)));
+  const found = mustResolve(view, path, follow);
+  return describe(view, inoOf(found), found.kind === 'entry' ? found.dirent : undefined);
 }
 
 export async function statIno(view: PinnedView, ino: Ino): Promise<NodeInfo> {
@@ -36,21 +37,22 @@ export async function statIno(view: PinnedView, ino: Ino): Promise<NodeInfo> {
 
 export async function list(view: PinnedView, path: string, page: ListPage): Promise<Listing> {
   mustBeFounded(view);
-  const directory = describe(view, inoOf(mustResolveThrough(view, path, page)));
+  const listed = mustResolveThrough(view, path, page);
+  const directory = describe(view, inoOf(listed), listed.kind === 'entry' ? listed.dirent : undefined);
   if (directory.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
   const limit = Math.max(1, Math.min(page.limit, limits.listPageMax));
   const prefix = u64(directory.ino);
   const range = below(prefix + utf8(page.prefix ?? ''));
   const found = await view.scan(direntTable, page.after === undefined ? range : { ...range, from: bodyBehind(prefix + utf8(page.after)) }, limit + 1);
-  const names = found.slice(0, limit).map((each) => ({ name: readUtf8(each.body, prefix.length), ino: each.row.ino, kind: each.row.kind }));
+  const names = found.slice(0, limit).map((each) => ({ name: readUtf8(each.body, prefix.length), ino: each.row.ino, kind: each.row.kind, dirent: each.row }));
   const shown = page.wants === undefined ? names : names.filter(({ name, kind }) => page.wants?.(name, kind));
   const inodes = await view.getMany(inodeTable, shown.map((each) => each.ino));
   const directories = shown.flatMap(({ ino, kind }) => (kind === 'directory' ? [ino] : []));
   const standings = await view.getMany(standingTable, directories);
   const tallies = new Map(directories.map((ino, i) => [ino, standings[i]?.tally]));
-  const entries = shown.map(({ name, ino }, i): DirectoryEntry => {
+  const entries = shown.map(({ name, ino, dirent }, i): DirectoryEntry => {
     const inode = mustExist(inodes[i], 'a directory entry names an inode');
-    return { name, node: describeInode(ino, inode, { links: linksOf(view, ino, inode), tally: tallies.get(ino) }) };
+    return { name, node: describeInode(ino, inode, { links: linksOf(view, ino, inode), tally: tallies.get(ino), dirent }) };
   });
   const last = names.at(-1);
   return { directory, entries, ...(found.length > limit && last !== undefined ? { next: last.name } : {}) };
@@ -58,19 +60,20 @@ export async function list(view: PinnedView, path: string, page: ListPage): Prom
 
 export async function manifest(view: PinnedView, target: FileTarget, range: ManifestRange): Promise<FileManifest> {
   mustBeFounded(view);
-  const ino = target.kind === 'ino' ? target.ino : inoOf(mustResolveThrough(view, target.path, target));
+  const found = target.kind === 'ino' ? undefined : mustResolveThrough(view, target.path, target);
+  const ino = target.kind === 'ino' ? target.ino : inoOf(mustExist(found, 'a path was resolved'));
   const present = view.get(inodeTable, ino);
   if (present === undefined) throw new OffshoreError('not-found', { ino });
   const inode = range.version === undefined || present.since.index === range.version ? present : await olderVersion(view, ino, range.version);
-  return manifestOf(view, { ino, inode, target }, range);
+  return manifestOf(view, { ino, inode, target, dirent: found?.kind === 'entry' ? found.dirent : undefined }, range);
 }
 
 /** Of one version of a node, present or not. */
-export async function manifestOf(view: PinnedView, version: { readonly ino: Ino; readonly inode: Inode; readonly target: FileTarget }, range: ManifestRange): Promise<FileManifest> {
-  const { ino, inode, target } = version;
+export async function manifestOf(view: PinnedView, version: { readonly ino: Ino; readonly inode: Inode; readonly target: FileTarget; readonly dirent?: Dirent | undefined }, range: ManifestRange): Promise<FileManifest> {
+  const { ino, inode, target, dirent } = version;
   if (inode.kind === 'directory') throw new OffshoreError('is-a-directory', target.kind === 'path' ? { path: target.path } : { ino });
   if (inode.kind === 'symlink') throw new OffshoreError('not-a-file', { ino });
-  return { node: describeInode(ino, inode), body: await bodyOf(view, { ino, inode }, range) };
+  return { node: describeInode(ino, inode, { dirent }), body: await bodyOf(view, { ino, inode }, range) };
 }
 
 /** A reader of many pages goes on with the version it began, as long as history has it. */

@@ -61,7 +61,7 @@ export class Stat extends LookCommand {
     return [
       ...row('Path', this.safe(path)), ...row('Kind', node.kind), ...row('Target', node.target === undefined ? undefined : this.safe(node.target)),
       ...row('Size', counted(node.bytes, 'byte', 'bytes')), ...row('Mode', `${(node.mode & 0o7777).toString(8).padStart(4, '0')} (${modeText(node)})`),
-      ...row('Owner', `${node.uid}:${node.gid} (${nameOf(this.#accounts.users, node.uid)}:${nameOf(this.#accounts.groups, node.gid)})`), ...row('Modified', this.#time(node.mtimeMs)), ...row('Changed', this.#time(node.ctimeMs)),
+      ...row('Owner', `${node.uid}:${node.gid} (${nameOf(this.#accounts.users, node.uid)}:${nameOf(this.#accounts.groups, node.gid)})`), ...row('Modified', this.#time(node.mtimeMs)), ...row('Changed', this.#time(node.movedMs ?? node.ctimeMs)),
       ...row('Inode', node.ino), ...row('Links', node.links), ...row('Version', node.version), ...row('Class', node.storageClass), ...row('Content id', node.contentId),
       ...row('Entries', node.children), ...row('Tree', node.treeBytes === undefined ? undefined : `${counted(node.treeBytes, 'byte', 'bytes')} in ${counted(node.treeInodes ?? 0, 'inode', 'inodes')}`),
       ...row('Attributes', usersAttributes(node.extended)?.map(({ name }) => this.safe(name)).join(', ')),

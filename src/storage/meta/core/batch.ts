@@ -5,6 +5,7 @@ import { unreachable } from '../../../base/assert.ts';
 import { levelOfOperation, type GroupedOperation, type Operation, type Outcome, type SingleOperation } from '../../../model/operation.ts';
 import type { WriteBackInfo } from '../../../model/tree-lease.ts';
 import { checkUserQuotas } from './accounts/user-quota.ts';
+import { stampArrivals } from './namespace/arrivals.ts';
 import { attach, copyNode, linkNode } from './namespace/attach.ts';
 import { setPolicy } from './namespace/attributes.ts';
 import type { BatchCommand, SessionMark } from './command.ts';
@@ -203,6 +204,7 @@ function performNoted(context: Context, batch: BatchCommand, operation: SingleOp
   context.running = running;
   const outcome = perform(context, batch, operation);
   if (outcome.ok && outcome.ino !== undefined && operation.kind === 'publish' && batch.holder !== undefined) supersedeFile(context, batch, outcome.ino);
+  if (outcome.ok) stampArrivals(context, operation);
   if (outcome.ok) markForeignMoves(context, operation);
   if (outcome.ok) markUnreadMoves(context, operation);
   if (outcome.ok && running !== undefined) applyBucketRules(context, running, outcome);

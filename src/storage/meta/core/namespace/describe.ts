@@ -6,21 +6,23 @@ import type { Ino } from '../../../../base/ids.ts';
 import type { NodeInfo } from '../../../../model/node-info.ts';
 import { type ClassCode, formatStorageClass, fromClassCode } from '../../../../model/storage-class.ts';
 import { linksOf } from './names.ts';
-import { type Inode, inodeTable, standingTable, type Tally } from '../records/records-names.ts';
+import { isEarlierChange } from '../records/record-parts.ts';
+import { type Dirent, type Inode, inodeTable, standingTable, type Tally } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
 
-export function describe(rows: Rows, ino: Ino): NodeInfo {
+export function describe(rows: Rows, ino: Ino, dirent?: Dirent): NodeInfo {
   const inode = mustExist(rows.get(inodeTable, ino), 'a directory entry names an inode');
   const tally = inode.kind === 'directory' ? mustExist(rows.get(standingTable, ino)?.tally, 'a directory has a tally') : undefined;
-  return describeInode(ino, inode, { links: linksOf(rows, ino, inode), tally });
+  return describeInode(ino, inode, { links: linksOf(rows, ino, inode), tally, dirent });
 }
 
 type Described = { -readonly [Field in keyof NodeInfo]: NodeInfo[Field] };
 
 /** Set field by field: a page of a large directory is described at once, and spreading objects takes several times as long. */
-export function describeInode(ino: Ino, inode: Inode, { links = inode.links, tally }: { readonly links?: number; readonly tally?: Tally | undefined } = {}): NodeInfo {
+export function describeInode(ino: Ino, inode: Inode, { links = inode.links, tally, dirent }: { readonly links?: number; readonly tally?: Tally | undefined; readonly dirent?: Dirent | undefined } = {}): NodeInfo {
   const { kind, mode, uid, gid, mtimeMs, ctimeMs } = inode;
   const node: Described = { ino, kind, version: inode.since.index, mode, uid, gid, mtimeMs, ctimeMs, links, bytes: 0 };
+  if (dirent?.arrivedMs !== undefined && dirent.arrivedMs > ctimeMs && isEarlierChange(inode.since, dirent.since)) node.movedMs = dirent.arrivedMs;
   if (inode.extended !== undefined) node.extended = inode.extended;
   switch (inode.kind) {
     case 'file':

@@ -28,7 +28,7 @@ export interface Dirent {
   readonly kind: NodeKind;
   /** The file was moved here by a user who could not read it, so older links do not serve it. Level 5. */
   readonly movedUnread?: true;
-  /** In `/s3`: when the node got this name or, for a file, its bytes, whichever is later. Lifecycle rules count from it. Level 5. */
+  /** In `/s3`: when the node got this name or, for a file, its bytes, whichever is later. Lifecycle rules count from it. Level 5. From level 6 also elsewhere, if the node existed before. */
   readonly arrivedMs?: WallMillis;
 }
 
