@@ -5,14 +5,14 @@ import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const startsClusters =
-  /^test\/(?:access|backup|cluster|compat|console|dav|encryption|executable|fairness|install|interfaces|kubernetes|permissions|planted|s3|serve)\//;
+  /^test\/(?:access|backup|cluster|compat|console|dav|encryption|executable|fairness|install|interfaces|kubernetes|open-files|permissions|planted|s3|serve)\//;
 /** The nodes of these keep their default tuning and partitions. Every test that measures memory belongs here. */
 export const runsAsShipped =
   /^test\/(?:compat\/|executable\/|install\/|fairness\/gateway|cluster\/(?:large-\w+|mount|round-trip|tour)\.test)/;
 /** These change their process, or start many programs, which is slower from a large process. */
 const runsAlone = /^(?:src\/platform\/|test\/shell\/coreutils\.)/;
 /** These groups are short. They start last, so that the run does not end with one long group alone. */
-const shortest = /^test\/(?:compat|dav|executable|install|interfaces|kubernetes|permissions|planted)\//;
+const shortest = /^test\/(?:compat|dav|executable|install|interfaces|kubernetes|open-files|permissions|planted)\//;
 const clusterFilesMax = 9;
 /** With more lanes each cluster lives longer, and its heartbeats and polling cost more. */
 const clusterLanes = 3;

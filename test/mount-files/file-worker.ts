@@ -9,28 +9,39 @@ export interface CallResult {
   readonly bytes: Buffer;
 }
 
-/** System call numbers, in this order: read, write, mmap, msync, munmap, pread, pwrite, fsync, fallocate. */
+/** System call numbers, in this order: read, write, mmap, msync, munmap, pread, pwrite, fsync, fallocate, renameat2. */
 const systemCalls: Readonly<Record<string, readonly number[]>> = {
-  x64: [0, 1, 9, 26, 11, 17, 18, 74, 285],
-  arm64: [63, 64, 222, 227, 215, 67, 68, 82, 47],
+  x64: [0, 1, 9, 26, 11, 17, 18, 74, 285, 316],
+  arm64: [63, 64, 222, 227, 215, 67, 68, 82, 47, 276],
 };
 
 /**
  * Each request and response is a line of fields, the last of which is the length of the payload that follows. Data is
- * copied to and from memory mappings through a pipe.
+ * copied to and from memory mappings through a pipe. `select N` chooses the open file that later calls use.
  */
 const program = `
-use strict; use Errno; use Fcntl;
-my ($read, $write, $mmap, $msync, $munmap, $pread, $pwrite, $fsync, $fallocate) = map { $_ + 0 } @ARGV;
+use strict; no warnings; use Errno; use Fcntl;
+my ($read, $write, $mmap, $msync, $munmap, $pread, $pwrite, $fsync, $fallocate, $renameat2) = map { $_ + 0 } @ARGV;
 $| = 1; binmode STDIN; binmode STDOUT;
-my ($file, $map, $mapped, $mapStart); my $part = 32768;
+my ($file, $map, $mapped, $mapStart); my $part = 32768; my @files; my $selected = 0;
 pipe(my $out, my $in);
 sub result { my $n = shift; return $n if defined($n) && $n ne '' && $n != -1; my ($name) = grep { $!{$_} } sort keys %!; return $name // 'false' }
+sub status { @_ ? sprintf('%s:%d:%o', @_[1, 3], $_[2] & 07777) : result(undef) }
 while (defined(my $line = <STDIN>)) {
   my ($call, @args) = split ' ', $line; my $length = pop @args; my $data = '';
   read(STDIN, $data, $length) == $length or exit if $length > 0;
   $! = 0; my $result; my $bytes = '';
   if ($call eq 'open') { $result = result(sysopen($file, $args[0], $args[1] + 0, 0644)) }
+  elsif ($call eq 'select') { $files[$selected] = $file; $selected = $result = $args[0]; $file = delete $files[$selected] }
+  elsif ($call eq 'stat') { $result = status(@args ? lstat $args[0] : stat $file) }
+  elsif ($call eq 'chmod') { $result = result(chmod(oct $args[0], $file) || undef) }
+  elsif ($call eq 'chdir') { $result = result(chdir($args[0]) || undef) }
+  elsif ($call eq 'mkdir') { $result = result(mkdir($args[0], 0755) || undef) }
+  elsif ($call eq 'rmdir') { $result = result(rmdir($args[0]) || undef) }
+  elsif ($call eq 'unlink') { $result = result(unlink($args[0]) || undef) }
+  elsif ($call eq 'link') { $result = result(link($args[0], $args[1]) || undef) }
+  elsif ($call eq 'rename') { $result = result(syscall($renameat2, -100, $args[0], -100, $args[1], $args[2] + 0)) }
+  elsif ($call eq 'list') { my $directory; $result = result(opendir($directory, $args[0])); $bytes = join ' ', sort grep { !/^[.]+$/ } readdir $directory if $result eq '1' }
   elsif ($call eq 'close') { $result = result(close($file)); undef $file }
   elsif ($call eq 'size') { $result = defined($file) ? result((stat $file)[7]) : result((stat $args[0])[7]) }
   elsif ($call eq 'read') { $bytes = "\\0" x $args[1]; $result = result(syscall($pread, fileno($file), $bytes, $args[1] + 0, $args[0] + 0)); $bytes = $result =~ /^\\d/ ? substr($bytes, 0, $result) : '' }

@@ -11,7 +11,7 @@ import type { Mounts } from '../mount-steps/mounts.ts';
 import { RandomSteps } from '../mount-steps/random-steps.ts';
 import { isSync, formatStep } from '../mount-steps/step.ts';
 import { CrashStates } from '../mount-steps/crash-states.ts';
-import { loadAdjustedClock } from '../support/load-adjusted-clock.ts';
+import { waitLoadAdjusted } from '../support/load-adjusted-clock.ts';
 
 export interface KillDeps {
   readonly mounts: Mounts;
@@ -79,12 +79,6 @@ export async function workAndKill(seed: number, { mounts, trackers, files, mount
   await killing;
   await mounts.stopProgram(program);
   return { seed, root, crashStates, steps: trace.length, trace };
-}
-
-/** Waits in load-adjusted time, so that the mount does a similar amount of work on a busy machine. */
-async function waitLoadAdjusted(ms: number): Promise<void> {
-  const elapsedMs = loadAdjustedClock();
-  for (let remainingMs = ms; remainingMs > 0; remainingMs = ms - elapsedMs()) await wait(Math.min(remainingMs, 50));
 }
 
 /** Verifies the tree from another client, whose first read blocks until the dead mount's lease expires. */

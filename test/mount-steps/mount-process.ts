@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
-import { type Ran, startOffshore } from '../cluster/live-cluster.ts';
+import { executable, type Ran, startOffshore } from '../cluster/live-cluster.ts';
 
 export interface MountOptions {
   readonly trackers: readonly string[];
@@ -10,6 +10,8 @@ export interface MountOptions {
   readonly directory: string;
   /** Mount options, each passed with `-o`. */
   readonly options?: readonly string[];
+  /** The executable. Default: the one that was built here. */
+  readonly program?: string;
 }
 
 /** The longest possible timeout: the mount runs until it is stopped. */
@@ -27,11 +29,11 @@ export class MountProcess {
   }
 
   /** Resolves once the mount is ready. */
-  static async start({ trackers, directory, options = [] }: MountOptions): Promise<MountProcess> {
+  static async start({ trackers, directory, options = [], program = executable }: MountOptions): Promise<MountProcess> {
     await mkdir(directory, { recursive: true });
     const args = ['mount', ...options.flatMap((option) => ['-o', option]), directory];
     const env = { OFFSHORE_TRACKER: trackers.join(',') };
-    const started = startOffshore(args, { env, timeoutMs: noTimeoutMs });
+    const started = startOffshore(args, { env, program, timeoutMs: noTimeoutMs });
     const isReady = new Promise<boolean>((resolve) => {
       started.child.stderr?.on('data', (part: Buffer) => {
         if (part.includes('The cluster is mounted at')) resolve(true);
@@ -44,6 +46,11 @@ export class MountProcess {
 
   get pid(): number {
     return this.#child.pid as number;
+  }
+
+  /** Resolves with the standard error of the process, once it has exited. */
+  async log(): Promise<string> {
+    return (await this.#done).stderr;
   }
 
   /** Simulates a crash. Further system calls on the mount fail. */

@@ -3,6 +3,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
 
 /**
  * Returns a function that reports the load-adjusted milliseconds elapsed. Call it often, because each call samples the
@@ -17,6 +18,12 @@ export function loadAdjustedClock(): () => number {
     lastMs = nowMs;
     return elapsedMs;
   };
+}
+
+/** Waits in load-adjusted time, so that other processes do a similar amount of work on a busy machine. */
+export async function waitLoadAdjusted(ms: number): Promise<void> {
+  const elapsedMs = loadAdjustedClock();
+  for (let remainingMs = ms; remainingMs > 0; remainingMs = ms - elapsedMs()) await wait(Math.min(remainingMs, 50));
 }
 
 /** The fraction of a core that is currently available to each runnable process. */
