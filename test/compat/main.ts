@@ -8,6 +8,7 @@ import type { Operation } from '../../src/model/operation.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { saveSecret } from '../backup/targets.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
+import { writePins } from '../formats/write-pins.ts';
 import { processClient } from '../support/process-client.ts';
 import { storeSecrets } from './accounts.ts';
 import { writeEncryptedFixture } from './encrypted-fixture.ts';
@@ -178,5 +179,6 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   await writeFile(parts.s3, `${JSON.stringify(s3, undefined, 2)}\n`);
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);
   await writeFile(parts.journaled, `${JSON.stringify(journaled, undefined, 2)}\n`);
-  process.stdout.write(`${fixture}: review printed.txt, then commit the fixture\n`);
 });
+await writePins(fixture);
+process.stdout.write(`${fixture}: review printed.txt, then commit the fixture\n`);

@@ -11,7 +11,7 @@ test('version goes to standard output, as text or JSON', async () => {
   const text = await program.run(['version']);
   const json = await program.run(['version', '--json']);
 
-  assert.match(text.stdout, /^offshore \d+\.\d+\.\d+ \([0-9a-z]+\), Node\.js \d+\.\d+\.\d+\n$/);
+  assert.match(text.stdout, /^offshore \d+\.\d+\.\d+(?:-dev)? \([0-9a-z]+\), Node\.js \d+\.\d+\.\d+\n$/);
   assert.is(text.code, 0);
   assert.type(JSON.parse(json.stdout).version, 'string');
   assert.is((await program.run(['--version'])).stdout, text.stdout);
@@ -22,7 +22,7 @@ test('licences lists what is inside, and has the text of each', async () => {
   const texts = await program.run(['licences', '--texts']);
 
   assert.is(list.code, 0);
-  for (const part of [/^offshore +\d+\.\d+\.\d+ +MIT$/m, /^leveldb +1\.\d+ +BSD-3-Clause$/m, /^hono +\S+ +MIT$/m]) assert.match(list.stdout, part);
+  for (const part of [/^offshore +\d+\.\d+\.\d+(?:-dev)? +MIT$/m, /^leveldb +1\.\d+ +BSD-3-Clause$/m, /^hono +\S+ +MIT$/m]) assert.match(list.stdout, part);
   assert.ok(texts.stdout.startsWith(list.stdout));
   assert.match(texts.stdout, 'Copyright (c) 2011 The LevelDB Authors');
 });

@@ -9,6 +9,7 @@ import { contentIdOf, type ManifestEntry, pageBytes, toPages } from '../../src/m
 import type { BundledContent, FileContent, Operation, OperationId, Outcome } from '../../src/model/operation.ts';
 import { type ClassCode, classCode, defaultClass } from '../../src/model/storage-class.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
+import { recordEntry } from '../formats/record-entry.ts';
 import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import type { Command, CommandResult, SessionMark } from '../../src/storage/meta/core/command.ts';
 import { decodeEntry, encodeCommand, encodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts';
@@ -80,6 +81,7 @@ export class StateWorld {
     decodeEntry(data);
     const committed = { index: (this.log.length + 1) as LogIndex, term: 1 as Term, data };
     this.log.push(committed);
+    recordEntry(this, data);
     return committed;
   }
 
