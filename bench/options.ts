@@ -34,10 +34,10 @@ export function readOptions(): Options {
     'no-fill': flag('do not fill free memory before each trial; faster, and sufficient for rows that write little'),
     disks: text(tmpdir(), 'data directory; each row uses a new subdirectory'), 'base-port': whole(24_000, 'OFFSHORE nodes use ports above N, and reference systems above N + 200', 1024, 60_000),
     json: text(undefined, 'write the results to this file as JSON'), record: flag('run the rows that docs/performance.md shows, and rewrite its table'),
-    earlier: text(undefined, 'executable of an earlier release, used as an additional reference in the mount-… rows'),
+    earlier: text(undefined, 'executable of an earlier release, which replaces the other file systems as the reference of the mount-… rows'),
     profile: text(undefined, 'write CPU profiles of OFFSHORE processes to this directory and summarize them; slows the run'),
   });
-  if (record && (quick || profile !== undefined)) wrongUse('bench', '--record cannot be combined with --quick or --profile');
+  if (record && (quick || profile !== undefined || earlier !== undefined)) wrongUse('bench', '--record cannot be combined with --quick, --profile or --earlier');
   if (record && names.length < rows.length) wrongUse('bench', '--record cannot be combined with row names: the table comes from one run');
   const selected = record ? headlines.map(({ row }) => row) : names;
   const told = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));

@@ -34,6 +34,8 @@ interface Program {
 }
 
 const fileBytes = 4096;
+/** A program may take this many times as long as with an earlier release. */
+const earlierAim = 1.1;
 
 const programs: readonly Program[] = [
   {
@@ -91,6 +93,13 @@ const programs: readonly Program[] = [
     packages: ['tar'],
     syncs: 'rarely',
     task: ({ files }) => ({ name: `rm -rf of ${2 * files} files`, files: 2 * files }),
+  },
+  {
+    script: 'cp',
+    about: 'cp and sync of a large file',
+    packages: [],
+    syncs: 'each step',
+    task: ({ mib }) => ({ name: `cp and sync of ${mib} MiB` }),
   },
   {
     script: 'reads',
@@ -159,9 +168,10 @@ async function benchmarkProgram(bench: Bench, { script, syncs }: Program): Promi
         { name: 'the local disk', run: runOn((use) => onLocalDisk(bench, use)) },
         ...(bench.earlier === undefined ? [] : [bench.earlier]).map((program) => ({
           name: 'the earlier release',
+          aim: earlierAim,
           run: runOn((use) => onOwnCluster(bench, use, { program })),
         })),
-        ...peers.map((peer) => ({
+        ...(bench.earlier === undefined ? peers : []).map((peer) => ({
           name: peer.name,
           aim: peer.aim,
           run: runOn((use) => onPeer(bench, { peer, closedFiles }, use)),
