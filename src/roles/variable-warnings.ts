@@ -4,6 +4,7 @@
 import { clusterTable, envName } from '../config/core/option-table.ts';
 import type { Env } from '../config/core/parse.ts';
 import { knownFlags, roleNames } from '../config/core/role-options.ts';
+import { needsCommandName } from '../shell/core/general-options.ts';
 import { variableOf } from '../shell/core/option-defaults.ts';
 import { suggest } from '../shell/core/suggest.ts';
 import { startVariables } from '../shell/options/variable-names.ts';
@@ -29,10 +30,14 @@ export async function variableWarnings(env: Env, which: 'unknown' | 'misspelt'):
   // Loaded lazily: a node does not otherwise need the shell's commands.
   const { allCommands } = await import('../shell/all-commands.ts');
   const { allOptionNames } = await import('../shell/options/ignored-options.ts');
-  for (const name of allOptionNames(allCommands())) known.add(variableOf(name.replace('.', '_')));
+  const options = [...allOptionNames(allCommands())];
+  const perCommand = options.filter((name) => !name.includes('.') && needsCommandName(name));
+  for (const name of options) if (!perCommand.includes(name)) known.add(variableOf(name.replace('.', '_')));
   const stems = [...known].map((name) => name.slice(prefix.length).toLowerCase());
   return variables.flatMap((name) => {
     if (known.has(name)) return [];
+    if (perCommand.some((long) => variableOf(long) === name))
+      return [`${name} is ignored: write it as ${prefix}COMMAND_${name.slice(prefix.length)}`];
     const suggestion = suggest(name.slice(prefix.length), stems);
     if (suggestion === undefined) return which === 'unknown' ? [`unknown variable ${name} is ignored`] : [];
     return [`unknown variable ${name} is ignored (did you mean ${envName(suggestion)}?)`];

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ManualClock } from '../../test/support/manual-clock.ts';
+import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { seededRng } from '../base/rng.ts';
 import { encodeJson } from '../protocol/json-body.ts';
 import { empty } from '../protocol/schema/values.ts';
@@ -28,6 +29,23 @@ test('a client reads from a follower until it takes a lease, and then from the l
   client.holdAs('5ea5'.repeat(8));
   await read();
   assert.equal(readers, [follower, follower, leader]);
+});
+
+test('a timeout above the default is spent waiting, also for trackers that are not running yet', async () => {
+  const waitedSeconds = async (timeoutMs: number): Promise<number> => {
+    const clock = new ManualClock();
+    const send: Send = () => Promise.reject(new OffshoreError('unreachable', { reason: 'ECONNREFUSED' }));
+    const deps = { identity: new ClusterIdentity(), send, clock, rng: seededRng(1) };
+    const outcome = new TrackerClient({ trackers: ['http://t1'], timeoutMs }, deps)
+      .read('node', { path: '/' }, empty, signal)
+      .catch((error: unknown) => [isOffshoreError(error, 'no-tracker'), clock.monotonicMs()]);
+    await clock.advance(0);
+    await clock.advance(timeoutMs);
+    const [isNamed, waitedMs] = (await outcome) as [boolean, number];
+    assert.ok(isNamed);
+    return Math.floor(waitedMs / 1000);
+  };
+  assert.equal([await waitedSeconds(30_000), await waitedSeconds(300_000)], [4, 299]);
 });
 
 test.run();

@@ -6,7 +6,7 @@ import type { Backoff } from '../async/backoff.ts';
 import type { Clock } from '../base/clock.ts';
 import { OffshoreError, isOffshoreError } from '../base/errors.ts';
 import type { LogIndex } from '../base/ids.ts';
-import { limits } from '../base/limits.ts';
+import { limits, second } from '../base/limits.ts';
 import type { Rng } from '../base/rng.ts';
 import { randomInt } from '../base/rng.ts';
 import { bytesType, headerNames, jsonType } from '../protocol/headers.ts';
@@ -150,7 +150,7 @@ export class TrackerClient {
   }
 
   async #run<Of extends Schema>(ask: Ask<Of>, signal: AbortSignal): Promise<TypeOf<Of>> {
-    const options = { attemptsMax: limits.trackerAttemptsMax, deadlineMs: this.#timeoutMs, backoff, ways };
+    const options = { attemptsMax: limits.trackerAttemptsMax * Math.ceil(this.#timeoutMs / limits.requestTimeoutMs), deadlineMs: this.#timeoutMs, backoff, ways };
     try {
       return await retry((attempt) => this.#attempt(ask, attempt), options, { clock: this.#clock, rng: this.#rng }, signal);
     } catch (error) {
@@ -178,6 +178,11 @@ export class TrackerClient {
     } catch (error) {
       throw this.#afterFailure(url, ask, error, attempt.signal);
     }
+  }
+
+  /** A timeout above the default is a request to wait, also for a cluster that is starting. The wait ends in time to name the cause. */
+  get #firstContactMsMax(): number {
+    return this.#timeoutMs > limits.requestTimeoutMs ? this.#timeoutMs - second : limits.firstContactMsMax;
   }
 
   #soughtForMs(): number {
@@ -211,7 +216,7 @@ export class TrackerClient {
     if (!isOffshoreError(error)) return error;
     // One that takes the connection and does not answer in time is there: without a leader, trackers keep reads waiting.
     if (error.code !== 'unreachable') this.#contact = { kind: 'made' };
-    if (this.#contact.kind === 'sought' && error.code === 'unreachable' && this.#soughtForMs() >= limits.firstContactMsMax) {
+    if (this.#contact.kind === 'sought' && error.code === 'unreachable' && this.#soughtForMs() >= this.#firstContactMsMax) {
       return new OffshoreError('no-tracker', { trackers: this.#view.trackers }, { cause: error });
     }
     if (isSilence(error) && !wasNeverSent(error)) ask.unsure ||= !isRead(ask);

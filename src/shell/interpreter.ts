@@ -4,8 +4,7 @@
 import { withTimeout } from '../async/deadline.ts';
 import { isOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
-import { reportError, reportWarning, AlreadyReported, type ShellCommand, type ShellCommandClass } from './framework/base-command.ts';
-import { shapeOf } from './framework/command-options.ts';
+import { reportError, reportWarning, AlreadyReported, type ShellCommand } from './framework/base-command.ts';
 import { toArgv, type CommandRun, type CommandStreams, type InterpreterPort } from './framework/command-run.ts';
 import { helpText } from './framework/command-help.ts';
 import { parseCommand } from './framework/command-syntax.ts';
@@ -13,7 +12,6 @@ import { expandWord, literalOf, type Argument } from './core/expand.ts';
 import { escapeControls, parseDuration } from './core/format.ts';
 import { unescapeGlob } from './core/glob.ts';
 import { normalise } from './core/normalise.ts';
-import { withDefaults, type WithDefaults } from './core/option-defaults.ts';
 import { parse } from './core/parse.ts';
 import { suggest } from './core/suggest.ts';
 import type { Pipeline, SimpleCommand, Step, Word } from './core/syntax.ts';
@@ -21,7 +19,7 @@ import { exitStatus, isAbort, toFailure, UsageProblem } from './failure.ts';
 import { HarmlessSink } from './streams/harmless-sink.ts';
 import { ByteInput, pullFrom, type Input } from './streams/input.ts';
 import { readLocal } from './files/local-files.ts';
-import { subcommandWarnings } from './options/ignored-options.ts';
+import { completeLine } from './options/complete-line.ts';
 import { closeAll, openOutput, redirectedPath, remotePrefix, withName } from './streams/output-file.ts';
 import { Pipe } from './streams/pipe.ts';
 import type { Registry } from './framework/registry.ts';
@@ -185,12 +183,11 @@ export class Interpreter implements InterpreterPort {
       });
       return exitStatus.commandNotFound;
     }
-    const argv = toArgv(plain);
-    argv[0] = name;
-    const completed = this.#withDefaults(normalise(argv, commandClass), commandClass);
-    if (completed.kind === 'wrong') return this.#wrongUsage({ ...streams, name, errors: 'text' }, escapeControls(completed.message));
-    const errors = completed.argv.includes('--json') ? 'json' : 'text';
-    const parsed = parseCommand(commandClass, completed.argv.slice(1));
+    const argv = normalise([name, ...commandClass.optionsFirst(toArgv(plain.slice(1)))], commandClass);
+    const completed = completeLine(argv.slice(1), commandClass, this.#session.defaults);
+    if (completed.kind === 'wrong') return this.#wrongUsage({ ...streams, name, errors: argv.includes('--json') ? 'json' : 'text' }, escapeControls(completed.message));
+    const errors = completed.words.includes('--json') ? 'json' : 'text';
+    const parsed = parseCommand(commandClass, completed.words);
     if (parsed.kind === 'help') {
       await streams.stdout.write(helpText(commandClass, streams.stdout.columns));
       return exitStatus.ok;
@@ -198,13 +195,8 @@ export class Interpreter implements InterpreterPort {
     const run = { ...streams, name, errors } as const;
     if (parsed.kind === 'wrong') return this.#wrongUsage(run, parsed.message);
     const status = await this.#execute(parsed.command, run);
-    if (status === exitStatus.ok) for (const warning of subcommandWarnings(commandClass, argv.slice(1))) await reportWarning(run, warning);
+    if (status === exitStatus.ok) for (const warning of completed.warnings) await reportWarning(run, warning);
     return status;
-  }
-
-  #withDefaults(argv: readonly string[], commandClass: ShellCommandClass): WithDefaults {
-    const { options, words } = shapeOf(commandClass);
-    return words === 'verbatim' ? { kind: 'ok', argv } : withDefaults(argv, { name: commandClass.names[0] ?? '', options }, this.#session.defaults);
   }
 
   async #wrongUsage(run: Pick<CommandRun, 'name' | 'errors' | 'stdout' | 'stderr'>, message: string): Promise<number> {
@@ -262,7 +254,11 @@ class Deadline {
     const ms = parseDuration(text);
     if (ms === undefined) throw new UsageProblem('--timeout must be a duration such as 30s or 5m');
     const deadline = withTimeout(outer, ms, session.deps.clock);
-    this.cancel = () => deadline[Symbol.dispose]();
+    const release = session.waitUpTo(ms);
+    this.cancel = () => {
+      release();
+      deadline[Symbol.dispose]();
+    };
     this.signal = deadline.signal;
   }
 }

@@ -2,13 +2,15 @@
 // Owns the connection to the cluster, which is made at the first command that needs it.
 
 import { OffshoreError } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
 import type { UndoOrigin } from '../client/history/last-operation.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import { TrackerContact } from '../client/wire/tracker-contact.ts';
 import type { Exchange } from '../client/wire/traced-send.ts';
 import { generateOperationId, generateSessionTag } from '../model/operation-origin.ts';
 import { OutageReporter } from './cluster/outage-reporter.ts';
-import type { Defaults } from './core/option-defaults.ts';
+import { parseDuration } from './core/format.ts';
+import { type Defaults, findDefault } from './core/option-defaults.ts';
 import type { Configuration } from './configuration.ts';
 import { UsageProblem } from './failure.ts';
 import type { Input } from './streams/input.ts';
@@ -63,8 +65,10 @@ export class ShellSession {
   readonly trouble: OutageReporter;
   readonly #contact: TrackerContact;
   #trackers: readonly string[] | undefined;
-  /** One client for each number of retries that was asked for. */
-  readonly #remotes = new Map<number | undefined, Promise<RemoteFiles>>();
+  /** One client for each combination of retries and timeout that was asked for. */
+  readonly #remotes = new Map<string, Promise<RemoteFiles>>();
+  /** The `--timeout` of each running command. */
+  readonly #timeouts = new Set<{ readonly ms: number }>();
 
   constructor(options: SessionOptions, deps: ShellDeps) {
     this.options = options;
@@ -117,13 +121,23 @@ export class ShellSession {
     return withClusterNames(local, cluster);
   }
 
+  /** Lets requests wait as long as a command's `--timeout`, also those of the commands that it runs. Returns a function that ends this. */
+  waitUpTo(ms: number): () => void {
+    const timeout = { ms };
+    this.#timeouts.add(timeout);
+    return () => void this.#timeouts.delete(timeout);
+  }
+
   remote(retries?: number): Promise<RemoteFiles> {
-    const known = this.#remotes.get(retries);
+    // A shorter --timeout is enforced by the command's signal. Redirections connect before their command starts.
+    const timeoutMs = Math.max(limits.requestTimeoutMs, parseDuration(findDefault('timeout', 'shell', this.defaults)?.text ?? '') ?? 0, ...[...this.#timeouts].map(({ ms }) => ms));
+    const key = `${retries} ${timeoutMs}`;
+    const known = this.#remotes.get(key);
     if (known !== undefined) return known;
-    const connecting = this.trackers().then((trackers) => this.deps.connect(trackers, { ...(retries === undefined ? {} : { retries }), exchanges: () => this.exchanges, contact: this.#contact }));
+    const connecting = this.trackers().then((trackers) => this.deps.connect(trackers, { ...(retries === undefined ? {} : { retries }), timeoutMs, exchanges: () => this.exchanges, contact: this.#contact }));
     // A failed connection is tried again by the next command.
-    connecting.catch(() => this.#remotes.delete(retries));
-    this.#remotes.set(retries, connecting);
+    connecting.catch(() => this.#remotes.delete(key));
+    this.#remotes.set(key, connecting);
     return connecting;
   }
 

@@ -88,7 +88,7 @@ test('user add warns about a home that another user created, and changes neither
 
 test('other subcommands reject the options of add, and change nothing', async () => {
   for (const command of ['user groups bob --group family', 'key ls --expires 1d'])
-    assert.match((await root.run(command.split(' '))).stderr, 'apply only to');
+    assert.match((await root.run(command.split(' '))).stderr, /appl(?:y|ies) only to/);
   assert.match(await root.script('user ls'), /^bob .* staff$/m);
 });
 

@@ -33,6 +33,9 @@ export interface RunOptions {
   readonly runLocal?: ShellDeps['runLocal'];
   readonly diskAttributes?: ShellDeps['diskAttributes'];
   readonly mounts?: ShellDeps['mounts'];
+  /** Replaces `remote`. */
+  readonly connect?: ShellDeps['connect'];
+  readonly backupTools?: ShellDeps['backupTools'];
   readonly logins?: Partial<ShellDeps['logins']>;
 }
 
@@ -61,15 +64,15 @@ export class Recorder extends Writable {
   }
 }
 
-export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interrupts' | 'suspend' | 'seed' | 'machine' | 'runLocal' | 'diskAttributes' | 'mounts' | 'logins'>): ShellDeps {
+export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interrupts' | 'suspend' | 'seed' | 'machine' | 'runLocal' | 'diskAttributes' | 'mounts' | 'logins' | 'connect' | 'backupTools'>): ShellDeps {
   return {
     clock: options.clock ?? new ManualClock({ wallMs: Date.UTC(2026, 0, 31, 12) }), rng: seededRng(options.seed ?? 1), zone: () => 0, machine: options.machine ?? '0123456789', version: '1.2.3', revision: 'abc', runtime: 'Node.js 20.15.0',
     sha256: () => streamingHash('sha256'), md5: () => streamingHash('md5'),
-    connect: () => options.remote,
+    connect: options.connect ?? (() => options.remote),
     runLocal: options.runLocal ?? refuse,
     diskAttributes: options.diskAttributes ?? (async () => undefined),
     mounts: options.mounts ?? { serve: refuse, detach: refuse, unmount: refuse },
-    backupTools: refuse,
+    backupTools: options.backupTools ?? refuse,
     importBuckets: refuse,
     logins: { generateKey: refuse, generateSecret: refuse, deriveFromSecret: refuse, readFirstKey: refuse, unlock: refuse, accept: refuse, check: refuse, save: refuse, remove: refuse, machine: 'test', ...options.logins },
     suspend: options.suspend ?? (async () => undefined),

@@ -10,10 +10,14 @@ export interface FindPlan {
   readonly references: readonly string[];
   readonly minDepth: number;
   readonly maxDepth: number;
-  readonly action: 'print' | 'print0' | 'delete' | 'exec';
-  /** What -exec runs, `{}` standing for the path; `all`: once, with all of them. */
-  readonly command: { readonly words: readonly string[]; readonly paths: 'one' | 'all' } | undefined;
+  /** What is done with each match, in this order. */
+  readonly actions: readonly FindAction[];
 }
+
+export type FindAction =
+  | { readonly kind: 'print' | 'print0' | 'delete' }
+  /** `{}` stands for the path; `all`: the command runs once, with all of them. */
+  | { readonly kind: 'exec'; readonly words: readonly string[]; readonly paths: 'one' | 'all' };
 
 export type FindParse = { readonly kind: 'ok'; readonly plan: FindPlan } | { readonly kind: 'wrong'; readonly message: string };
 
@@ -23,6 +27,20 @@ export interface FindWorld {
   readonly nowMs: number;
   /** Of the paths that -newer compares with, as far as they are known: the plan names them all. */
   readonly mtimes: ReadonlyMap<string, number>;
+}
+
+/** Moves `--dry-run`, `-q` and other options before a `--`, wherever they stand. What -exec runs has options of its own. */
+export function optionsBeforeExpression(words: readonly string[]): readonly string[] {
+  const options: string[] = [];
+  const expression: string[] = [];
+  let isInCommand = false;
+  for (const [at, word] of words.entries()) {
+    const previous = words[at - 1] ?? '';
+    const isOption = /^(?:--.+|-q|-v+)$/s.test(word) ? !/^-i?(?:name|path|wholename)$/.test(previous) : /^--(?:at|color|timeout|retries)$/.test(previous);
+    (isOption && !isInCommand ? options : expression).push(word);
+    isInCommand = isInCommand ? word !== ';' && !(word === '+' && previous === '{}') : word === '-exec';
+  }
+  return [...options, '--', ...expression];
 }
 
 export function parseFind(words: readonly string[], world: FindWorld): FindParse {
@@ -45,8 +63,7 @@ class FindParser {
   #depth = 0;
   #minDepth = 0;
   #maxDepth = Number.POSITIVE_INFINITY;
-  #action: FindPlan['action'] = 'print';
-  #command: FindPlan['command'];
+  #actions: FindAction[] = [];
 
   constructor(words: readonly string[], world: FindWorld) {
     this.#words = words;
@@ -56,15 +73,22 @@ class FindParser {
   plan(): Omit<FindPlan, 'paths'> {
     const test = this.#words.length === 0 ? { kind: 'always' as const } : this.#either();
     if (this.#at < this.#words.length) throw new Wrong(`unexpected ${this.#words[this.#at] ?? ''}`);
-    return { test, references: this.#references, minDepth: this.#minDepth, maxDepth: this.#maxDepth, action: this.#action, command: this.#command };
+    return { test, references: this.#references, minDepth: this.#minDepth, maxDepth: this.#maxDepth, actions: this.#actions.length === 0 ? [{ kind: 'print' }] : this.#actions };
   }
 
   #either(): FindTest {
+    const before = this.#actions;
+    this.#actions = [];
     const tests = [this.#both()];
+    const actions = this.#actions;
     while (this.#words[this.#at] === '-o' || this.#words[this.#at] === '-or') {
       this.#at += 1;
+      this.#actions = [];
       tests.push(this.#both());
+      // Actions apply to every match, but in POSIX `A -o B -delete` spares A.
+      if (JSON.stringify(this.#actions) !== JSON.stringify(actions)) throw new Wrong('an action cannot apply to only one side of -o: write ( A -o B ) ACTION, or ! A B ACTION');
     }
+    this.#actions = [...before, ...actions];
     return tests.length === 1 && tests[0] !== undefined ? tests[0] : { kind: 'or', tests };
   }
 
@@ -87,7 +111,7 @@ class FindParser {
     if (this.#depth > 1000) throw new Wrong('the expression is too long');
     switch (word) {
       case '!':
-      case '-not': return { kind: 'not', test: this.#one() };
+      case '-not': return this.#negation();
       case '(': return this.#group();
       case '-name': return { kind: 'name', pattern: this.#value(word), letters: 'exact' };
       case '-iname': return { kind: 'name', pattern: this.#value(word).toLowerCase(), letters: 'any-case' };
@@ -117,25 +141,29 @@ class FindParser {
     switch (word) {
       case '-maxdepth': this.#maxDepth = this.#number(word); break;
       case '-mindepth': this.#minDepth = this.#number(word); break;
-      case '-print': this.#action = 'print'; break;
-      case '-print0': this.#action = 'print0'; break;
-      case '-delete': this.#action = 'delete'; break;
-      case '-exec':
-        this.#action = 'exec';
-        this.#command = this.#execWords();
-        break;
+      case '-print': this.#actions.push({ kind: 'print' }); break;
+      case '-print0': this.#actions.push({ kind: 'print0' }); break;
+      case '-delete': this.#actions.push({ kind: 'delete' }); break;
+      case '-exec': this.#actions.push(this.#execWords()); break;
       default: throw new Wrong(`unknown test ${word}`);
     }
     return { kind: 'always' };
   }
 
   /** Up to `;`, or up to `+` behind `{}`. */
-  #execWords(): FindPlan['command'] {
+  #execWords(): FindAction {
     const rest = this.#words.slice(this.#at);
     const end = rest.findIndex((word, at) => word === ';' || (word === '+' && rest[at - 1] === '{}'));
     if (end < 1) throw new Wrong('-exec needs a command that ends with \\; or {} +');
     this.#at += end + 1;
-    return { words: rest.slice(0, end), paths: rest[end] === '+' ? 'all' : 'one' };
+    return { kind: 'exec', words: rest.slice(0, end), paths: rest[end] === '+' ? 'all' : 'one' };
+  }
+
+  #negation(): FindTest {
+    const actionCount = this.#actions.length;
+    const test = this.#one();
+    if (this.#actions.length > actionCount) throw new Wrong('an action cannot be negated with !');
+    return { kind: 'not', test };
   }
 
   #group(): FindTest {

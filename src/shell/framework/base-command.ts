@@ -12,6 +12,7 @@ import { globMark, type CommandRun } from './command-run.ts';
 import type { OperandSide } from '../core/complete.ts';
 import { escapeControls, formatTime, paint, type Paint, type TimeStyle, toJson } from '../core/format.ts';
 import { unescapeGlob } from '../core/glob.ts';
+import { escapeLineBreaks, printsData } from '../core/record-lines.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 import { exitStatus, isAbort, quoteName, toFailure, UsageProblem } from '../failure.ts';
 import { expandGlob, type GlobMatch } from '../files/glob-walk.ts';
@@ -53,6 +54,8 @@ export interface ShellCommandClass {
   readonly shorts: string;
   /** Option that a bare number sets: `head -5`. */
   readonly digits: string | undefined;
+  /** For a command whose operands look like options: moves its real options before a `--`. */
+  optionsFirst(words: readonly string[]): readonly string[];
 }
 
 export abstract class ShellCommand extends Command {
@@ -61,6 +64,10 @@ export abstract class ShellCommand extends Command {
   static readonly humanShort: boolean = false;
   static readonly shorts: string = '';
   static readonly digits: string | undefined = undefined;
+
+  static optionsFirst(words: readonly string[]): readonly string[] {
+    return words;
+  }
 
   json = Option.Boolean('--json', false, { description: 'Print JSON lines; errors go to stderr as JSON' });
   quiet = Option.Boolean('-q,--quiet', false, { description: 'Print only errors' });
@@ -101,9 +108,13 @@ export abstract class ShellCommand extends Command {
     return this.run.signal;
   }
 
-  protected remote(): Promise<RemoteFiles> {
+  protected get retryCount(): number | undefined {
     if (this.retries !== undefined && !/^\d{1,3}$/.test(this.retries)) throw new UsageProblem('--retries must be an integer from 0 to 999');
-    return this.session.remote(this.retries === undefined ? undefined : Number(this.retries));
+    return this.retries === undefined ? undefined : Number(this.retries);
+  }
+
+  protected remote(): Promise<RemoteFiles> {
+    return this.session.remote(this.retryCount);
   }
 
   // --- operands ---
@@ -180,16 +191,21 @@ export abstract class ShellCommand extends Command {
   }
 
   protected async line(text: string): Promise<void> {
-    await this.run.stdout.write(`${text}\n`);
+    await this.run.stdout.write(`${this.#printsData ? text : escapeLineBreaks(text)}\n`);
   }
 
   protected async jsonLine(value: unknown): Promise<void> {
     await this.run.stdout.write(`${toJson(value)}\n`);
   }
 
-  /** A name as it may stand on this output: raw into pipes and files, harmless on a terminal. */
+  /** Text of other people, escaped as far as this output requires. */
   protected safe(name: string): string {
-    return this.run.stdout.isTerminal ? escapeControls(name) : name;
+    if (this.run.stdout.isTerminal) return escapeControls(name);
+    return this.#printsData ? name : name.replace(/[^\P{Cc}\t]/gu, escapeControls);
+  }
+
+  get #printsData(): boolean {
+    return printsData((this.constructor as ShellCommandClass).names[0] ?? '');
   }
 
   protected paint(text: string, style: Paint): string {

@@ -31,7 +31,7 @@ export class Console extends AccessCommand {
     if (url === undefined) throw new OffshoreError('no-gateway');
     if (this.json) await this.jsonLine({ type: 'console', url, endsMs: invited?.endsMs });
     else await this.line(url);
-    if (this.qr && !this.json) await this.line((await import('uqr')).renderUnicodeCompact(url));
+    if (this.qr && !this.json) await this.print(`${(await import('uqr')).renderUnicodeCompact(url)}\n`);
     if (!this.json)
       await this.note(
         isClosed

@@ -25,7 +25,9 @@ An invitation can be used once. To accept it, run \`offshore join\` on the new n
     ],
   } as const;
 
-  validFor = Option.String('--for', { description: 'How long the invitation is valid, such as 1d' });
+  validFor = Option.String('--for', {
+    description: 'machine, seeder, tracker, gateway, s3, user: how long the invitation is valid, such as 1d',
+  });
 
   execute(): Promise<number> {
     return this.runSubcommand([

@@ -30,7 +30,7 @@ Existing files and files in the trash are not affected. An upload in progress re
   words = Option.Rest({ name: 'status|run' });
   now = Option.Boolean('--now', false, { description: 'run: do not wait for collect-grace and quarantine' });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be deleted without deleting anything' });
-  detach = Option.Boolean('-d,--detach,--no-wait', false, { description: 'Do not wait for completion' });
+  detach = Option.Boolean('-d,--detach,--no-wait', false, { description: 'run: do not wait for completion' });
 
   async execute(): Promise<number> {
     const [verb = 'status', ...more] = this.words.map((word) => this.literal(word));

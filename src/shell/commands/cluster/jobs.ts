@@ -29,6 +29,7 @@ Jobs are stored by the trackers, so they continue after the shell exits or the l
   } as const;
 
   words = Option.Rest({ name: 'ls|wait|pause|resume|cancel …' });
+  override wait = Option.Boolean('-w,--wait', false, { description: 'wait, resume: wait for the job to finish' });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
@@ -66,6 +67,7 @@ Jobs are stored by the trackers, so they continue after the shell exits or the l
       return exitStatus.ok;
     }
     const job = await jobs.steer(request, this.signal);
+    if (this.wait && request.to === 'running') return this.waitForJob(request.job);
     if (this.json) await this.jsonLine({ type: 'job', ...job });
     else await this.note(jobLine(job));
     return exitStatus.ok;

@@ -6,7 +6,8 @@ import { ShellCommand } from '../../framework/base-command.ts';
 import { shapeOf } from '../../framework/command-options.ts';
 import { Configuration } from '../../configuration.ts';
 import { toTable } from '../../core/format.ts';
-import { longName, needsCommandName, toFlags, type CommandOption } from '../../core/option-defaults.ts';
+import { needsCommandName } from '../../core/general-options.ts';
+import { longName, toFlags, type CommandOption } from '../../core/option-defaults.ts';
 import { formatProfiles } from '../../core/profiles.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { findLocal, replacePrivateText } from '../../files/local-files.ts';
@@ -14,6 +15,8 @@ import { profileOnlyOptions } from '../../options/ignored-options.ts';
 import { parseTrackers } from '../../cluster/trackers.ts';
 
 export abstract class OwnConfigCommand extends ShellCommand {
+  abstract readonly dryRun: boolean;
+
   protected get configuration(): Configuration {
     return this.session.options.configuration;
   }
@@ -41,6 +44,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
   }
 
   async #edit(): Promise<number> {
+    if (this.dryRun) throw new UsageProblem('--dry-run does not apply to config edit');
     const path = this.#mustPath();
     if ((await findLocal(path, 'final-symlink')) === undefined) await replacePrivateText(path, formatProfiles(new Map([[this.configuration.profile, new Map()]])));
     const editor = [this.session.lookup('VISUAL'), this.session.lookup('EDITOR')].find((each) => each !== undefined && each !== '') ?? 'vi';
@@ -80,8 +84,8 @@ export abstract class OwnConfigCommand extends ShellCommand {
 
   async #change(name: string, value: string | undefined): Promise<number> {
     if (value !== undefined) this.#check(name, value);
-    await this.configuration.change(name, value);
-    await this.note(`${name} ${value === undefined ? 'reset to its default' : `set to ${value}`} in profile ${this.configuration.profile}`);
+    if (!this.dryRun) await this.configuration.change(name, value);
+    await this.note(`${name} ${this.dryRun ? 'would be ' : ''}${value === undefined ? 'reset to its default' : `set to ${value}`} in profile ${this.configuration.profile}`);
     return exitStatus.ok;
   }
 
@@ -89,9 +93,9 @@ export abstract class OwnConfigCommand extends ShellCommand {
     if (name === 'tracker') return void parseTrackers(value);
     if (profileOnlyOptions.includes(name)) return;
     const [command, long] = name.includes('.') ? name.split('.', 2) : [undefined, name];
-    if (command === undefined && needsCommandName(name)) throw new UsageProblem(`${name} is dangerous, so it must be prefixed with a command name, such as rm.${name}`);
     const option = this.#optionOf(command, long ?? '');
     if (option === undefined) throw new UsageProblem(`no command has an option ${quoteName(name)}`);
+    if (command === undefined && needsCommandName(name)) throw new UsageProblem(`${name} must be prefixed with a command name: COMMAND.${name}`);
     if (toFlags(option, value) === undefined) throw new UsageProblem(`${name} must be true or false`);
   }
 

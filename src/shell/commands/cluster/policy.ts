@@ -66,7 +66,7 @@ A new class applies only to new files, unless you add --convert. Conversion writ
   /** `setrep 2 PATH` is how HDFS says `policy set copies=2 PATH --convert`; an option can say the class, too. */
   #asPolicy(): readonly string[] {
     const [first = '', ...rest] = this.words;
-    if (/^\d+$/.test(first)) {
+    if (/^\d+$/.test(first) && (this.replicas ?? this.ec) === undefined) {
       this.convert = true;
       return ['set', `copies=${first}`, ...rest];
     }
@@ -129,7 +129,8 @@ A new class applies only to new files, unless you add --convert. Conversion writ
   async #startConversion(path: string, storageClass: string): Promise<number> {
     const job = await (await this.remote()).jobs.start({ kind: 'convert', path, storageClass }, this.signal);
     if (!this.detach) return this.waitForJob(job.id);
-    await this.note(`Job ${job.id} is converting ${quoteName(path)}. To watch it: jobs wait ${job.id}`);
+    if (this.json) await this.jsonLine({ type: 'job', ...job });
+    else await this.note(`Job ${job.id} is converting ${quoteName(path)}. To watch it: jobs wait ${job.id}`);
     return exitStatus.ok;
   }
 

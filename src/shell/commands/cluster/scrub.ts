@@ -29,7 +29,7 @@ Exit status: 0 if there is no damage, 1 if damage was found and is being repaire
 
   words = Option.Rest({ name: 'start|status|pace [DAYS]', required: 1 });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
-  detach = Option.Boolean('-d,--detach', false, { description: 'Do not wait for completion' });
+  detach = Option.Boolean('-d,--detach', false, { description: 'start: do not wait for completion' });
 
   async execute(): Promise<number> {
     const [verb, days, ...more] = this.words.map((word) => this.literal(word));

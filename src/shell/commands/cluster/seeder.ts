@@ -37,9 +37,9 @@ To add a seeder to a closed cluster, run \`invite seeder NAME\`, then \`offshore
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
   force = Option.Boolean('--force', false, { description: 'Proceed even if data would become unreadable or disks too full' });
-  detach = Option.Boolean('-d,--detach', false, { description: 'Do not wait for completion' });
+  detach = Option.Boolean('-d,--detach', false, { description: 'drain, replace: do not wait for completion' });
   clear = Option.Boolean('--clear', false, { description: 'label: revert to the zone that the seeder was started with' });
-  lost = Option.Boolean('--lost', false, { description: 'remove: treat the data on the seeder as permanently lost' });
+  lost = Option.Boolean('--lost', false, { description: 'remove, replace, decommission: treat the data on the seeder as permanently lost' });
 
   async execute(): Promise<number> {
     const [verb = '', name = '', ...rest] = this.words.map((word) => this.literal(word));

@@ -39,9 +39,9 @@ A change is rejected with exit status 7 if the trackers that are currently reach
   words = Option.Rest({ name: 'ls|add|remove|replace|transfer|snapshot|backup|restore …', required: 1 });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
-  force = Option.Boolean('--force', false, { description: 'Proceed even if the cluster could not survive another tracker failure' });
+  force = Option.Boolean('--force', false, { description: 'add, remove, replace: proceed even if the cluster could not survive another tracker failure' });
   erased = Option.Boolean('--erased', false, { description: 'remove, replace: do not rotate the secret, because the old disk has been erased' });
-  id = Option.String('--id', { description: 'Select a tracker by Raft ID if two share a name' });
+  id = Option.String('--id', { description: 'remove, replace, transfer: select a tracker by Raft ID if two share a name' });
 
   async execute(): Promise<number> {
     const [verb = '', ...given] = this.words.map((word) => this.literal(word));
@@ -59,7 +59,7 @@ A change is rejected with exit status 7 if the trackers that are currently reach
       case 'replace': takes(1, 2); return this.#replace(name, url);
       case 'transfer': case 'transfer-leader': takes(0, 1); return this.#transfer(given[0]);
       case 'snapshot': takes(0, 0); return this.#snapshot();
-      case 'backup': takes(1, 1); return this.backUp(name);
+      case 'backup': takes(1, 1); return this.dryRun ? this.#planBackup(name) : this.backUp(name);
       case 'restore': takes(1, 1); return this.checkBackup(name);
       default: throw new UsageProblem('the subcommand must be ls, add, remove, replace, transfer, snapshot, backup or restore');
     }
@@ -100,6 +100,12 @@ A change is rejected with exit status 7 if the trackers that are currently reach
     const next = this.dryRun ? name ?? 'another tracker' : (await remote.trackers.transfer({ from, ...(to === undefined ? {} : { to }) }, this.signal)).leader;
     if (this.json) await this.jsonLine({ type: 'transfer', from: leader, leader: next, dryRun: this.dryRun });
     else await this.note(this.dryRun ? `${next} would become the leader` : next === leader ? `${next} is already the leader` : `${next} is now the leader`);
+    return exitStatus.ok;
+  }
+
+  async #planBackup(file: string): Promise<number> {
+    if (this.json) await this.jsonLine({ type: 'backup', file, dryRun: true });
+    else await this.note(`The metadata would be written to ${file === '-' ? 'standard output' : file}`);
     return exitStatus.ok;
   }
 

@@ -46,6 +46,7 @@ export class Checksum extends LookCommand {
   async #print(operand: Operand, algorithm: Algorithm): Promise<void> {
     const file = await this.#open(operand.typed);
     const id = file?.node.contentId;
+    if (this.contentId && file === undefined) throw new UsageProblem('--content-id requires a file in the cluster');
     const sum = this.contentId ? id ?? '' : await this.#sumOf(this.#bytesOf(file), algorithm);
     if (this.json) await this.jsonLine({ type: 'checksum', path: operand.path, ...(this.contentId ? {} : { [algorithm]: sum }), contentId: id });
     else await this.line(formatChecksumLine({ sum, name: this.safe(operand.typed) }));

@@ -8,7 +8,7 @@ import { shownPath } from '../../../protocol/find-api.ts';
 import { mustOk, Option } from '../../framework/base-command.ts';
 import { fromArgv, globMark } from '../../framework/command-run.ts';
 import type { Argument } from '../../core/expand.ts';
-import { parseFind, type FindPlan, type FindWorld } from '../../core/find-expression.ts';
+import { optionsBeforeExpression, parseFind, type FindAction, type FindPlan, type FindWorld } from '../../core/find-expression.ts';
 import { unescapeGlob } from '../../core/glob.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { LookCommand } from '../../framework/look-command.ts';
@@ -30,9 +30,8 @@ export class Find extends LookCommand {
     description: 'Find files by name, type, size or age',
     details: `Tests: -name, -iname, -path or -ipath PATTERN, -type f|d|l, -size [+-]N[ckMGT], -mtime [+-]DAYS, -mmin [+-]MINUTES, -links [+-]N, -newer PATH, -empty.
 Operators: -a (and, implied between tests), -o (or), ! (not), and ( ) for grouping.
-Actions: -print (default), -print0, -delete and -exec. -exec COMMAND {} \\; runs the command once per file, and -exec COMMAND {} + passes it many files at once. With --dry-run, matches are only listed.
--maxdepth N and -mindepth N limit the depth of the search.
---at TIME searches the tree as it was at that time.`,
+Actions: -print (default), -print0, -delete and -exec. -exec COMMAND {} \\; runs the command once per file, and -exec COMMAND {} + passes it many files at once. Actions run in order, and a command that fails skips the later actions for its file.
+-maxdepth N and -mindepth N limit the depth of the search.`,
     examples: [
       ['find large files', 'find / -type f -size +100M'],
       ['find files by name', "find -name '*.log'"],
@@ -41,61 +40,53 @@ Actions: -print (default), -print0, -delete and -exec. -exec COMMAND {} \\; runs
     ],
   } as const;
 
-  words = Option.Proxy({ name: '[PATH]… [TEST]…' });
+  static override readonly optionsFirst = optionsBeforeExpression;
+
+  words = Option.Rest({ name: '[PATH]… [TEST]…' });
+  dryRun = Option.Boolean('--dry-run', false, { description: 'Only list the matches, without -delete or -exec' });
   #hasFailed = false;
 
   async execute(): Promise<number> {
-    const flags = new Set(['--json', '--dry-run', '--help']);
-    // What -exec runs has options of its own.
-    const execAt = this.words.indexOf('-exec');
-    const isFlag = (word: string, at: number): boolean => flags.has(word) && (execAt < 0 || at < execAt);
-    const given = new Set(this.words.filter(isFlag));
-    if (given.has('--help')) return this.run.interpreter.runText('help find', this.run);
-    this.json = given.has('--json');
-    const words = this.#withoutMoment(this.words.filter((word, at) => !isFlag(word, at)));
-    const plan = await this.#plan(words.map((word, at, all) => this.#text(word, all[at - 1])));
+    const plan = await this.#plan(this.words.map((word, at, all) => this.#text(word, all[at - 1])));
+    const actions: readonly FindAction[] = this.dryRun ? [plan.actions.find(({ kind }) => kind === 'print0') ?? { kind: 'print' }] : plan.actions;
     const starts = plan.paths.length === 0 ? ['.'] : plan.paths;
     const remote = await this.remote();
     const { test, minDepth, maxDepth } = plan;
     await this.each(await this.remoteOperands(starts), 'cannot access', async (operand) => {
       await checkTrailingSlash(remote, operand, { follow: 'final-symlink', missing: 'reject' }, this.signal);
       const doomed: Found[] = [];
-      const chosen: string[] = [];
+      const chosen = actions.map((): string[] => []);
       const question = { test, shownAs: operand.typed, minDepth, ...(maxDepth === Infinity ? {} : { maxDepth }) };
       for await (const { below, node } of remote.find(operand.path, question, this.signal)) {
         const path = shownPath(operand.typed, below);
         const found = { path: below === '' ? operand.path : joinPath(operand.path, below), node };
-        if (plan.action === 'delete') doomed.push(found);
-        if (plan.command?.paths === 'all') chosen.push(path);
-        else if (plan.command !== undefined && !given.has('--dry-run')) await this.#exec(plan.command.words, [path]);
-        if (plan.action === 'print' || plan.action === 'print0' || given.has('--dry-run')) await this.#print(path, found, plan);
+        for (const [at, action] of actions.entries()) {
+          if (action.kind === 'delete') doomed.push(found);
+          else if (action.kind !== 'exec') await this.#print(path, found, action);
+          else if (action.paths === 'all') chosen[at]?.push(path);
+          else if (!await this.#exec(action.words, [path])) break;
+        }
       }
-      if (given.has('--dry-run')) return;
+      for (const [at, action] of actions.entries()) {
+        const paths = chosen[at] ?? [];
+        while (action.kind === 'exec' && paths.length > 0) if (!await this.#exec(action.words, paths.splice(0, execPathsMax))) doomed.length = 0;
+      }
       await this.#remove(remote, doomed);
-      for (let at = 0; at < chosen.length; at += execPathsMax) await this.#exec(plan.command?.words ?? [], chosen.slice(at, at + execPathsMax));
     });
     return this.statusFor(starts.length) || (this.#hasFailed ? exitStatus.failed : exitStatus.ok);
   }
 
-  /** Runs a command of this shell, with `{}` replaced. */
-  async #exec(words: readonly string[], paths: readonly string[]): Promise<void> {
+  /** Runs a command of this shell, with `{}` replaced. Returns whether it succeeded. */
+  async #exec(words: readonly string[], paths: readonly string[]): Promise<boolean> {
     if (this.run.interpreter.depth > limits.sourceDepthMax) throw new UsageProblem('commands are nested too deeply');
     const [first = ''] = paths;
     const literal = (text: string): Argument => ({ kind: 'literal', text });
     const argv = words.flatMap((word): Argument[] => (word === '{}' ? paths.map(literal) : word.startsWith(globMark) ? fromArgv([word]) : [literal(word.replaceAll('{}', first))]));
     await this.run.stdout.flush();
-    if (await this.run.interpreter.runArguments(argv, this.run) !== 0) this.#hasFailed = true;
+    const isDone = await this.run.interpreter.runArguments(argv, this.run) === 0;
+    this.#hasFailed ||= !isDone;
     this.signal.throwIfAborted();
-  }
-
-  /** Its tests look like options, so the command takes its own by hand. */
-  #withoutMoment(words: readonly string[]): readonly string[] {
-    const place = words.findIndex((word) => word === '--at' || word.startsWith('--at='));
-    const word = words[place];
-    if (word === undefined) return words;
-    this.at = word === '--at' ? words[place + 1] : word.slice('--at='.length);
-    if (this.at === undefined) throw new UsageProblem('--at requires a time');
-    return words.filter((_, i) => i !== place && (word !== '--at' || i !== place + 1));
+    return isDone;
   }
 
   /** A pattern is for -name; only before the first test it is one to be matched now. */
@@ -115,13 +106,14 @@ Actions: -print (default), -print0, -delete and -exec. -exec COMMAND {} \\; runs
     return mustPlan(words, { nowMs, mtimes });
   }
 
-  async #print(path: string, found: Found, plan: FindPlan): Promise<void> {
+  async #print(path: string, found: Found, action: FindAction): Promise<void> {
     if (this.json) await this.jsonLine(nodeJson(found.path, found.node));
-    else await this.print(`${this.safe(path)}${plan.action === 'print0' ? '\0' : '\n'}`);
+    else await this.print(`${this.safe(path)}${action.kind === 'print0' ? '\0' : '\n'}`);
   }
 
   /** Children before parents, so that directories which held only matches are empty in time. */
   async #remove(remote: RemoteFiles, doomed: readonly Found[]): Promise<void> {
+    if (doomed.length === 0) return;
     const order = [...doomed].reverse().filter((found) => found.path !== '/');
     const outcomes = await remote.run(
       order.map((found) => ({ kind: 'remove', path: found.path, what: found.node.kind === 'directory' ? 'empty-directory' : 'file' })),

@@ -17,7 +17,7 @@ export class Ln extends ShellCommand {
     description: 'Create hard or symbolic links',
     details: `Creates a hard link by default. Both names then refer to the same file, which exists until its last name is removed. Each name counts towards directory totals and quotas.
 With -sf, an existing symbolic link to a directory is replaced rather than followed.
-Unlike in GNU ln, -n means --dry-run, so ln -sfn changes nothing: use ln -sf instead.`,
+Unlike in GNU ln, -n means --dry-run, and is refused together with -f. Instead of ln -sfn, use ln -sf.`,
     examples: [
       ['create a hard link', 'ln /data/big /mine/big'],
       ['create a symbolic link', 'ln -s /releases/7 /current'],

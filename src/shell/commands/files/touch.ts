@@ -31,7 +31,8 @@ export class Touch extends ShellCommand {
     const mtimeMs = await this.#time();
     await this.each(await this.remoteOperands(this.operands), 'cannot touch', async ({ path, typed }) => {
       await checkTrailingSlash(remote, { path, typed }, { follow: 'final-symlink', missing: this.noCreate ? 'allow' : 'reject' }, this.signal);
-      if (this.verbose > 0 || this.dryRun) await this.line(`touch ${this.safe(typed)}`);
+      if (this.json && this.dryRun) await this.jsonLine({ type: 'touch', path, mtimeMs, dryRun: true });
+      else if (!this.json && (this.verbose > 0 || this.dryRun)) await this.line(`touch ${this.safe(typed)}`);
       if (this.dryRun) return;
       const [outcome] = await remote.run([{ kind: 'set-attributes', path, change: { mtimeMs }, follow: 'final-symlink' }], { signal: this.signal, operationId: this.run.operationId });
       if (outcome?.ok === false && outcome.code === 'not-found') {

@@ -74,12 +74,13 @@ The exit status is 0 if a line matches and 1 if none does.`,
     const most = this.most === undefined ? Number.POSITIVE_INFINITY : Number(this.most);
     let number = 0;
     let matches = 0;
-    for await (const line of this.lines(input.bytes)) {
+    for await (const line of most === 0 ? [] : this.lines(input.bytes)) {
       number += 1;
       if (test.matches(decodeUtf8(line) ?? new TextDecoder().decode(line)) === this.invert) continue;
       matches += 1;
       this.#found = true;
       if (this.quiet || this.names) break;
+      if (this.count && matches >= most) break;
       if (this.count) continue;
       if (line.includes(0)) {
         await this.line(`${this.safe(input.name)}: binary file matches`);

@@ -2,6 +2,7 @@
 
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { changeText } from '../../reports/change-text.ts';
+import { escapeControls } from '../../core/format.ts';
 import { UsageProblem } from '../../failure.ts';
 
 export class Log extends ShellCommand {
@@ -48,7 +49,7 @@ With PATH, shows only changes to that path, its contents and its parent director
       if (left === 0) break;
       left -= 1;
       if (this.json) await this.jsonLine({ type: 'deed', ...deed });
-      else await this.line(`${this.timeText(deed.wallMs)}  ${deed.user}${deed.key === '' ? '' : ` (key ${deed.key})`}  ${this.safe(deed.what)}`);
+      else await this.line(`${this.timeText(deed.wallMs)}  ${deed.user}${deed.key === '' ? '' : ` (key ${deed.key})`}  ${escapeControls(deed.what)}`);
     }
     return 0;
   }

@@ -52,7 +52,10 @@ In a closed cluster, root and operators can create snapshots, and only root can 
     if (name === undefined || more.length > 0) throw new UsageProblem('snapshot create requires exactly one name');
     const remote = await this.remote();
     const at = this.at === undefined ? undefined : await remote.history.indexOf(await resolveWhen(this.at, this.session, this.signal), this.signal);
-    if (this.dryRun) return exitStatus.ok;
+    if (this.dryRun) {
+      await (this.json ? this.jsonLine({ type: 'snapshot', name, dryRun: true }) : this.note(`Would create snapshot ${name}`));
+      return exitStatus.ok;
+    }
     const [outcome] = await remote.run([{ kind: 'make-snapshot', name, ...(at === undefined ? {} : { at }) }], { signal: this.signal, operationId: this.run.operationId });
     const { version } = mustOk(outcome);
     if (this.json) await this.jsonLine({ type: 'snapshot', name, index: version });

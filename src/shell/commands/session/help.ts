@@ -58,7 +58,7 @@ A pattern that matches nothing is an error; after set +o failglob, it is passed 
   'cluster': `offshore cluster up --detach  starts a cluster on this machine
 offshore cluster --help  lists the other subcommands, which stop, kill and restart nodes`,
   'config': `An option that is not on the command line is read from an environment variable or, failing that, from the active profile.
-Variables: OFFSHORE_TRANSFERS sets --transfers for all commands, and OFFSHORE_PUT_TRANSFERS for put only. Some options, including --force, --yes, --recursive and --delete, can only be set per command, as in OFFSHORE_RM_FORCE.
+Variables: OFFSHORE_TRANSFERS sets --transfers for all commands, and OFFSHORE_PUT_TRANSFERS for put only. Options that can destroy data or widen access, such as --force, --yes, --recursive, --delete and --remove-source, can only be set per command, as in OFFSHORE_RM_FORCE.
 Profiles are stored in $XDG_CONFIG_HOME/offshore/config.json. Manage them with config local set OPTION VALUE, config profiles, config path and config edit. Select a profile with --profile or OFFSHORE_PROFILE; otherwise the profile named default is used.
 Tracker addresses are taken from the first of these that is set: --tracker URL,URL, OFFSHORE_TRACKER, the profile's tracker option, and cluster.json in OFFSHORE_DISKS (default: .disks). The fallback is http://127.0.0.1:7001, :7002 and :7003.
 OFFSHORE_CWD sets the initial working directory in the cluster.

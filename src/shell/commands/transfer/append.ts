@@ -1,7 +1,7 @@
 // append: more bytes behind what a remote file has. Concurrent appends all arrive, each in one piece.
 
 import { Option, ShellCommand } from '../../framework/base-command.ts';
-import { quoteName } from '../../failure.ts';
+import { quoteName, UsageProblem } from '../../failure.ts';
 import { openLocalSource } from '../../files/local-files.ts';
 import { editedText } from '../../reports/edited-text.ts';
 
@@ -25,7 +25,8 @@ export class Append extends ShellCommand {
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
-    const [source] = await this.localOperands([this.localOperand]);
+    const [source, ...more] = await this.localOperands([this.localOperand]);
+    if (more.length > 0) throw new UsageProblem(`${quoteName(this.literal(this.localOperand))} matches more than one name`);
     if (source === undefined) return this.statusFor(1);
     const typed = this.literal(this.remoteOperand);
     return this.each([{ typed, path: this.remotePath(typed) }], 'cannot append to', async ({ path }) => {

@@ -81,6 +81,7 @@ To resume an interrupted download, run the command again. Only missing data is f
     const given = this.operands.length === 1 ? this.operands : this.operands.slice(0, -1);
     const sources = await this.remoteOperands(given);
     if (sources.length === 0) return this.statusFor(given.length);
+    if (this.noTargetDirectory && sources.length > 1) throw new UsageProblem('-T cannot be used with more than one source');
     const target = await this.#target(sources.length);
     if (this.removeSource && target.kind === 'stdout') throw new UsageProblem('--remove-source cannot be used when writing to standard output');
     const left = new LeftPartials();
@@ -105,7 +106,7 @@ To resume an interrupted download, run the command again. Only missing data is f
       throw new OffshoreError('not-found', { path: parent, hint: `Create it first: mkdir -p ${shellWord(parent)}` }, { message: `Local directory ${quoteName(parent)} does not exist` });
     }
     const existing = this.noClobber ? 'number' : 'replace';
-    if (there?.kind === 'directory' && !(this.noTargetDirectory && sources === 1)) return { kind: 'into', directory: path.replace(/\/+$/, '') || '/', existing };
+    if (there?.kind === 'directory' && !this.noTargetDirectory) return { kind: 'into', directory: path.replace(/\/+$/, '') || '/', existing };
     if (sources > 1 || typed.endsWith('/')) {
       throw new OffshoreError(there === undefined ? 'not-found' : 'not-a-directory', {}, { message: `target ${quoteName(typed)} is not a directory` });
     }
@@ -131,7 +132,7 @@ To resume an interrupted download, run the command again. Only missing data is f
       const where = target.kind === 'into' && this.operands.length > 1 ? { directory: target.directory, into } : { at: into };
       return this.placedTree(path, where, (to) => this.#tree(remote, { ...job, path, to, topLink: 'stay' }));
     }
-    if (target.kind === 'stdout') return this.#toStdout(remote, path);
+    if (target.kind === 'stdout') return this.dryRun ? this.tellMoved('download', path, '-') : this.#toStdout(remote, path);
     const existing = this.noClobber || (target.kind === 'into' && target.existing === 'number') ? 'number' : 'replace';
     const place = this.#place(target, baseName(path));
     if (target.kind === 'into' && existing === 'replace') this.#fresh.add(place, job.source.typed);

@@ -58,7 +58,7 @@ With a key other than root's, all processes act as the key's user, whose files a
 
   async #serve(wish: MountWish, trackers: readonly string[]): Promise<void> {
     const { connect, mounts } = this.session.deps;
-    const options = { retries: limits.mountRetries, ...(this.timeout === undefined ? {} : { timeoutMs: mustDuration(this.timeout, '--timeout') }) };
+    const options = { retries: this.retryCount ?? limits.mountRetries, ...(this.timeout === undefined ? {} : { timeoutMs: mustDuration(this.timeout, '--timeout') }) };
     const remote = await connect(trackers, options);
     const connectAs = wish.as === undefined ? undefined : await this.session.deps.connectAs?.(trackers, options);
     const tell = (text: string): void => void this.note(text).catch(() => undefined);
@@ -74,7 +74,7 @@ With a key other than root's, all processes act as the key's user, whose files a
     const log = ownPath({ XDG_STATE_HOME: lookup('XDG_STATE_HOME'), HOME: lookup('HOME') }, 'state', `mount${wish.directory.replaceAll('/', '-')}.log`);
     if (log === undefined) throw new OffshoreError('local-io', {}, { message: 'Cannot choose a log directory because HOME is not set' });
     // `--no-detach`: the profile may say `mount.detach`.
-    const words = [`--tracker=${trackers.join(',')}`, `--profile=${this.session.options.configuration.profile}`, 'mount', '--no-detach', ...this.#words.map((each) => `--options=${each}`), ...(wish.kept === undefined ? [] : [`--options=cache-dir=${wish.kept.folder}`]), ...(this.timeout === undefined ? [] : [`--timeout=${this.timeout}`]), '--', wish.directory];
+    const words = [`--tracker=${trackers.join(',')}`, `--profile=${this.session.options.configuration.profile}`, 'mount', '--no-detach', ...this.#words.map((each) => `--options=${each}`), ...(wish.kept === undefined ? [] : [`--options=cache-dir=${wish.kept.folder}`]), ...(this.timeout === undefined ? [] : [`--timeout=${this.timeout}`]), ...(this.retryCount === undefined ? [] : [`--retries=${this.retryCount}`]), '--', wish.directory];
     const { pid } = await this.session.deps.mounts.detach(words, { directory: wish.directory, log }, this.signal);
     if (this.json) await this.jsonLine({ type: 'mount', directory: wish.directory, pid, log });
     else await this.note(`The cluster is mounted at ${wish.directory}`);

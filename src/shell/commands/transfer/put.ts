@@ -57,6 +57,7 @@ After uploading a file, put reports the number of stored copies on standard erro
     this.#wish();
     const { sources, target } = await this.#sort();
     if (sources.length === 0) return this.statusFor(1);
+    if (this.noTargetDirectory && sources.length > 1) throw new UsageProblem('-T cannot be used with more than one source');
     const { clock, sha256 } = this.session.deps;
     const journals = new UploadJournals({ folder: this.transfersFolder, clock, sha256 });
     try {
