@@ -1,6 +1,7 @@
 // The path of every request from an outside client: admission, the service's response or error, release of what the
 // request held, metrics and the access log. One pipeline serves all interfaces of a process.
 
+import { withExactLength } from '../async/exact-length.ts';
 import type { Clock } from '../base/clock.ts';
 import { memoizeLast3 } from '../base/memoize-last.ts';
 import { limits } from '../base/limits.ts';
@@ -74,9 +75,10 @@ export class HttpPipeline {
     const queryAt = target.indexOf('?');
     const path = queryAt < 0 ? target : target.slice(0, queryAt);
     const isSecure = peer.protocol === 'tls' || headers.get('x-forwarded-proto')?.startsWith('https') === true;
+    const declaredBytes = headers.has('content-length') ? Number(headers.get('content-length')) : undefined;
     let accounts = unauthenticated;
     const takeMemory = async (): Promise<void> => {
-      const bytes = Math.min(Number(headers.get('content-length')) || service.bodyBufferBytes, service.bodyBufferBytes);
+      const bytes = Math.min(declaredBytes || service.bodyBufferBytes, service.bodyBufferBytes);
       atEnd(await this.#memory.take(accounts, bytes, signal));
     };
     const exchange: HttpExchange = {
@@ -91,7 +93,7 @@ export class HttpPipeline {
         base: '',
         address,
         atMs: clock.wallMs(),
-        body: chargedBody(transport.body, takeMemory),
+        body: chargedBody(withExactLength(transport.body, declaredBytes), takeMemory),
         signal,
         atEnd,
         reserve: (bytes) => atEnd(this.#memory.mustTake(accounts, bytes)),

@@ -38,4 +38,31 @@ test('pieces are not overwritten unless the caller allows their reuse', async ()
   assert.equal(await piecesOf({}), [0, 1, 2]);
 });
 
+test('a stream that is shorter or longer than announced fails before its last chunk is delivered', async () => {
+  for (const [bytes, expected] of [
+    [5, '3 2'],
+    [6, '3 bad-request'],
+    [4, 'bad-request'],
+  ] as const) {
+    const stream = (async function* () {
+      yield new Uint8Array(5);
+    })();
+    const budget = new BudgetShare(new Semaphore({ permits: chunkBytes, waitersMax: 1 }));
+    const seen: unknown[] = [];
+    try {
+      const options = { path: '/f', chunkBytes: 3 };
+      for await (const piece of splitIntoChunks(
+        { kind: 'stream', stream, bytes },
+        options,
+        budget,
+        new AbortController().signal,
+      ))
+        seen.push(piece.bytes.length);
+    } catch (error) {
+      seen.push((error as { code?: string }).code);
+    }
+    assert.is(seen.join(' '), expected);
+  }
+});
+
 test.run();

@@ -2,6 +2,7 @@
 // it is read for a file, and once it has arrived for a stream. The consumer of the chunk releases it. A chunk shorter
 // than `chunkBytes` is the last one.
 
+import { withExactLength } from '../../async/exact-length.ts';
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import type { Release } from '../../async/semaphore.ts';
 import { emptyBytes } from '../../base/bytes.ts';
@@ -36,7 +37,7 @@ export function splitIntoChunks(
 ): AsyncGenerator<SourceChunk> {
   return source.kind === 'file'
     ? splitFile(source, options, budget, signal)
-    : splitStream(source.stream, options, budget, signal);
+    : splitStream(withExactLength(source.stream, source.bytes), options, budget, signal);
 }
 
 /** Puts a peeked chunk back in front of the rest, unless it has been settled since. */

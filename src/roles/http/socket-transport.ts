@@ -4,7 +4,7 @@
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { Canceller } from '../../async/canceller.ts';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { emptyBytes } from '../../base/bytes.ts';
+import { emptyBytes, totalBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { HttpTransport } from '../../http/pipeline.ts';
 import type { HttpReply } from '../../http/reply.ts';
@@ -102,11 +102,12 @@ export class SocketTransport implements HttpTransport {
 
   async *#read(incoming: IncomingMessage): AsyncGenerator<Uint8Array, void, undefined> {
     askForBody(this.#outgoing);
-    // A small body has already arrived with the headers.
-    const arrived = incoming.complete ? (incoming.read() as Uint8Array | null) : null;
-    if (arrived !== null) {
-      this.bytesIn += arrived.length;
-      return yield arrived;
+    // A small body has already arrived with the headers. From Node.js 26 on, each `read()` returns only one piece of it.
+    if (incoming.complete && incoming.readableLength > 0) {
+      const arrived: Uint8Array[] = [];
+      for (let part = incoming.read(); part !== null; part = incoming.read()) arrived.push(part);
+      this.bytesIn += totalBytes(arrived);
+      return yield* arrived;
     }
     try {
       this.#isReading = true;
