@@ -26,6 +26,7 @@ const proofs = {
   survival: { folder: 'soak', args: ['--survival'], on: 'executable', about: 'no acknowledged write is lost while any node is killed' },
   collection: { folder: 'collection', on: 'executable', about: 'garbage collection during uploads of the same contents' },
   'small-commits': { folder: 'small-commits', on: 'executable', about: 'space used by many small SQLite commits' },
+  'node-versions': { script: 'scripts/node-versions.mjs', about: 'all tests on Node.js 20, 22, 24 and the newest release' },
   fuzz: { folder: 'fuzz', about: 'malformed command lines and file names' },
   tour: { folder: 'tour', on: 'executable', about: 'the examples in the documentation' },
   'large-directory': { folder: 'large-directory', on: 'executable', about: 'a million names in one directory' },

@@ -88,6 +88,7 @@ export const events = {
   'tracker.unreachable': { fields: ['url', ...failure], about: 'A background task could not reach any tracker and will retry.' },
   'backup.failed': { fields: ['target', 'reason'], about: 'A round of an off-site backup failed. It is retried.' },
   'backup.damaged': { fields: ['target', 'objects', 'points'], about: 'Verification found damaged objects in a backup target. `points` could not be repaired.' },
+  'backup.at-risk': { fields: ['target', 'reason'], about: 'A backup is on a disk of its own server, or object lock does not protect it.' },
   'webhook.failed': { fields: ['webhook', 'reason'], about: 'A bucket notification could not be delivered. It stays queued, and is retried.' },
   'duty.failed': { fields: ['duty', ...failure], about: 'One round of a background task failed. The task continues with the next round.' },
 } as const satisfies Record<string, EventRow>;
