@@ -87,15 +87,23 @@ export class RemoteBucket {
     return this.request(request, signal, readResponse);
   }
 
-  async readXml(request: Omit<RemoteRequest, 'method'>, root: string, signal: AbortSignal): Promise<Xml> {
-    const xml = maybeXml(await this.read({ method: 'GET', ...request }, signal), root);
-    if (xml !== undefined) return xml;
-    const hint = 'Use the address of its S3 API, not of its web console.';
-    throw new OffshoreError(
-      'remote-refused',
-      { hint },
-      { message: `${this.address.origin} does not respond as an S3 server` },
-    );
+  /** If `defectOf` describes a defect of the document, the request is repeated. */
+  readXml(
+    request: Omit<RemoteRequest, 'method'>,
+    root: string,
+    signal: AbortSignal,
+    defectOf?: (document: Xml) => string | undefined,
+  ): Promise<Xml> {
+    const { origin } = this.address;
+    return this.request({ method: 'GET', ...request }, signal, async (response) => {
+      const xml = maybeXml(await readResponse(response), root);
+      const hint = 'Use the address of its S3 API, not of its web console.';
+      if (xml === undefined)
+        throw new OffshoreError('remote-refused', { hint }, { message: `${origin} does not respond as an S3 server` });
+      const defect = defectOf?.(xml);
+      if (defect === undefined) return xml;
+      throw new OffshoreError('remote-unavailable', {}, { message: `${origin} sent ${defect}` });
+    });
   }
 
   async #send(request: RemoteRequest, signal: AbortSignal): Promise<OutboundResponse> {
