@@ -124,7 +124,7 @@ test('writes of every interface become events, for the keys that a rule selects'
   await cluster.must(['webhook', 'remove', 'primary']);
 });
 
-test('a listener gets the events of the keys that it may list, until its key is revoked', async () => {
+test('a listener gets the unencoded keys that it may list, until its key is revoked', async () => {
   const path = '/inbox?events=s3%3AObjectRemoved%3A%2A&events=s3%3AObjectCreated%3A%2A&ping=10&prefix=&suffix=';
   assert.is((await (await S3User.add(cluster, 'cy')).request('GET', path)).status, 403);
   const key = await addS3Key(cluster, '--user', 'ann');
@@ -142,9 +142,9 @@ test('a listener gets the events of the keys that it may list, until its key is 
     'shell',
     '--fail-fast',
     '-c',
-    'mkdir -m 700 /s3/inbox/private; touch /s3/inbox/private/hidden /s3/inbox/seen',
+    'mkdir -m 700 /s3/inbox/private; touch /s3/inbox/private/hidden "/s3/inbox/é 1+1%"',
   ]);
-  assert.is(JSON.parse(await event).Records[0].s3.object.key, 'seen');
+  assert.is(JSON.parse(await event).Records[0].s3.object.key, 'é 1+1%');
   await cluster.must(['key', 'remove', key.id]);
   await closed;
 });

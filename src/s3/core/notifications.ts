@@ -68,9 +68,11 @@ export function isSupportedEvent(pattern: string): boolean {
   return bucketEventNames.some((name) => matchesEventName(pattern, name));
 }
 
+/** Webhooks get URL-encoded keys, as from AWS. Listeners get plain keys, as from MinIO, because `mc` does not decode them. */
 export function toEventRecord(
   { name, bucket, region, owner, key, index, wallMs, user, versionId, object }: BucketEvent,
   ruleId: string,
+  keys: 'encoded' | 'plain',
 ): object {
   const headers = Object.fromEntries(
     object?.headers.map(([header, value]) => [
@@ -92,7 +94,7 @@ export function toEventRecord(
       configurationId: ruleId,
       bucket: { name: bucket, ownerIdentity: { principalId: owner }, arn: `arn:aws:s3:::${bucket}` },
       object: {
-        key: encode(key).replaceAll('%20', '+'),
+        key: keys === 'plain' ? key : encode(key).replaceAll('%20', '+'),
         ...(object && {
           size: object.bytes,
           eTag: object.etag,

@@ -36,7 +36,7 @@ export async function listenToBucket(call: S3Call): Promise<HttpReply> {
     for (let page = first; ; page = await poll(page.index)) {
       const records = page.events
         .filter((event) => matchesEvent({ events, prefix, suffix }, event))
-        .map((event) => [toEventRecord(event, 'Config')]);
+        .map((event) => [toEventRecord(event, 'Config', 'plain')]);
       yield encodeUtf8(
         (records.length === 0 ? [null] : records).map((Records) => `${JSON.stringify({ Records })}\n`).join(''),
       );

@@ -103,7 +103,7 @@ export class EventSender implements Duty {
     const message = {
       EventName: event.name,
       Key: `${event.bucket}/${event.key}`,
-      Records: [toEventRecord(event, event.ruleId)],
+      Records: [toEventRecord(event, event.ruleId, 'encoded')],
     };
     const { status, body } = await outboundHttp(
       { origin, method: 'POST', path: pathname + search, headers, body: [encodeJson(message)] },
