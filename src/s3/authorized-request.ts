@@ -37,10 +37,10 @@ export interface RequiredAccess {
   /** The right that the signing key needs. */
   readonly right: RequiredRight;
   /**
-   * The access that the user needs. `member`: the bucket's owner or group. `object`: the operation checks the object's
-   * own mode.
+   * The access that the user needs. `member`: the bucket's owner or group. `grantee`: also a user with a grant on the
+   * bucket or on the key's path. `object`: the operation checks the object's own mode.
    */
-  readonly need: 'list' | 'write' | 'object' | 'member' | 'owner';
+  readonly need: 'list' | 'write' | 'object' | 'grantee' | 'member' | 'owner';
   /** The request's action in a policy. For bucket settings it is derived from the request. */
   readonly action?: Action;
   /** Further actions that the request's headers imply. */
@@ -135,7 +135,7 @@ export async function authorizeIdentities(
 /** False when the mode of the object refuses the request, or when the caller may not learn that the object is missing. */
 function canAccessVersion(authorized: AuthorizedRequest, { need, right }: RequiredAccess): boolean {
   try {
-    if (authorized.state.key !== '' && (need === 'object' || need === 'member'))
+    if (authorized.state.key !== '' && (need === 'object' || need === 'grantee' || need === 'member'))
       authorized.mustVersion(right === 'read' ? 'r' : 'w');
     return true;
   } catch (error) {
@@ -237,23 +237,25 @@ export class AuthorizedRequest {
   }
 
   hasAccess(need: RequiredAccess['need']): boolean {
-    const {
-      key,
-      place: { bucket, way },
-    } = this.state;
+    const { bucket } = this.state.place;
     if (need === 'object') return true;
     if (need === 'owner') return this.isOwner;
-    if (need === 'member')
-      return (
-        this.isOwner ||
-        this.#authorization.byPolicy ||
-        this.user.groups.includes(bucket.gid) ||
-        [bucket, ...way].some(({ grant }) => grant !== undefined && grant !== 'traverse')
-      );
+    if (need === 'member') return this.isOwner || this.#authorization.byPolicy || this.user.groups.includes(bucket.gid);
+    if (need === 'grantee') return this.hasAccess('member') || this.#isGranted();
     // If only a directory in the bucket is shared, the trackers check the prefix.
     if (need === 'list') return bucket.grant === 'traverse' || this.modeAllows(bucket, 'rx', this.settings.acl);
-    const ancestors = key === '' ? [] : way.slice(0, namesOf(key).length - 1);
-    return this.modeAllows(ancestors.findLast(({ kind }) => kind === 'directory') ?? bucket, 'wx', this.settings.acl);
+    return this.modeAllows(this.#directories().at(-1) ?? bucket, 'wx', this.settings.acl);
+  }
+
+  /** For a writer of the key: false if only a grant on an inner directory admits them, which covers no older versions. */
+  mayChangeOlderVersions(): boolean {
+    const directories = this.#directories().map(({ grant: _grant, ...node }) => node);
+    return (
+      this.state.place.bucket.grant === 'edit' ||
+      directories.every((each, at) =>
+        this.modeAllows(each, at < directories.length - 1 ? 'x' : 'wx', this.settings.acl),
+      )
+    );
   }
 
   /** Checks the mode. Its bits for others apply only as far as the S3 settings allow. */
@@ -274,7 +276,8 @@ export class AuthorizedRequest {
     const isMarker = version !== undefined && isDeleteMarker(version.name);
     if (version === undefined || isMarker || (id === undefined && version !== state.current)) {
       const { listsByPolicy, byPolicy } = this.#authorization;
-      if (listsByPolicy === undefined ? byPolicy || !this.hasAccess('list') : listsByPolicy === 'Deny')
+      const mayList = state.place.bucket.grant === 'traverse' ? this.#isGranted() : this.hasAccess('list');
+      if (listsByPolicy === undefined ? byPolicy || !mayList : listsByPolicy === 'Deny')
         throw new S3Error('AccessDenied');
       if (!isMarker)
         throw new S3Error(id === undefined ? 'NoSuchKey' : 'NoSuchVersion', undefined, {
@@ -331,6 +334,18 @@ export class AuthorizedRequest {
         throw new S3Error('OperationAborted');
       })
     );
+  }
+
+  #isGranted(): boolean {
+    const { bucket, way } = this.state.place;
+    return [bucket, ...way].some(({ grant }) => grant !== undefined && grant !== 'traverse');
+  }
+
+  /** The bucket, and the existing directories above the key. */
+  #directories(): readonly NodeInfo[] {
+    const { key, place } = this.state;
+    const ancestors = key === '' ? [] : place.way.slice(0, namesOf(key).length - 1);
+    return [place.bucket, ...ancestors.filter(({ kind }) => kind === 'directory')];
   }
 
   #stateOf(place: S3Place): KeyState {

@@ -71,7 +71,7 @@ export const objectLock: S3Methods = {
 
 export const policy: S3Methods = {
   GET: async (call) => {
-    const { settings } = await authorize(call, { right: 'any', need: 'member' });
+    const { settings } = await authorize(call, { right: 'any', need: 'grantee' });
     if (settings.policy === undefined) throw new S3Error('NoSuchBucketPolicy');
     return { status: 200, headers: { 'content-type': 'application/json' }, body: settings.policy };
   },
@@ -202,7 +202,7 @@ async function readXmlText(call: S3Call, ...names: readonly string[]): Promise<X
 
 function getHandler(read: (state: KeyState) => Element | S3Code, headers: HttpReply['headers'] = {}): S3Handler {
   return async (call) => {
-    const response = read((await authorize(call, { right: 'any', need: 'member' })).state);
+    const response = read((await authorize(call, { right: 'any', need: 'grantee' })).state);
     if (typeof response === 'string') throw new S3Error(response);
     return xmlReply(response, headers);
   };

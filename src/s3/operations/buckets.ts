@@ -192,7 +192,7 @@ async function removalsOf(call: S3Call, authorized: AuthorizedRequest): Promise<
 export async function getBucketAcl(call: S3Call): Promise<HttpReply> {
   const {
     state: { place, settings },
-  } = await authorize(call, { right: 'any', need: 'member' });
+  } = await authorize(call, { right: 'any', need: 'grantee' });
   return xmlReply(
     toAclXml(aclOf(place.bucket, settings.acl), await call.cluster.userName(place.bucket.uid, call.signal)),
   );

@@ -110,6 +110,9 @@ async function remove(call: S3Call, deletion: Deletion): Promise<string | undefi
     const version = id === undefined ? (state.current ?? state.older[0]) : findVersion(state, id);
     if (version !== undefined) checkDeleteConditions(deletion, version);
     if (id === undefined) return deleteKey(state, random);
+    // Deleting the newest version would make an older one current.
+    if (state.older.length > 0 && !authorized.mayChangeOlderVersions())
+      throw new S3Error('AccessDenied', 'A grant on a folder inside the bucket does not cover older versions');
     const lock = version && lockOf(version.node);
     // Trackers enforce the lock in all other cases.
     return deleteVersion(
@@ -133,7 +136,7 @@ async function removePlain(call: S3Call, deletions: readonly Deletion[]): Promis
     // The policy may still allow individual keys.
     if (toS3Error(error).code !== 'AccessDenied') throw error;
   });
-  if (ticket === undefined || authorized?.hasAccess('member') !== true || authorized.settings.versioning !== undefined)
+  if (ticket === undefined || authorized?.hasAccess('grantee') !== true || authorized.settings.versioning !== undefined)
     return new Set();
   const plain = deletions.filter(
     ({ key, id = 'null', etag, bytes, modified }) =>

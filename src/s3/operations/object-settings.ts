@@ -51,7 +51,7 @@ export async function getObjectAcl(call: S3Call): Promise<HttpReply> {
   const authorized = await authorizeVersion(call, { right: 'read', need: 'object', action: 'GetObjectAcl' });
   const version = authorized.mustVersion('r');
   const { node, record } = version;
-  if (!owns(authorized.user, node) && !authorized.hasAccess('member')) throw new S3Error('AccessDenied');
+  if (!owns(authorized.user, node) && !authorized.hasAccess('grantee')) throw new S3Error('AccessDenied');
   return xmlReply(
     toAclXml(aclOf(node, record.acl), await call.cluster.userName(node.uid, call.signal)),
     versionHeader(authorized.state, version),
@@ -142,7 +142,7 @@ async function changeVersion(
 }
 
 async function readLock(call: S3Call, action: Action): Promise<ObjectLock> {
-  const authorized = await authorizeVersion(call, { right: 'read', need: 'member', action });
+  const authorized = await authorizeVersion(call, { right: 'read', need: 'grantee', action });
   mustHaveLock(authorized.state);
   return lockOf(authorized.mustVersion('r').node);
 }

@@ -7,10 +7,10 @@ import type { WallMillis } from '../../../src/base/ids.ts';
 import { day } from '../../../src/base/limits.ts';
 import { versionAttribute } from '../../../src/model/bucket-settings.ts';
 import type { Operation } from '../../../src/model/operation.ts';
-import { formatLock, s3Attributes, toAttribute } from '../../../src/model/s3.ts';
+import { formatLock, hasAttribute, s3Attributes, toAttribute } from '../../../src/model/s3.ts';
 import { deleteKey, deleteVersion, setExtendedOperation, recordAttribute } from '../../../src/s3/core/changes.ts';
 import { findVersion } from '../../../src/s3/core/key-state.ts';
-import { ann, ben, mkdir, mv, put, rm, root, set } from '../access/access-world.ts';
+import { ann, ben, cy, mkdir, mv, put, rm, root, set } from '../access/access-world.ts';
 import { isLeased, leasedWorld, mustBeConsistent } from '../lease-holder.ts';
 import { inlineFile } from '../state-world.ts';
 import { copy, link, TeamBucket, bucketPath, versioned, viaS3 } from './team-bucket.ts';
@@ -175,6 +175,30 @@ test('root can restore versions and locks from another cluster, and new versions
   assert.equal([state.current?.name, ...state.older.map(({ name }) => name)], [newest, newer, older]);
   assert.is(await bucket.lockedDays(`.s3~versions/k/.s3~self/${newer}`), 90);
 });
+
+for (const level of [5, 6])
+  test(`at level ${level}, a user outside the bucket's group ${level < 6 ? 'can' : 'cannot'} bring a lock into it`, async () => {
+    const bucket = await TeamBucket.locked(undefined, level);
+    const { world } = bucket;
+    const [inbox, lock] = [`${bucketPath}/inbox`, toAttribute(s3Attributes.lock, lockFor(bucket))];
+    await world.must(ann, mkdir('/s3/later', 0o777), mkdir(inbox), set(inbox, { mode: 0o2777 }));
+    for (const path of [`${inbox}/a`, `${inbox}/b`, `${inbox}/c`, '/s3/later/a'])
+      await world.must(ann, put(path), set(path, { mode: 0o666 }));
+    await world.must(cy, mkdir('/home/cy/d'));
+    for (const name of ['d/f', 'f']) await world.must(cy, { ...inlineFile(`/home/cy/${name}`, 'x'), extended: [lock] });
+    for (const [user, attempt] of [
+      [cy, setExtendedOperation(`${inbox}/a`, lock)],
+      [viaS3(cy), setExtendedOperation(`${inbox}/b`, toAttribute(s3Attributes.lock, 'NONE 0 ON'))],
+      [cy, { ...inlineFile(`${inbox}/new`, 'x'), extended: [lock] }],
+      [cy, mv('/home/cy/d', `${inbox}/d`)],
+      // The owner may enable object lock later.
+      [cy, setExtendedOperation('/s3/later/a', lock)],
+    ] as const)
+      assert.is(await world.code(user, attempt), level < 6 ? 'ok' : 'permission-denied', JSON.stringify(attempt));
+    await world.must(cy, mv('/home/cy/f', '/s3/later/f'), put(`${inbox}/plain`));
+    assert.is(hasAttribute(await world.queries(root).stat('/s3/later/f', 'never'), s3Attributes.lock), level < 6);
+    await world.must(ben, setExtendedOperation(`${inbox}/c`, lock));
+  });
 
 test('below level 5, locked buckets behave as in the previous release', async () => {
   const bucket = await TeamBucket.locked(30, 4);

@@ -11,6 +11,7 @@ import {
   versionStamp,
 } from '../../../../model/bucket-settings.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
+import { owns } from '../../../../model/permission.ts';
 import {
   formatLock,
   hasAttribute,
@@ -40,18 +41,28 @@ export function lockIncomingNode(
 ): void {
   const { draft, enteredMs } = context;
   const [bucket, inode] = [mustInode(context, location.bucket), mustInode(context, ino)];
+  const setsAttribute = (attribute: string): boolean =>
+    operation.kind === 'publish' &&
+    operation.extended?.some((each) => each.name === attribute && each.value !== undefined) === true;
+  if (setsAttribute(s3Attributes.lock)) checkMayLock(context, bucket, inode, name);
   if (!hasLockAttribute(bucket)) {
-    if (hasAttribute(inode, versionAttribute))
-      putInode(context, ino, withAttributes(inode, [{ name: versionAttribute }]), 'shared');
+    // A lock that a file brings along would take effect if the owner enabled object lock.
+    const dropsLock = inode.kind === 'file' && !mayLock(context, bucket);
+    const dropped = [versionAttribute, ...(dropsLock ? [s3Attributes.lock] : [])].map((each) => ({ name: each }));
+    if (dropped.some((each) => hasAttribute(inode, each.name)))
+      putInode(context, ino, withAttributes(inode, dropped), 'shared');
     return;
   }
   const bucketDefault = defaultLock(bucket, enteredMs);
   const isWrite = operation.kind === 'publish' || operation.kind === 'copy';
   // A single log entry cannot visit every file of a tree.
-  if (bucketDefault !== undefined && operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode))
+  const isTree = operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode);
+  if (isTree && (bucketDefault !== undefined || !mayLock(context, bucket)))
     throw objectLockError(
       name.name,
-      'A directory cannot be moved into a bucket with a default retention. Copy its files with `sync` or `put -r`.',
+      bucketDefault === undefined
+        ? 'Only its owner and group can move a directory into a bucket with object lock. Copy its files with `sync` or `put -r`.'
+        : 'A directory cannot be moved into a bucket with a default retention. Copy its files with `sync` or `put -r`.',
     );
   if (inode.kind !== 'file') return;
   if (!isWrite && linksOf(draft, ino, inode) > 1)
@@ -59,9 +70,6 @@ export function lockIncomingNode(
       name.name,
       'A file with multiple hard links cannot be linked or moved into a bucket with object lock. Copy it instead.',
     );
-  const setsAttribute = (attribute: string): boolean =>
-    operation.kind === 'publish' &&
-    operation.extended?.some((each) => each.name === attribute && each.value !== undefined) === true;
   const keepsLock = setsAttribute(s3Attributes.lock) && (actsAsRoot(context) || isRetained(lockOf(inode), enteredMs));
   // Mounts and WebDAV clients create a file empty and then write it.
   const lock =
@@ -86,6 +94,7 @@ export function afterLockAttribute(
     const leased = treesBelow(context.draft, ino, context.leased);
     if (leased.length > 0) throw new TreesLeased(new Set(leased));
   }
+  if (attribute === s3Attributes.lock) checkMayLock(context, mustInode(context, location.bucket), inode, name);
   if (inode.kind !== 'file' || isS3(context.actor)) return;
   const namesVersion = attribute === s3Attributes.object || attribute === versionAttribute;
   if (namesVersion && !actsAsRoot(context) && hasLockAttribute(mustInode(context, location.bucket)))
@@ -132,6 +141,16 @@ export function checkStaysReadable(context: Context, ino: Ino, { name }: DirentN
   const needed = isLockedFile(context, inode) ? 0o400 : hasEntries(context, ino, inode) ? 0o500 : 0;
   if ((inode.mode & needed) !== needed && hasLockAttribute(mustInode(context, bucket)))
     throw objectLockError(name, `${name} must remain readable by its owner, because its bucket has object lock.`);
+}
+
+/** Write permission does not suffice, because a lock binds the bucket's owner. A user whom a policy admits acts as the owner. */
+function mayLock({ actor, level }: Context, bucket: Inode): boolean {
+  return level < 6 || actor === undefined || owns(actor, bucket) || actor.groups.includes(bucket.gid);
+}
+
+function checkMayLock(context: Context, bucket: Inode, file: Inode, { name }: DirentName): void {
+  if (isLockedFile(context, file) && !mayLock(context, bucket))
+    throw objectLockError(name, "Only the bucket's owner and group can lock objects.");
 }
 
 function hasEntries({ draft }: Context, ino: Ino, inode: Inode): boolean {
