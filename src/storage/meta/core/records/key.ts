@@ -11,7 +11,7 @@ import { decodeUtf8, encodeUtf8 } from '../../../../base/utf8.ts';
 export type Key = Brand<string, 'Key'>;
 
 /** Numbers of tables are below it. */
-export const tablesMax = 64;
+export const tablesMax = 128;
 
 /** First byte of every key: not the one that the guard of the store keeps for itself. */
 const mark = 'm';
@@ -20,7 +20,7 @@ export const tableAt = 3;
 export const bodyAt = 4;
 
 export function keyHead(group: number, table: number): string {
-  assert(group > 0 && group <= 0xffff && table > 0 && table < tablesMax, 'group is a u16, table below 64');
+  assert(group > 0 && group <= 0xffff && table > 0 && table < tablesMax, 'group is a u16, table below 128');
   return mark + u16(group) + String.fromCharCode(table);
 }
 
