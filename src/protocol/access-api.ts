@@ -123,6 +123,8 @@ export const userChangeRequest = v.variant('kind', [
     name: mixedCaseName,
     uid: v.exactOptional(v.pipe(whole, v.minValue(1), v.maxValue(0xffff_fffe))),
     groups: groupNames,
+    /** The user is the removed user of this name, and gets what that user left. */
+    returning: v.exactOptional(v.boolean()),
   }),
   v.object({ kind: v.literal('state'), name: mixedCaseName, state: v.picklist(['on', 'off']) }),
   v.object({ kind: v.literal('groups'), name: mixedCaseName, groups: groupNames }),
@@ -136,11 +138,12 @@ export const userChangeRequest = v.variant('kind', [
   }),
   /** Removes the user's password and OpenID connection. */
   v.object({ kind: v.literal('reset'), name: mixedCaseName }),
-  v.object({ kind: v.literal('remove'), name: mixedCaseName }),
+  /** `movedTo`: the new path of the user's home, which other users' links follow from format level 6 on. */
+  v.object({ kind: v.literal('remove'), name: mixedCaseName, movedTo: v.exactOptional(path) }),
 ]);
 export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
 
-/** For `add`, if `/home/NAME` already existed. `note`: the user adopted it. `warning`: the user has no home. */
+/** `note`: the existing files that a new user got. `warning`: a new user has no home, or a removal broke links. */
 export const userChangeAnswer = v.object({ note: v.exactOptional(v.string()), warning: v.exactOptional(v.string()) });
 export type UserChangeAnswer = TypeOf<typeof userChangeAnswer>;
 

@@ -96,6 +96,17 @@ test("audit records: a user's flood evicts only that user's records", async () =
   assert.is(after.length, before.length + limits.auditRecordsPerUserMax);
 });
 
+test('audit records: a new user does not evict the records of a removed user of the same name', async () => {
+  const world = await AccessWorld.create();
+  await world.mustChange(ann, { kind: 'deed', what: 'before the removal' });
+  await world.mustChange(root, { kind: 'remove-user', name: 'ann' });
+  await world.mustChange(root, { kind: 'add-user', name: 'ann', groups: [] });
+  await world.mustChange(root, { ...newKey('ann'), key: generateKey('ann') } as AccessChange);
+  await flood(world, ann, limits.auditRecordsPerUserMax, (at) => ({ kind: 'deed', what: `command ${at}` }));
+  const records = await world.state.machine.queries.pinned((view) => view.scan(auditTable, {}, limits.auditRecordsMax));
+  assert.ok(records.some(({ row }) => row.what === 'before the removal'));
+});
+
 test("last-use updates: one user's links can fill only their share of the queue", async () => {
   const world = await AccessWorld.create();
   const { raft, clock } = new TrackerWorld(world.state);

@@ -11,7 +11,7 @@ import * as assert from 'uvu/assert';
 import type { ByteRange } from '../../src/base/byte-range.ts';
 import { KiB, limits, MiB, second } from '../../src/base/limits.ts';
 import type { RemoteFile, RemoteFiles } from '../../src/client/remote-files.ts';
-import { FairCache } from '../../src/http/fair-cache.ts';
+import { FairCache } from '../../src/base/fair-cache.ts';
 import { accountsOf, FairPool } from '../../src/async/fair-pool.ts';
 import { HttpPipeline } from '../../src/http/pipeline.ts';
 import type { HttpRequest } from '../../src/http/request.ts';
@@ -171,6 +171,8 @@ test("client pool: one user's many links evict neither another user's idle clien
   assert.equal(closed, ['link 0', 'link 1']);
 });
 
+const from = (address: string) => ({ use: 'request', address }) as const;
+
 test('tracker connections: in an open cluster, console pages do not use up the connections for ordinary requests', async () => {
   const clients = new ClientPool({
     create: () => ({ files: new MemoryRemoteFiles() as RemoteFiles, close: async (): Promise<void> => undefined }),
@@ -187,14 +189,14 @@ test('tracker connections: in an open cluster, console pages do not use up the c
   const { signal } = new AbortController();
   const pages = new Map<unknown, number>();
   for (let count = 0; count < limits.consoleFollowersMax; count += 1) {
-    const { files } = await authenticator.authenticate(undefined, 'follow', signal);
+    const { files } = await authenticator.authenticate(undefined, { use: 'follow', address: 'one' }, signal);
     pages.set(files, (pages.get(files) ?? 0) + 1);
   }
   assert.ok(Math.max(...pages.values()) < limits.sendSocketsPerNodeMax);
-  assert.not.ok(pages.has((await authenticator.authenticate(undefined, 'request', signal)).files));
+  assert.not.ok(pages.has((await authenticator.authenticate(undefined, from('one'), signal)).files));
 });
 
-test('unknown keys are verified with limited concurrency, and a cached key does not wait for them', async () => {
+test('unknown keys are verified with limited concurrency, and neither another address nor a cached key waits for them', async () => {
   const me = { name: 'anna', uid: 1000, gid: 1000, groups: [], scopes: [] };
   const cachedKey = generateAccessKey();
   let verifying = 0;
@@ -212,10 +214,16 @@ test('unknown keys are verified with limited concurrency, and a cached key does 
   const authenticator = new UserAuthenticator({ hasCertificate: false }, deps as never);
   const { signal } = new AbortController();
   setMaxListeners(0, signal);
-  await authenticator.authenticate(cachedKey, 'request', signal);
-  for (let count = 0; count < 3 * limits.gatewayLoginsMax; count += 1)
-    void authenticator.authenticate(generateAccessKey(), 'request', signal);
-  assert.is((await authenticator.authenticate(cachedKey, 'request', signal)).me.name, 'anna');
+  const flood = (addressOf: (count: number) => string): void => {
+    for (let count = 0; count < 3 * limits.gatewayLoginsMax; count += 1)
+      void authenticator.authenticate(generateAccessKey(), from(addressOf(count)), signal);
+  };
+  flood(() => 'one');
+  await settle();
+  assert.is(verifying, limits.gatewayLoginsPerAddressMax);
+  await authenticator.authenticate(cachedKey, from('two'), signal);
+  flood(String);
+  assert.is((await authenticator.authenticate(cachedKey, from('one'), signal)).me.name, 'anna');
   await settle();
   assert.is(verifying, limits.gatewayLoginsMax);
 });

@@ -107,6 +107,9 @@ test('a link with a password opens nothing without it, and can be copied again',
   for (const rest of ['', 'f', '?zip', 'f?thumbnail']) await gateway.expectStatus(401, 'GET', link + rest);
   assert.not.match((await gateway.request('GET', `${link}f`, basic('wrong'))).text, 'text');
   assert.is((await gateway.request('GET', `${link}f`, basic('open sesame'))).text, 'text\n');
+  await Promise.all(
+    Array.from({ length: 100 }, () => gateway.expectStatus(200, 'GET', `${link}f`, basic('open sesame'))),
+  );
   const { headers } = await gateway.expectStatus(
     303,
     'POST',
@@ -143,6 +146,34 @@ test('the subject identifies the user, and each login updates the groups', async
 
   assert.is(await logIn('openid-finish', await visitProvider()), 'anna2');
   assert.is(await groupsOf('anna2'), 'lab');
+});
+
+test('an account whose user was removed, reset or disconnected does not get a new user, until it is connected again', async () => {
+  const before = provider.account;
+  const logInAs = async (sub: string) => {
+    provider.account = { sub, preferred_username: sub };
+    return logIn('openid-finish', await visitProvider());
+  };
+  const consoleOf = async (name: string) =>
+    ConsoleClient.logIn(`${gateway.url}/#${(await root.call('invite', { role: 'user', name }))[0]?.['code']}`);
+  const connect = async (own: ConsoleClient, sub: string) => {
+    provider.account = { sub };
+    const [{ url = '', flow } = {}] = await own.call('connectOpenId', { redirectUri: `${gateway.url}/openid` });
+    assert.match((await post('login/openid-finish', { flow, query: await provider.authorize(url) })).text, 'connected');
+  };
+  const names = ['removed', 'reset', 'leaves', 'switches'];
+  for (const name of names) assert.is(await logInAs(name), name);
+
+  await cluster.must(['user', 'remove', 'removed', '--files', 'keep', '--yes']);
+  await cluster.must(['user', 'reset', 'reset']);
+  await (await consoleOf('leaves')).call('changeAccount', { change: { kind: 'disconnect' } });
+  await connect(await consoleOf('switches'), 'another');
+
+  for (const name of names) assert.match(await logInAs(name), 'was disconnected, or its user was removed', name);
+  await cluster.must(['user', 'add', 'removed', '--returning']);
+  await connect(await consoleOf('removed'), 'removed');
+  assert.is(await logInAs('removed'), 'removed');
+  provider.account = before;
 });
 
 test("a replayed login, a used code, a wrong code and another browser's code are refused", async () => {

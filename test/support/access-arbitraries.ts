@@ -119,6 +119,7 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   'count-users': variant('count-users', {}),
   'count-files': variant('count-files', { next: smallIno, from: smallIno }),
   purge: variant('purge', { ino: smallIno }),
+  'move-links': variant('move-links', { ids: list(hex(8)), from: text, to: text }),
 };
 
 export const accessChange: fc.Arbitrary<AccessChange> = fc.oneof(...Object.values<fc.Arbitrary<AccessChange>>(changes));

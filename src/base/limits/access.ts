@@ -27,7 +27,11 @@ export const accessLimits = {
   passwordLengthMin: 8,
   passwordLengthMax: 256,
   /** Password checks run one at a time, because each takes 32 MiB and a thread. Further ones fail with `overloaded`. */
-  passwordWaitersMax: 16,
+  passwordWaitersMax: 64,
+  /** Each user and each address has one place in that queue. More of their checks than these fail with `overloaded`. */
+  passwordWaitersPerCallerMax: 512,
+  /** Correct passwords that the leader remembers, with their addresses. The user who has the most loses the oldest. */
+  knownPasswordsMax: 10_000,
   /** Wrong passwords in a row for one user or link, and from one address. After that, one attempt per interval. */
   guessesPerAccountMax: 5,
   guessIntervalPerAccountMs: 5 * minute,

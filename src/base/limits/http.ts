@@ -34,6 +34,10 @@ export const httpLimits = {
   gatewayRangesMax: 16,
   /** Unknown keys that a gateway verifies concurrently. Further keys wait. */
   gatewayLoginsMax: 32,
+  /** Of those, and likewise of logins and of the passwords of links, from one address. Further ones wait. */
+  gatewayLoginsPerAddressMax: 8,
+  /** Tokens of links from one address that a gateway verifies concurrently. Further ones wait. */
+  linkOpensPerAddressMax: 32,
   /** How long requests wait for the first copy of the cluster's settings. */
   gatewaySettingsMsMax: 15 * second,
   /** Keys whose user a gateway caches. */

@@ -2,21 +2,28 @@
 // locks the user out and can be repeated.
 
 import { OffshoreError } from '../../base/errors.ts';
+import { countText, listText } from '../../base/human-format.ts';
 import { limits } from '../../base/limits.ts';
 import { homesPath } from '../../model/access.ts';
 import { systemPath } from '../../model/console.ts';
-import type { Operation } from '../../model/operation.ts';
+import type { AttributeChange, Operation } from '../../model/operation.ts';
+import type { UserChangeAnswer } from '../../protocol/access-api.ts';
 import type { RemoteFiles } from '../remote-files.ts';
 import { statIfThere } from '../stat-if-there.ts';
 
-/** `trash` removes only the home directory: the user's files elsewhere are part of other people's work. */
+/** `trash` spares the user's shared folders and files outside the home: they are part of other people's work. */
 export type FileDisposal = { readonly kind: 'keep' | 'trash' } | { readonly kind: 'transfer'; readonly to: string };
+
+interface Owners {
+  readonly from: number;
+  readonly to: number;
+}
 
 export async function removeUserAndFiles(
   files: RemoteFiles,
   { name, disposal }: { readonly name: string; readonly disposal: FileDisposal },
   options: { readonly signal: AbortSignal; readonly operationId: string },
-): Promise<void> {
+): Promise<UserChangeAnswer> {
   const { signal } = options;
   const { users } = await files.access.users(signal);
   const uidOf = (user: string): number => {
@@ -38,39 +45,66 @@ export async function removeUserAndFiles(
     for (const outcome of await files.run(operations, options))
       if (!outcome.ok && outcome.code !== 'not-found') throw new OffshoreError(outcome.code, outcome.details);
   };
+  const runAll = async (operations: AsyncIterable<Operation>): Promise<void> => {
+    const batch: Operation[] = [];
+    for await (const operation of operations)
+      if (batch.push(operation) >= limits.listPageDefault) await run(batch.splice(0));
+    if (batch.length > 0) await run(batch);
+  };
   const home = `${homesPath}/${name}`;
-  const hasHome = (await statIfThere(files, home, 'never', signal))?.uid === uid;
-  if (hasHome && disposal.kind === 'trash') await run([{ kind: 'remove', path: home, what: 'tree' }]);
+  const homeNode = await statIfThere(files, home, 'never', signal);
+  const remove = (moved?: { readonly movedTo: string }) =>
+    files.access.changeUser({ kind: 'remove', name, ...moved }, signal);
   if (disposal.kind === 'transfer') {
+    const owners = { from: uid, to: uidOf(disposal.to) };
+    // The home moves last, because links into it do not work between its move and the removal.
+    await runAll(ownerChanges(files, { ...owners, except: home }, signal));
+    if (homeNode?.uid !== uid) return remove();
     const to = await vacantPath(files, `${homesPath}/${disposal.to}/${name}`, signal);
-    if (hasHome) await run([{ kind: 'rename', from: home, to, replace: 'never', follow: 'none' }]);
-    for await (const operations of ownerChanges(files, { from: uid, to: uidOf(disposal.to) }, signal))
-      await run(operations);
+    await run([{ kind: 'rename', from: home, to, replace: 'never', follow: 'none' }]);
+    // It stays in place if the heir has no home.
+    const path = (await statIfThere(files, home, 'never', signal)) === undefined ? to : home;
+    await run([{ kind: 'set-attributes', path, follow: 'none', change: ownerChange(homeNode, owners) }]);
+    return remove({ movedTo: path });
   }
-  await files.access.changeUser({ kind: 'remove', name }, signal);
+  if (disposal.kind === 'keep' || homeNode?.uid !== uid) return remove();
+  const shared: string[] = [];
+  for await (const { path } of files.accounts.sharedDirectories(signal))
+    if (`${path}/`.startsWith(`${home}/`)) shared.push(path);
+  await runAll(removals(files, { path: home, shared }, signal));
+  const note = `Kept ${countText(shared.length, 'shared folder')}: ${listText(shared)}. Only root can manage their members now.`;
+  return { ...(await remove()), ...(shared.length > 0 && { note }) };
+}
+
+/** Removes everything at `path` but the `shared` directories and the directories that lead to them. */
+async function* removals(
+  files: RemoteFiles,
+  { path, shared }: { readonly path: string; readonly shared: readonly string[] },
+  signal: AbortSignal,
+): AsyncGenerator<Operation, void, undefined> {
+  if (shared.includes(path)) return;
+  if (!shared.some((each) => each.startsWith(`${path}/`)))
+    return yield { kind: 'remove', path, what: 'tree', follow: 'none' };
+  for await (const { name } of files.list(path, signal))
+    yield* removals(files, { path: `${path}/${name}`, shared }, signal);
+}
+
+function ownerChange({ gid }: { readonly gid: number }, { from, to }: Owners): AttributeChange {
+  return gid === from ? { uid: to, gid: to } : { uid: to };
 }
 
 async function* ownerChanges(
   files: RemoteFiles,
-  { from, to }: { readonly from: number; readonly to: number },
+  owners: Owners & { readonly except: string },
   signal: AbortSignal,
-): AsyncGenerator<readonly Operation[], void, undefined> {
-  const batch: Operation[] = [];
+): AsyncGenerator<Operation, void, undefined> {
   for await (const { below, node } of files.find('/', { test: { kind: 'always' }, shownAs: '/' }, signal)) {
     const path = `/${below}`;
-    if (node.uid !== from || path.startsWith(`${systemPath}/`)) continue;
+    if (node.uid !== owners.from || path === owners.except || path.startsWith(`${systemPath}/`)) continue;
     // Another user could replace the node after it was listed. A file with several names changes with the first.
     const expect = node.links > 1 ? {} : { expect: { kind: 'version', version: node.version, ino: node.ino } as const };
-    batch.push({
-      kind: 'set-attributes',
-      path,
-      follow: 'none',
-      change: node.gid === from ? { uid: to, gid: to } : { uid: to },
-      ...expect,
-    });
-    if (batch.length >= limits.listPageDefault) yield batch.splice(0);
+    yield { kind: 'set-attributes', path, follow: 'none', change: ownerChange(node, owners), ...expect };
   }
-  if (batch.length > 0) yield batch;
 }
 
 async function vacantPath(files: RemoteFiles, wanted: string, signal: AbortSignal): Promise<string> {

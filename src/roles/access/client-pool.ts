@@ -2,7 +2,7 @@
 // files: trackers authorize each request by the link or the user that it names.
 
 import { limits } from '../../base/limits.ts';
-import { FairCache } from '../../http/fair-cache.ts';
+import { FairCache } from '../../base/fair-cache.ts';
 
 export class ClientPool<Client extends { close(): Promise<void> }> {
   readonly #create: (credential: string) => Client;

@@ -3,6 +3,7 @@
 
 import * as v from 'valibot';
 import { within } from '../../async/deadline.ts';
+import { Lanes } from '../../async/lanes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
@@ -47,6 +48,10 @@ const openIdForm = v.pick(finishOpenIdRequest, ['flow', 'query']);
 export class ConsoleLogins {
   readonly #hasCertificate: boolean;
   readonly #deps: ConsoleLoginDeps;
+  readonly #addresses = new Lanes({
+    permits: limits.gatewayLoginsPerAddressMax,
+    waitersMax: limits.httpConnectionsMax,
+  });
 
   constructor({ certificate }: Pick<GatewayOptions, 'certificate'>, deps: ConsoleLoginDeps) {
     this.#hasCertificate = certificate !== undefined;
@@ -54,11 +59,24 @@ export class ConsoleLogins {
   }
 
   /** Handles `/api/login` and the paths below it. Over plain HTTP a key expires after a day, and root is refused. */
-  async handle({ request, peer }: HttpExchange, { security, base }: PublicRoute): Promise<LoginResult> {
-    const { files, trackers, identity, clock } = this.#deps;
+  async handle(exchange: HttpExchange, route: PublicRoute): Promise<LoginResult> {
+    const { request, peer } = exchange;
     const { path, header, signal } = request;
-    if (identity?.isClosed !== true) throw new OffshoreError('invitation-refused');
+    if (this.#deps.identity?.isClosed !== true) throw new OffshoreError('invitation-refused');
     const body = await readWholeBody(request, path === '/api/login' ? 256 : limits.headersBytesMax);
+    const { identity } = this.#deps;
+    // Each way has its own lane, so that a slow provider does not delay passwords.
+    return this.#addresses.run(`${path} ${clientAddressOf(header, peer)}`, signal, () =>
+      this.#logIn(exchange, { ...route, body, identity }),
+    );
+  }
+
+  async #logIn(
+    { request, peer }: HttpExchange,
+    { security, base, body, identity }: PublicRoute & { readonly body: Uint8Array; readonly identity: NodeIdentity },
+  ): Promise<LoginResult> {
+    const { files, trackers, clock } = this.#deps;
+    const { path, header, signal } = request;
     const key = generateAccessKey();
     const newKey: NewLoginKey = {
       key: { id: key.id, hash: hashOfSecret(key.secret) },

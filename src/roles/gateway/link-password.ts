@@ -1,6 +1,7 @@
 // Asks for the password of a link, and exchanges it at the trackers for the link's real token. A browser keeps that token
 // in a cookie until it closes. A program sends the password with every request, by basic authentication.
 
+import type { Lanes } from '../../async/lanes.ts';
 import { hintOf, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { refuseShared } from '../../gateway/answer-shared.ts';
@@ -19,7 +20,7 @@ import { clientAddressOf } from './public-route.ts';
 export async function unlockLink(
   { request, peer }: HttpExchange,
   token: string,
-  trackers: TrackerClient,
+  { trackers, lanes }: { readonly trackers: TrackerClient; readonly lanes: Lanes },
 ): Promise<string | HttpReply> {
   const { header, method, signal } = request;
   const id = parseLinkToken(token)?.id;
@@ -30,7 +31,9 @@ export async function unlockLink(
       password: password.slice(0, limits.passwordLengthMax),
       address: clientAddressOf(header, peer),
     };
-    return (await trackers.ask('unlockLink', attempt, unlockLinkAnswer, signal)).token;
+    return (
+      await lanes.run(attempt.address, signal, () => trackers.ask('unlockLink', attempt, unlockLinkAnswer, signal))
+    ).token;
   };
   if (method === 'POST' && header('content-type') === 'application/x-www-form-urlencoded') {
     const form = new URLSearchParams(

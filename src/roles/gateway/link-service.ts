@@ -1,6 +1,7 @@
 // Links as a service of the HTTP pipeline: resolves a token to the client that acts for it. The URL is a secret and is
 // never logged.
 
+import { Lanes } from '../../async/lanes.ts';
 import { AssertionError } from '../../base/assert.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -18,6 +19,7 @@ import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import { parseLinkToken } from '../../security/link-token.ts';
 import type { ClientPool } from '../access/client-pool.ts';
 import { unlockLink } from './link-password.ts';
+import { clientAddressOf } from './public-route.ts';
 
 export interface LinkServiceDeps {
   /** Acts as the gateway itself. */
@@ -36,6 +38,9 @@ export class LinkService implements HttpService {
   readonly bodyBufferBytes = limits.chunkBytesMax;
   readonly #deps: LinkServiceDeps;
   readonly #requests = new FairPool({ resource: 'link requests', size: limits.linkRequestsMax });
+  /** Until its link is open, a request has no share in that pool, and uses the gateway's own tracker connections. */
+  readonly #opens = new Lanes({ permits: limits.linkOpensPerAddressMax, waitersMax: limits.httpConnectionsMax });
+  readonly #unlocks = new Lanes({ permits: limits.gatewayLoginsPerAddressMax, waitersMax: limits.httpConnectionsMax });
 
   constructor(deps: LinkServiceDeps) {
     this.#deps = deps;
@@ -80,18 +85,24 @@ export class LinkService implements HttpService {
     exchange: HttpExchange,
     token: string,
   ): Promise<{ readonly share: OpenedShare; readonly credential: string } | HttpReply> {
+    const { header, signal } = exchange.request;
+    const address = clientAddressOf(header, exchange.peer);
     const open = async (credential: string) => ({
       credential,
-      share: await this.#deps.files.shares.open(credential, exchange.request.signal).catch((error: unknown) => {
-        // Opening a link changes nothing, so no outcome is in doubt.
-        throw isOffshoreError(error, 'outcome-unknown') ? new OffshoreError('no-leader', {}, { cause: error }) : error;
-      }),
+      share: await this.#opens
+        .run(address, signal, () => this.#deps.files.shares.open(credential, signal))
+        .catch((error: unknown) => {
+          // Opening a link changes nothing, so no outcome is in doubt.
+          throw isOffshoreError(error, 'outcome-unknown')
+            ? new OffshoreError('no-leader', {}, { cause: error })
+            : error;
+        }),
     });
     try {
       return await open(token);
     } catch (error) {
       if (!isOffshoreError(error, 'password-required') || this.#deps.trackers === undefined) throw error;
-      const unlocked = await unlockLink(exchange, token, this.#deps.trackers);
+      const unlocked = await unlockLink(exchange, token, { trackers: this.#deps.trackers, lanes: this.#unlocks });
       return typeof unlocked === 'string' ? open(unlocked) : unlocked;
     }
   }

@@ -2,12 +2,13 @@
 // forwarded to the trackers, which authorize every request with it.
 
 import { crc32 } from 'node:zlib';
+import { Lanes } from '../../async/lanes.ts';
 import { Semaphore } from '../../async/semaphore.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { day, limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { CurrentUser } from '../../console/api/call.ts';
-import { FairCache } from '../../http/fair-cache.ts';
+import { FairCache } from '../../base/fair-cache.ts';
 import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange } from '../../http/service.ts';
 import { operators } from '../../model/access.ts';
@@ -48,6 +49,10 @@ export class UserAuthenticator {
   });
   /** Each unknown key costs a client and a tracker connection, and an attacker can invent any number of keys. */
   readonly #logins = new Semaphore({ permits: limits.gatewayLoginsMax, waitersMax: limits.httpConnectionsMax });
+  readonly #addresses = new Lanes({
+    permits: limits.gatewayLoginsPerAddressMax,
+    waitersMax: limits.httpConnectionsMax,
+  });
   #subscriberCount = 0;
   #settings: ReadonlyMap<string, string> | undefined;
   #refresh: { readonly done: Promise<void>; untilMs: number } | undefined;
@@ -103,7 +108,7 @@ export class UserAuthenticator {
   /** Throws `key-refused`. */
   async authenticate(
     key: KeyPair | undefined,
-    use: 'request' | 'follow',
+    { use, address }: { readonly use: 'request' | 'follow'; readonly address: string },
     signal: AbortSignal,
   ): Promise<AuthenticatedUser> {
     const { clients, clock } = this.#deps;
@@ -130,7 +135,7 @@ export class UserAuthenticator {
         throw error;
       }
     };
-    return cached === undefined ? this.#logins.run(signal, admit) : admit();
+    return cached === undefined ? this.#addresses.run(address, signal, () => this.#logins.run(signal, admit)) : admit();
   }
 
   evict(key: KeyPair): void {

@@ -8,6 +8,7 @@ import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange } from '../../http/service.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
+import { clientAddressOf } from './public-route.ts';
 import type { AuthenticatedUser, UserAuthenticator } from './user-authenticator.ts';
 
 /** Browsers also send the cookie for pages on other ports of this host. Such pages must not embed the responses. */
@@ -52,7 +53,10 @@ export class UserRequests {
   async admit(exchange: HttpExchange, key: KeyPair | undefined, requests: FairPool): Promise<AuthenticatedUser> {
     const user = await this.authenticator.authenticate(
       key,
-      exchange.route === 'live' ? 'follow' : 'request',
+      {
+        use: exchange.route === 'live' ? 'follow' : 'request',
+        address: clientAddressOf(exchange.request.header, exchange.peer),
+      },
       exchange.request.signal,
     );
     const { name, key: keyId } = user.me;

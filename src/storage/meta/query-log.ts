@@ -5,6 +5,7 @@ import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { LoggedChange, LogPage, PathVersion, VersionsPage } from '../../model/history.ts';
 import type { OperationId, OperationKind } from '../../model/operation.ts';
+import { authorOf } from './core/accounts/lookup.ts';
 import { u64 } from './core/records/key.ts';
 import { parsePath } from './core/namespace/path.ts';
 import { sinceIn, type Since } from './core/records/record-parts.ts';
@@ -42,7 +43,7 @@ export async function log(view: PinnedView, query: LogQuery, isSeen: (row: Chang
       to = body;
       countFiles(changes, seen.get(row.operation), row);
       if (!isWanted(row) || seen.has(row.operation) || !isSeen(row, sinceIn(body).index)) continue;
-      changes.push({ ...sinceIn(body), ...(query.each === 'change' ? toChange(row) : toOperation(view, row, isSeen)) });
+      changes.push({ ...sinceIn(body), ...(query.each === 'change' ? toChange(row) : toOperation(view, row, isSeen)), user: authorOf(view, row.user, sinceIn(body).index) });
       if (query.each === 'operation') seen.set(row.operation, { at: changes.length - 1, changes: 1, files: new Set(row.what === 'publish' ? [row.ino] : []) });
     }
     if (rows.length < limits.listPageMax) return { changes };

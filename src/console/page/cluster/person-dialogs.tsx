@@ -1,12 +1,13 @@
 // Root's dialogs for adding, editing and removing a person.
 
+import { signal } from '@preact/signals';
 import { suggestUserName, userNamePattern, userNameRule } from '../../../model/access.ts';
 import { NewPasswordFields, readNewPassword } from '../account/account.tsx';
 import { CopyLink, CopyText } from '../parts/copy-text.tsx';
 import { CloseButton, closeDialog, Form, showDialog } from '../parts/dialog.tsx';
 import { Checkbox, Field, type FieldReader, invalidInput, Select } from '../parts/fields.tsx';
 import { timeText } from '../parts/time.tsx';
-import { call } from '../state/api.ts';
+import { call, toApiError } from '../state/api.ts';
 import { attempt, notice } from '../state/notice.ts';
 import { allGroups, allPeople, displayNameOf, type Person } from '../state/people.ts';
 import { loginUrl } from '../state/router.ts';
@@ -15,13 +16,29 @@ const gigabyte = 1e9;
 
 /** The owner becomes an operator, and chooses a password right away. */
 export function showAddPersonDialog(kind: 'owner' | 'member'): Promise<void> {
+  /** The name of a removed person, once the trackers have refused it. */
+  const removedName = signal<string | undefined>(undefined);
+  const ReturningField = () =>
+    removedName.value === undefined ? null : (
+      <Checkbox
+        key={removedName.value}
+        label={`This is the removed ${removedName.value}: give back their files`}
+        name="returning"
+        value={removedName.value}
+        isChecked={false}
+      />
+    );
   const add = async (field: FieldReader): Promise<void> => {
     const displayName = field('displayName').trim();
     const name = field('name').trim().toLowerCase() || suggestUserName(displayName.split(' ')[0] ?? '');
     if (!userNamePattern.test(name)) throw invalidInput(`The username ${userNameRule}`);
     const password = kind === 'owner' ? readNewPassword(field) : undefined;
+    const groups = kind === 'owner' ? ['operators'] : readGroups(field);
     const { note, warning } = await call('changeUser', {
-      change: { kind: 'add', name, groups: kind === 'owner' ? ['operators'] : readGroups(field) },
+      change: { kind: 'add', name, groups, returning: field('returning') === name },
+    }).catch((error: unknown) => {
+      if (toApiError(error).problem.hint?.endsWith('--returning')) removedName.value = name;
+      throw error;
     });
     const message = warning ?? note;
     if (message !== undefined) notice.value = { text: message, isError: warning !== undefined };
@@ -38,6 +55,7 @@ export function showAddPersonDialog(kind: 'owner' | 'member'): Promise<void> {
       <Field label="Full name" name="displayName" />
       <Field label="Username" name="name" placeholder="The first name, in lower case" isOptional />
       {kind === 'owner' ? <NewPasswordFields /> : <GroupFields checked={[]} />}
+      <ReturningField />
     </Form>,
   );
 }
@@ -78,11 +96,14 @@ export function showEditPersonDialog({
 export function showRemovePersonDialog({ name }: Person): Promise<void> {
   const remove = async (field: FieldReader): Promise<void> => {
     const [kind, to = ''] = field('files').split(':');
-    await call('removeUser', {
+    const { note, warning } = await call('removeUser', {
       name,
       disposal: kind === 'keep' || kind === 'trash' ? { kind } : { kind: 'transfer', to },
     });
-    notice.value = { text: `Removed ${displayNameOf(name)}.` };
+    notice.value = {
+      text: [`Removed ${displayNameOf(name)}.`, note, warning].filter(Boolean).join(' '),
+      isError: warning !== undefined,
+    };
     closeDialog();
   };
   const heirs = allPeople().flatMap((other) =>
@@ -95,7 +116,11 @@ export function showRemovePersonDialog({ name }: Person): Promise<void> {
       <Select
         label="Their own folder"
         name="files"
-        options={[['keep', 'Keep it, and what they shared'], ...heirs, ['trash', 'Move it to the trash']]}
+        options={[
+          ['keep', 'Keep it, and what they shared'],
+          ...heirs,
+          ['trash', 'Move it to the trash, but keep what they shared'],
+        ]}
       />
     </Form>,
   );

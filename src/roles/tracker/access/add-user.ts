@@ -1,5 +1,5 @@
 // Adds a user: chooses a uid that owns no files, or adopts the uid of an existing home directory, and creates the home.
-// It never changes a node that is already at /home/NAME.
+// It never changes a node that is already at /home/NAME, and gives a removed user's home only to a returning user.
 
 import { limits } from '../../../base/limits.ts';
 import { firstUid, homesPath, type Requester } from '../../../model/access.ts';
@@ -11,6 +11,7 @@ import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts
 import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
+import { mustInheritNothing } from '../accounts/removed-users.ts';
 import { mustLead } from '../must-lead.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { type AccessRouteDeps, readRows } from './route-helpers.ts';
@@ -32,18 +33,23 @@ interface Creator {
 
 export async function addUser(
   creator: Creator,
-  user: NewUser,
+  { returning = false, ...user }: NewUser,
   deps: AddUserDeps,
   signal: AbortSignal,
 ): Promise<UserChangeAnswer> {
   mustLead(deps.raft);
   const path = `${homesPath}/${user.name}`;
   const owners = await deps.owners.ids();
-  const { adopted, free, canReserve } = await readRows(deps, signal, (view) => ({
-    adopted: user.uid === undefined ? orphanedOwner(view, path) : undefined,
-    free: freeIds(view, owners),
-    canReserve: (view.get(foundedFact, 'only')?.level ?? 0) >= 5,
-  }));
+  const { adopted, free, canReserve } = await readRows(deps, signal, async (view) => {
+    const owner = orphanedOwner(view, path, returning || user.uid !== undefined ? 1 : firstUid);
+    if (!returning && (owner === undefined || owner !== user.uid)) await mustInheritNothing(view, user.name);
+    return {
+      adopted: user.uid === undefined ? owner : undefined,
+      free: freeIds(view, owners),
+      canReserve: (view.get(foundedFact, 'only')?.level ?? 0) >= 5,
+    };
+  });
+  const hadFiles = user.uid !== undefined && owners.has(user.uid);
   const propose = (change: AccessChange) =>
     deps.proposer.one({ kind: 'access', change, ...(creator.by && { by: creator.by }) }, signal, 'frees');
   if (free !== undefined && canReserve) await propose({ kind: 'reserve-ids', freeFrom: free.from });
@@ -55,19 +61,25 @@ export async function addUser(
     return {
       note: `${path} already exists. ${user.name} was given its owner's uid, ${adopted}, and now owns all files with that uid.`,
     };
-  if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid === assignedUid)) return {};
+  if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid === assignedUid)) {
+    if (hadFiles)
+      return { note: `Files with the uid or gid ${assignedUid} already exist, and now belong to ${user.name}.` };
+    return returning
+      ? { note: `${path} did not exist, so ${user.name} got the uid ${assignedUid} and an empty home.` }
+      : {};
+  }
   return {
     warning: `${user.name} has no home directory: ${path} cannot be created, or is not a directory owned by ${user.name}. Inspect it, then move it aside or run: chown -R ${user.name} ${path}`,
   };
 }
 
 /**
- * The uid that owns the home directory, if it is in the cluster's range, belongs to no user or group, and only root can
+ * The uid that owns the home directory, if it is at least `uidMin`, belongs to no user or group, and only root can
  * have created the directory.
  */
-function orphanedOwner(rows: Rows, path: string): number | undefined {
+function orphanedOwner(rows: Rows, path: string, uidMin: number): number | undefined {
   const [parent, uid] = [directoryAt(rows, homesPath), directoryAt(rows, path)?.uid];
-  if (parent?.uid !== 0 || (parent.mode & 0o022) !== 0 || uid === undefined || uid < firstUid) return undefined;
+  if (parent?.uid !== 0 || (parent.mode & 0o022) !== 0 || uid === undefined || uid < uidMin) return undefined;
   return rows.get(accountsFact, 'only')?.groups.some(({ id }) => id === uid) === true ? undefined : uid;
 }
 

@@ -35,6 +35,7 @@ import { profileTable } from '../../../storage/meta/core/accounts/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { followHome, rememberAccount } from '../accounts/removed-users.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
@@ -159,9 +160,12 @@ async function changeUser(c: Context, deps: UsersApiDeps, signal: AbortSignal): 
   const request = { ...typed, name: typed.name.toLowerCase(), ...groups };
   if (request.kind === 'add')
     return answerJson(c, await addUser({ by: frameOf(c).caller.by, name: mustActorOf(c).name }, request, deps, signal));
+  if (request.kind === 'reset' || request.kind === 'remove')
+    await rememberAccount({ user: request.name, by: frameOf(c).caller.by }, deps, signal);
+  const response = request.kind === 'remove' ? await followHome(request, deps, signal) : {};
   for (const change of changesFor(request)) await proposeAccessChange(c, deps, change, signal);
   if (request.kind === 'remove') deps.secretManager.onKeyRemoved();
-  return answerJson(c, {});
+  return answerJson(c, response);
 }
 
 function changesFor(request: Exclude<UserChangeRequest, { readonly kind: 'add' }>): readonly AccessChange[] {

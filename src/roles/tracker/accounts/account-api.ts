@@ -23,7 +23,7 @@ import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { accountsFact, userTable } from '../../../storage/meta/core/access/records.ts';
 import { countedUser } from '../../../storage/meta/core/accounts/owned-bytes.ts';
 import { vaultTable } from '../../../storage/meta/core/accounts/records.ts';
-import { answerJson, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import type { AddUserDeps } from '../access/add-user.ts';
 import { mustHaveFullKey, proposeAccessChange, queriesForCaller, readRows } from '../access/route-helpers.ts';
 import type { SecretManager } from '../access/secret-manager.ts';
@@ -33,6 +33,7 @@ import type { Proposer } from '../proposer.ts';
 import { metaMachine, readState } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import type { PasswordChecker } from './password-checker.ts';
+import { rememberAccount } from './removed-users.ts';
 
 export interface AccountApiDeps extends AddUserDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
@@ -69,9 +70,11 @@ export function mountAccountApi(app: Hono, deps: AccountApiDeps): void {
     await deps.recalls.read({ holder: undefined, reach: { looks } }, signal, async () => undefined);
     return { kind: 'set-grant', ...request };
   });
-  mountChange('changeAccount', accountChangeRequest, (request, c, signal) =>
-    accountChange(mustHaveFullKey(c, deps).name, request, deps, signal),
-  );
+  mountChange('changeAccount', accountChangeRequest, async (request, c, signal) => {
+    const user = mustHaveFullKey(c, deps).name;
+    if (request.kind === 'disconnect') await rememberAccount({ user, by: frameOf(c).caller.by }, deps, signal);
+    return accountChange(user, request, deps, signal);
+  });
   mountChange('purge', purgeRequest, async ({ ino }) => ({ kind: 'purge', ino }));
   mountChange('countUsage', empty, async () => {
     const { rows } = metaMachine(deps.raft);
@@ -120,7 +123,7 @@ async function logInWithPassword(c: Context, deps: AccountApiDeps, signal: Abort
     sealed: view.get(vaultTable, account),
     hash: view.get(userTable, user)?.state === 'on' ? deps.vault.read<string>(view, account) : undefined,
   }));
-  await deps.passwords.verify({ account, address, password, hash }, signal);
+  await deps.passwords.verify({ account, user, address, password, hash }, signal);
   await proposeAccessChange(c, deps, { kind: 'log-in', admission: { kind: 'password', sealed }, user, ...key }, signal);
   deps.log.info('access.login', { user, key: key.key.id, address });
   return answerJson(c, {});

@@ -10,6 +10,7 @@ import { unlockLinkRequest } from '../../../protocol/account-api.ts';
 import { parseLinkToken } from '../../../security/link-token.ts';
 import { isSameSecret } from '../../../security/s3-signature.ts';
 import { liveLink } from '../../../storage/meta/core/access/actor.ts';
+import { linkTable } from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { answerJson, mount, readJson } from '../../http/exchange.ts';
 import { mustActorOf, nowOf, readRows } from '../access/route-helpers.ts';
@@ -26,9 +27,13 @@ export function mountLinkSecretsApi(app: Hono, deps: AccountApiDeps): void {
   mount(app, 'unlockLink', async (c, signal) => {
     const { token, ...attempt } = await readJson(c, unlockLinkRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    const lock = await readRows(deps, signal, (view) => linkLockOf(view, token, deps));
+    const id = parseLinkToken(token)?.id ?? '';
+    const { lock, user = '' } = await readRows(deps, signal, (view) => {
+      const found = linkLockOf(view, token, deps);
+      return { lock: found, user: found && view.get(linkTable, id)?.user };
+    });
     if (lock === undefined) throw new OffshoreError('link-refused');
-    await deps.passwords.verify({ ...attempt, account: `link ${parseLinkToken(token)?.id}`, hash: lock.hash }, signal);
+    await deps.passwords.verify({ ...attempt, user, account: `link ${id}`, hash: lock.hash }, signal);
     return answerJson(c, { token: lock.token });
   });
   mount(app, 'linkToken', async (c, signal) => {

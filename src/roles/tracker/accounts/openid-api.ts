@@ -2,6 +2,7 @@
 // the client secret and cannot vouch for a user.
 
 import type { Context, Hono } from 'hono';
+import { Lanes } from '../../../async/lanes.ts';
 import { Mutex } from '../../../async/mutex.ts';
 import { Semaphore } from '../../../async/semaphore.ts';
 import { OffshoreError } from '../../../base/errors.ts';
@@ -43,6 +44,8 @@ export function mountOpenIdApi(app: Hono, deps: AccountApiDeps): void {
 class OpenIdLogins {
   readonly #deps: AccountApiDeps;
   readonly #requests = new Semaphore({ permits: limits.openIdRequestsMax, waitersMax: limits.openIdRequestsMax });
+  /** Gateways limit logins by address. A user who connects an account comes by another route. */
+  readonly #connecting = new Lanes({ permits: 1, waitersMax: limits.openIdRequestsMax });
   readonly #provisioning = new Mutex({ waitersMax: limits.changeWaitersMax });
   /** A provider must refuse a code that was used, but not all do. */
   readonly #usedStates = new LruCache<string, true>(limits.openIdLoginsMax);
@@ -76,7 +79,7 @@ class OpenIdLogins {
     const { drawSecret, secretManager } = this.#deps;
     const settings = await this.#mustSettings(signal);
     const connects = frameOf(c).caller.by?.id;
-    if (connects !== undefined) mustHaveFullKey(c, this.#deps);
+    const user = connects === undefined ? undefined : mustHaveFullKey(c, this.#deps).name;
     const ends = timeAfter(nowOf(this.#deps), limits.openIdLoginMs);
     const flow: PendingLogin = {
       redirectUri,
@@ -86,7 +89,8 @@ class OpenIdLogins {
       ends,
       connects,
     };
-    const url = await this.#withProvider(signal, (client) => client.authorizationUrl(settings, flow, signal));
+    const request = () => this.#withProvider(signal, (client) => client.authorizationUrl(settings, flow, signal));
+    const url = await (user === undefined ? request() : this.#connecting.run(user, signal, request));
     return answerJson(c, { url, flow: await secretManager.seal(flowName, JSON.stringify(flow), signal) });
   }
 
@@ -103,7 +107,11 @@ class OpenIdLogins {
     this.#usedStates.set(flow.state, true);
     const claims = await this.#withProvider(signal, (client) =>
       client.redeemCode(settings, { ...flow, query }, signal),
-    );
+    ).catch((error: unknown) => {
+      // Otherwise a stranger's failed logins would evict the states of completed ones.
+      this.#usedStates.delete(flow.state);
+      throw error;
+    });
     const { user, identity } = await this.#provisioning.run(signal, () =>
       provisionUser({ claims, settings, connects: flow.connects }, deps, signal),
     );

@@ -10,7 +10,7 @@ test('guesses are limited by account and by address, even when concurrent, and t
   const checker = new PasswordChecker({ clock: { monotonicMs: () => nowMs as never } });
   const hash = await checker.hash({ user: 'ann', password: 'correct horse' }, signal);
   const attempt = (account: string, address: string, password = 'wrong') =>
-    checker.verify({ account, address, password, hash }, signal).then(
+    checker.verify({ account, user: account, address, password, hash }, signal).then(
       () => 'ok',
       ({ code }) => code,
     );

@@ -13,11 +13,12 @@ import { mustActor } from '../../../storage/meta/core/access/actor.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { accountsFact, userTable } from '../../../storage/meta/core/access/records.ts';
 import { userWithIdentity } from '../../../storage/meta/core/accounts/lookup.ts';
-import { type ExternalIdentity, profileTable } from '../../../storage/meta/core/accounts/records.ts';
+import { type ExternalIdentity, profileTable, vaultTable } from '../../../storage/meta/core/accounts/records.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import { addUser } from '../access/add-user.ts';
 import { nowOf, proposeAccessChanges, readRows } from '../access/route-helpers.ts';
 import type { AccountApiDeps } from './account-api.ts';
+import { formerAccountName, rememberAccount } from './removed-users.ts';
 
 interface ProviderLogin {
   readonly claims: OpenIdClaims;
@@ -39,8 +40,14 @@ export async function provisionUser(
     const name = userWithIdentity(view, identity);
     if (name !== undefined && view.get(userTable, name)?.state !== 'on')
       throw new OffshoreError('openid-failed', { hint: 'Your user is disabled.' });
+    if (name === undefined && view.get(vaultTable, formerAccountName(identity)) !== undefined)
+      throw new OffshoreError('openid-failed', {
+        hint: `This ${settings.label} account was disconnected, or its user was removed. Ask root for a login link, and connect it again under Account.`,
+      });
     return name;
   });
+  if (known !== undefined && connects !== undefined)
+    await rememberAccount({ user: known, by: { kind: 'key', id: connects } }, deps, signal);
   if (known === undefined && !settings.createsUsers)
     throw new OffshoreError('openid-failed', {
       hint: `This ${settings.label} account is not connected to a user. Log in with an invitation first, and connect it under Account.`,

@@ -24,7 +24,7 @@ user set NAME           set a user's display name, quota, or permission to purge
 user usage              show the space that each user's files take; other users than operators see only their own
 user reset NAME         remove a user's password and OpenID connection
 user remove NAME        remove a user with their keys, links and grants; requires --files or --transfer-to
-Only root can change users, except for their own display name. A new user is never assigned a uid that already owns files, unless that uid owns a restored /home/NAME.
+Only root can change users, except for their own display name. A new user is never assigned a uid that already owns files, unless that uid owns a restored /home/NAME. The name of a removed user is refused while /home/NAME exists or a bucket policy refers to it, unless you pass --returning.
 Members of the group operators can restart and drain nodes, run jobs and change settings, except for settings that can expose or destroy data (see docs/security.md).`,
     examples: [
       ['add a user in the group staff', 'user add alice --group staff'],
@@ -38,11 +38,14 @@ Members of the group operators can restart and drain nodes, run jobs and change 
   groups = Option.Array('-g,--group', [], { description: 'add: put the user in this group; can be repeated' });
   uid = Option.String('--uid', { description: 'add: numeric user ID (default: an unused ID, 20000 or above)' });
 
+  returning = Option.Boolean('--returning', false, {
+    description: 'add: this is the removed user of that name, who gets the uid of /home/NAME back',
+  });
   displayName = Option.String('--display-name', { description: 'set: the name that the console shows' });
   quota = Option.String('--quota', { description: 'set: the most space that all files of the user may take, or none' });
   purge = Option.String('--purge', { description: 'set: whether `trash purge` is allowed or denied (the default)' });
   files = Option.String('--files', {
-    description: 'remove: keep the home directory, or move it to the trash (keep, trash)',
+    description: 'remove: keep the home directory, or move all but its shared folders to the trash (keep, trash)',
   });
   transferTo = Option.String('--transfer-to', {
     description: "remove: give all files to this user, and move the home directory into that user's home",
@@ -55,8 +58,10 @@ Members of the group operators can restart and drain nodes, run jobs and change 
       throw new UsageProblem('--display-name, --quota and --purge apply only to user set');
     if (subcommand !== 'remove' && subcommand !== 'rm' && (this.files ?? this.transferTo) !== undefined)
       throw new UsageProblem('--files and --transfer-to apply only to user remove');
-    if (this.words[0] !== 'add' && (this.groups.length > 0 || this.uid !== undefined))
-      throw new UsageProblem('--group and --uid apply only to user add. To change groups: user groups NAME A,B');
+    if (this.words[0] !== 'add' && (this.groups.length > 0 || this.uid !== undefined || this.returning))
+      throw new UsageProblem(
+        '--group, --uid and --returning apply only to user add. To change groups: user groups NAME A,B',
+      );
     return this.runSubcommand([
       { form: 'ls', run: () => this.#list() },
       { form: 'add NAME', run: (name) => this.#add(mustName(name)) },
@@ -89,7 +94,13 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     const access = await this.access();
     const groups = parseNames(this.groups.map((each) => this.literal(each)));
     const home = await access.changeUser(
-      { kind: 'add', name, groups, ...(this.uid === undefined ? {} : { uid: Number(this.uid) }) },
+      {
+        kind: 'add',
+        name,
+        groups,
+        ...(this.uid === undefined ? {} : { uid: Number(this.uid) }),
+        ...(this.returning && { returning: true }),
+      },
       this.signal,
     );
     const { invitation, endsMs } = await access.invite(
@@ -174,12 +185,14 @@ Members of the group operators can restart and drain nodes, run jobs and change 
       throw new UsageProblem('user remove requires one of --files keep, --files trash and --transfer-to USER');
     if (!(await this.isConfirmed(`Remove ${name}, with all of their keys and links?`, this.yes)))
       return exitStatus.failed;
-    await removeUserAndFiles(
+    const outcome = await removeUserAndFiles(
       await this.remote(),
       { name, disposal },
       { signal: this.signal, operationId: this.run.operationId },
     );
-    await this.reportSuccess({ type: 'user-removed', name }, `Removed ${name}`);
+    if (!this.json && outcome.warning !== undefined) await this.warn(outcome.warning);
+    if (!this.json && outcome.note !== undefined) await this.note(this.safe(outcome.note));
+    await this.reportSuccess({ type: 'user-removed', name, ...outcome }, `Removed ${name}`);
     return exitStatus.ok;
   }
 

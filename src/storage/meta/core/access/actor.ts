@@ -10,8 +10,7 @@ import {
   type Scope,
 } from '../../../../model/access.ts';
 import { isUnrestrictedRoot } from '../../../../model/permission.ts';
-import { userNameOf } from '../accounts/lookup.ts';
-import { profileTable } from '../accounts/records.ts';
+import { userNameOf, wasRemovedSince } from '../accounts/lookup.ts';
 import { refusal } from '../context.ts';
 import type { Rows } from '../records/tables.ts';
 import { boundScope, emptyScope, scopeAtPath } from './link-target.ts';
@@ -63,14 +62,9 @@ export function liveLink(rows: Rows, id: string, now: LeaderTime): LinkRow | und
   const link = rows.get(linkTable, id);
   if (link === undefined || hasExpired(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0))
     return undefined;
-  if (isOfRemovedUser(rows, link)) return undefined;
+  if (wasRemovedSince(rows, link.user, link.made)) return undefined;
   const isKeyInvalid = link.key === undefined ? isRevoked(rows, link) : liveKey(rows, link.key, now) === undefined;
   return isKeyInvalid ? undefined : link;
-}
-
-/** True even if a new user has the same name. */
-export function isOfRemovedUser(rows: Rows, { user, made }: LinkRow): boolean {
-  return made <= (rows.get(profileTable, user)?.removedAt ?? 0);
 }
 
 function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor | undefined {

@@ -28,7 +28,7 @@ import { type AccessChange, type ChangeOf, levelOfAccessChange } from './change.
 import { auditText } from './audit-text.ts';
 import { updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { invite, withdraw } from './invitations.ts';
-import { addLink, sweepLinks, recordUse, removeLink } from './links.ts';
+import { addLink, moveLinks, sweepLinks, recordUse, removeLink } from './links.ts';
 import { join, markTracker, removeNode } from './nodes.ts';
 import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './users.ts';
 import {
@@ -48,8 +48,8 @@ export function applyAccess(
 ): CommandResult {
   if (change.kind !== 'begin') mustAccessFact(context);
   const actor = by === undefined ? undefined : mustActor(context.draft, by, leaderTimeOf(context));
-  if (levelOfAccessChange(change) > Math.max(4, context.level))
-    throw refusal('version-unsupported', { level: context.level, needed: 5 });
+  const needed = levelOfAccessChange(change);
+  if (needed > Math.max(4, context.level)) throw refusal('version-unsupported', { level: context.level, needed });
   const what = auditText(context.draft, change);
   perform(context, change, { actor, by });
   const user = actor?.name ?? (change.kind === 'log-in' ? change.user : undefined);
@@ -125,6 +125,9 @@ function perform(
       return;
     case 'forget-links':
       sweepLinks(context, change);
+      return;
+    case 'move-links':
+      moveLinks(context, change);
       return;
     case 'note-use':
       recordUse(context, change);

@@ -3,6 +3,7 @@
 
 import { limits } from '../../../../base/limits.ts';
 import { rootUser } from '../../../../model/access.ts';
+import { profileTable } from '../accounts/records.ts';
 import type { Context } from '../context.ts';
 import { leaderTimeOf } from './fact.ts';
 import { type AuditRow, auditRingTable, auditCountFact, auditTable } from './records.ts';
@@ -26,11 +27,14 @@ export function writeAuditRecord(
   else if (count >= limits.auditRecordsMax) draft.remove(auditTable, count + 1 - limits.auditRecordsMax);
 }
 
-function evictOldest({ draft }: Context, user: string, added: number): void {
-  const written = draft.get(auditRingTable, user) ?? 0;
-  const slot = `${user}/${written % (user === rootUser.name ? limits.auditRecordsMax : limits.auditRecordsPerUserMax)}`;
+/** From format level 6 on, a new user does not continue the ring of a removed user of the same name. */
+function evictOldest({ draft, level }: Context, user: string, added: number): void {
+  const removedAt = level < 6 ? undefined : draft.get(profileTable, user)?.removedAt;
+  const ring = removedAt === undefined ? user : `${user}@${removedAt}`;
+  const written = draft.get(auditRingTable, ring) ?? 0;
+  const slot = `${ring}/${written % (user === rootUser.name ? limits.auditRecordsMax : limits.auditRecordsPerUserMax)}`;
   const oldest = draft.get(auditRingTable, slot);
   if (oldest !== undefined) draft.remove(auditTable, oldest);
   draft.put(auditRingTable, slot, added);
-  draft.put(auditRingTable, user, written + 1);
+  draft.put(auditRingTable, ring, written + 1);
 }

@@ -88,6 +88,7 @@ export function auditText(rows: Rows, change: AccessChange): string | undefined 
     case 'add-link':
     case 'remove-link':
     case 'forget-links':
+    case 'move-links':
     case 'note-use':
     case 'keep-s3-key':
     case 'keep-s3-secret':

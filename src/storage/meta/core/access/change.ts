@@ -148,7 +148,9 @@ export type AccessChange =
   /** Starts counting the files of all users. */
   | { readonly kind: 'count-users' }
   | { readonly kind: 'count-files'; readonly next: Ino; readonly from: Ino }
-  | { readonly kind: 'purge'; readonly ino: Ino };
+  | { readonly kind: 'purge'; readonly ino: Ino }
+  /** Points links into the directory `from` to its new path. Format level 6. */
+  | { readonly kind: 'move-links'; readonly ids: readonly string[]; readonly from: string; readonly to: string };
 
 const level5Kinds: readonly AccessChange['kind'][] = [
   'reserve-ids',
@@ -163,6 +165,7 @@ const level5Kinds: readonly AccessChange['kind'][] = [
 ];
 
 export function levelOfAccessChange(change: AccessChange): number {
+  if (change.kind === 'move-links') return 6;
   const isNewLogin =
     'admission' in change && (change.admission.kind === 'password' || change.admission.kind === 'identity');
   return isNewLogin || level5Kinds.includes(change.kind) ? 5 : 4;
@@ -236,6 +239,7 @@ export const accessChangeShape = kinds<AccessChange>({
   'count-users': {},
   'count-files': { next: count(), from: count() },
   purge: { ino: count() },
+  'move-links': { ids: listOf(linkId), from: text, to: text },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;

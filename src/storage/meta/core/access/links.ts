@@ -2,13 +2,14 @@
 // a key or link was last used.
 
 import { limits } from '../../../../base/limits.ts';
+import { wasRemovedSince } from '../accounts/lookup.ts';
 import { vaultTable } from '../accounts/records.ts';
 import { type Context, refusal } from '../context.ts';
-import { isOfRemovedUser, liveKey, liveLink } from './actor.ts';
+import { liveKey, liveLink } from './actor.ts';
 import type { ChangeOf } from './change.ts';
 import { type ChangeRequester, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { mustTrustSymlinks } from './directory-identity.ts';
-import { lookUpShare, targetOf, wasRedirected } from './link-target.ts';
+import { boundScope, lookUpShare, targetOf, wasRedirected } from './link-target.ts';
 import { PermissionChecker } from './permission-checker.ts';
 import { isRoot, mustUser } from './users.ts';
 import { keyTable, type LinkRow, type LinkTarget, linkTable, userTable } from './records.ts';
@@ -80,6 +81,17 @@ export function sweepLinks(context: Context, { ids }: ChangeOf<'forget-links'>):
   }
 }
 
+/** A link stays bound to its directory, so it moves only if that directory is at the new path. */
+export function moveLinks({ draft }: Context, { ids, from, to }: ChangeOf<'move-links'>): void {
+  for (const id of ids) {
+    const link = draft.get(linkTable, id);
+    if (link?.target === undefined || !`${link.target.path}/`.startsWith(`${from}/`)) continue;
+    const path = to + link.target.path.slice(from.length);
+    const moved = { ...link, share: { ...link.share, path }, target: { ...link.target, path } };
+    if (boundScope(draft, moved) !== undefined) draft.put(linkTable, id, moved);
+  }
+}
+
 export function recordUse(context: Context, { used: { kind, id } }: ChangeOf<'note-use'>): void {
   const { draft } = context;
   const usedMs = leaderTimeOf(context).wallMs;
@@ -109,5 +121,6 @@ function bind(context: Context, id: string, link: LinkRow): void {
 function dropLink({ draft }: Context, id: string, link: LinkRow): void {
   draft.remove(linkTable, id);
   draft.remove(vaultTable, `link ${id}`);
-  if (!isOfRemovedUser(draft, link)) draft.update(userTable, link.user, (user) => ({ ...user, links: user.links - 1 }));
+  if (!wasRemovedSince(draft, link.user, link.made))
+    draft.update(userTable, link.user, (user) => ({ ...user, links: user.links - 1 }));
 }

@@ -1,11 +1,23 @@
-// Finds users by uid and by external identity. The list of users is short enough to search.
+// Finds users by uid and by external identity, and tells them from removed users of the same name. The list of users is
+// short enough to search.
 
-import { accountsFact } from '../access/records.ts';
+import type { LogIndex } from '../../../../base/ids.ts';
+import { accountsFact, userTable } from '../access/records.ts';
 import type { Rows } from '../records/tables.ts';
 import { type ExternalIdentity, profileTable } from './records.ts';
 
 export function userNameOf(rows: Rows, uid: number): string | undefined {
   return rows.get(accountsFact, 'only')?.users.find(({ id }) => id === uid)?.name;
+}
+
+/** Whether the user who had this name at `index` was removed, even if a new user has the name. */
+export function wasRemovedSince(rows: Rows, name: string, index: LogIndex): boolean {
+  return index <= (rows.get(profileTable, name)?.removedAt ?? 0);
+}
+
+/** The name under which history shows the author of a change. It never equals the name of another user. */
+export function authorOf(rows: Rows, name: string, index: LogIndex): string {
+  return wasRemovedSince(rows, name, index) && rows.get(userTable, name) !== undefined ? `${name} (removed)` : name;
 }
 
 export function userWithIdentity(rows: Rows, { issuer, subject }: ExternalIdentity): string | undefined {

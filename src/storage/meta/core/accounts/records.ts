@@ -71,7 +71,8 @@ export const countedUsersFact = fact(21, listOf(struct<CountedUser>({ uid: count
 /** The entry that last purged something from the trash. */
 export const purgedFact = fact(22, count<LogIndex>());
 
-export type VaultName = 'alarms' | 'openid' | `password ${string}` | `${'link' | 'backup' | 'webhook'} ${string}`;
+export type VaultName =
+  'alarms' | 'openid' | `${'password' | 'former account' | 'link' | 'backup' | 'webhook'} ${string}`;
 
 /** Secrets, encrypted with the same key as the secrets of S3 keys. */
 export const vaultTable = table<VaultName, string>(tableNumbers.vault, utf8, text);
