@@ -29,6 +29,7 @@ import {
   path,
   text,
 } from './call.ts';
+import { newFolderMode } from './root-privacy.ts';
 
 export interface FolderEntry {
   readonly name: string;
@@ -124,7 +125,9 @@ export const fileCalls = {
       {
         kind: 'make-directory',
         path: joinPath(params.folder, params.name),
-        ...(params.isTeamFolder ? { mode: 0o700 } : { mode: 0o755, inherit: 'group' }),
+        ...(params.isTeamFolder
+          ? { mode: 0o700 }
+          : { mode: newFolderMode(context.me, joinPath(params.folder, params.name)), inherit: 'group' }),
         parents: 'must-exist',
       },
     ]),

@@ -17,6 +17,7 @@ import { isJpeg } from '../../gateway/core/camera-thumbnail.ts';
 import { piecesPath, thumbnailsPath } from '../../model/console.ts';
 import type { FileContent, Outcome } from '../../model/operation.ts';
 import { type ConsoleCall, type ConsoleCallContext, count, hexId, parseParams, unaryCall, path } from './call.ts';
+import { prepareUpload } from './root-privacy.ts';
 
 const fileHeader = v.object({ path, bytes: count, mtimeMs: v.pipe(v.number(), v.safeInteger()) });
 /** Memory of one opened piece; all are open while they are joined. */
@@ -27,7 +28,13 @@ export const uploadCalls = {
   makeFolders: unaryCall(
     'user',
     { paths: v.pipe(v.array(path), v.maxLength(limits.consoleNamesMax)), operation: hexId },
-    async (params, { files, signal }) => {
+    async (params, context) => {
+      const { files, signal } = context;
+      await prepareUpload(
+        context,
+        params.paths.map((each) => `${each}/`),
+        params.operation,
+      );
       const outcomes = await files.run(
         params.paths.map((each) => ({
           kind: 'make-directory',
@@ -69,7 +76,8 @@ export const uploadCalls = {
       pieces: v.pipe(count, v.maxValue(limits.consolePiecesMax)),
       ...fileHeader.entries,
     },
-    async (params, { files, me, signal, reserve }) => {
+    async (params, context) => {
+      const { files, me, signal, reserve } = context;
       reserve(params.pieces * openPieceBytes);
       const [folder, mtimeMs] = [stagingFolderOf(params.upload), params.mtimeMs as WallMillis];
       const open = async (number: number, inner: AbortSignal) => {
@@ -79,9 +87,9 @@ export const uploadCalls = {
         return { file, start: 0, end: file.node.bytes };
       };
       const publish = async (content: FileContent): Promise<Outcome> => {
-        const operations = [
-          { kind: 'publish', path: params.path, content, attributes: { mtimeMs }, parents: 'make' } as const,
-        ];
+        const modes = await prepareUpload(context, [params.path], params.operation);
+        const attributes = { mtimeMs, ...modes.get(params.path) };
+        const operations = [{ kind: 'publish', path: params.path, content, attributes, parents: 'make' } as const];
         const [outcome] = await files.run(operations, { signal, operationId: params.operation });
         // The pieces of a refused file would take space for a week.
         if (outcome?.ok === true || outcome?.code === 'quota-exceeded')
@@ -113,12 +121,18 @@ export const uploadCalls = {
 /** Calls with a binary body. Their other parameters are in the query string. */
 export const binaryCalls = {
   /** The body has one line of JSON for each file, followed by its bytes. */
-  files: binaryCall({ operation: hexId }, async ({ operation }, body, { files, signal }) => {
+  files: binaryCall({ operation: hexId }, async ({ operation }, body, context) => {
+    const { files, signal } = context;
     const rejected: { readonly path: string; readonly code: string; readonly message: string }[] = [];
     const all = parseFileBatch(body);
+    const modes = await prepareUpload(
+      context,
+      all.map((file) => file.path),
+      operation,
+    );
     for await (const outcome of files.uploadTree(
       (async function* each() {
-        yield* all;
+        for (const file of all) yield { ...file, attributes: { ...file.attributes, ...modes.get(file.path) } };
       })(),
       { signal, operationId: operation, parents: 'make' },
     )) {

@@ -10,7 +10,7 @@ import { Button, Card, Page } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
 import { status } from '../state/change-feed.ts';
 import { attempt, notice } from '../state/notice.ts';
-import { allPeople } from '../state/people.ts';
+import { allPeople, ownerAccount } from '../state/people.ts';
 import { href } from '../state/router.ts';
 import { useQuery } from '../state/use-query.ts';
 import { showAddPersonDialog, showLoginLink } from './person-dialogs.tsx';
@@ -18,7 +18,7 @@ import { showAddPersonDialog, showLoginLink } from './person-dialogs.tsx';
 export function Setup() {
   const alarms = useQuery('alarms', {}).item;
   const people = allPeople();
-  const owner = people.find(({ groups }) => groups.includes('operators'));
+  const owner = ownerAccount();
   const machines = status.value?.trackers.length ?? 1;
   const encryption = status.value?.encryption;
   const confirmSecret = async (secret: string): Promise<void> => {
@@ -48,7 +48,7 @@ export function Setup() {
           text={
             owner === undefined
               ? 'Use it for your own files. Root is only for adding people and machines.'
-              : `Log in as ${owner.name} on your other devices.`
+              : `This browser is still logged in as root. For your own files, log in as ${owner.name}, here after the last step.`
           }
         >
           {owner === undefined ? (

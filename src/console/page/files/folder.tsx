@@ -11,7 +11,7 @@ import { useAudience } from '../sharing/audience.ts';
 import { call } from '../state/api.ts';
 import { folderUpdate, isDisconnected } from '../state/change-feed.ts';
 import { localChangeCount } from '../state/notice.ts';
-import { folderTitle, homeFolder, personNamed } from '../state/people.ts';
+import { folderTitle, homeFolder, ownerAccount, personNamed } from '../state/people.ts';
 import { href, navigate, route } from '../state/router.ts';
 import { currentUser, loadLocal, saveLocal } from '../state/session.ts';
 import { droppedFiles, pickedFiles } from '../upload/selected-files.ts';
@@ -73,6 +73,7 @@ export function Folder({
         )}
       </div>
       {path === homeFolder() && <PasswordReminder />}
+      {path === '/' && at === undefined && <RootReminder />}
       <div class="toolbar">
         <SelectionBar listing={listing} mayChange={mayAdd} />
         <div class="buttons compact tools">
@@ -162,6 +163,20 @@ function SelectionBar({ listing, mayChange }: { readonly listing: FolderListing;
         <Icon name="close" />
       </Button>
     </fieldset>
+  );
+}
+
+function RootReminder() {
+  const owner = ownerAccount();
+  if (currentUser.value?.uid !== 0 || owner === undefined) return null;
+  return (
+    <p class="callout">
+      <Icon name="lock" />
+      <span>
+        You are logged in as root, and only root can open what you add here. For your own files, log out and use your
+        own account.
+      </span>
+    </p>
   );
 }
 

@@ -27,6 +27,11 @@ export function allPeople(): readonly Person[] {
   return accounts.value.users.filter(({ name }) => name !== 'root' && name !== 'nobody');
 }
 
+/** The account that the setup created. */
+export function ownerAccount(): Person | undefined {
+  return allPeople().find(({ groups }) => groups.includes('operators'));
+}
+
 /** All groups but those that each user has. */
 export function allGroups(): readonly string[] {
   const users = new Set(accounts.value.users.map(({ name }) => name));
