@@ -36,6 +36,14 @@ test('a seeder that followed the feed into the lost time lists everything anew; 
   assert.equal(await Promise.all([backup - 1, backup, backup + 1, jump - 1, jump].map(follow)), [jump, jump, 'pruned', 'pruned', jump]);
 });
 
+test('an index of the lost time can neither resume a watch nor name a moment', async () => {
+  const { world: { machine: { queries } }, backup } = await restored();
+  const indexes = [backup, backup + 1, jump - 1, jump] as LogIndex[];
+  const codeOf = (asked: Promise<unknown>): Promise<unknown> => asked.then(() => 'ok', (error: unknown) => (isOffshoreError(error) ? error.code : error));
+  assert.equal(await Promise.all(indexes.map((after) => codeOf(queries.watched({ after, path: '/', scope: 'below' })))), ['ok', 'pruned', 'pruned', 'ok']);
+  assert.equal(await Promise.all(indexes.map((index) => codeOf(queries.indexOf({ kind: 'index', index })))), ['ok', 'pruned', 'pruned', 'ok']);
+});
+
 test('a chunk that was sent under a stamp of the lost time is sent again', async () => {
   const { world, backup, at } = await restored();
   const publish = async (name: string, index: number, stamp: number): Promise<unknown> => {

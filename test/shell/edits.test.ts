@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { OffshoreError } from '../../src/base/errors.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { run, script, type RunOptions } from './shell-run.ts';
 
@@ -131,6 +132,23 @@ test('tail -f prints what is added, also to a file that was replaced by a shorte
   const { status, stdout } = await following;
   assert.is(status, 130);
   assert.is(stdout, 'one\ntwo\nnew\n');
+}));
+
+test('tail -f follows a file that is older than the history, and continues after the cluster was restored', () => world(async (options) => {
+  await script('echo one | put - /log\n', options);
+  const rounds = [
+    async () => { throw new OffshoreError('pruned'); },
+    () => script('echo two >> offshore:/log\n', options),
+  ];
+  Object.assign(options.remote, { async *watch(_: string, { after }: { readonly after?: number }) {
+    const round = rounds.shift();
+    if (after !== undefined || round === undefined) throw new OffshoreError('not-found');
+    await round();
+    yield { index: 1, changes: [] };
+  } });
+  const { stdout, stderr } = await run(['tail', '-f', '/log'], options);
+  assert.is(stdout, 'one\ntwo\n');
+  assert.match(stderr, 'may have been missed');
 }));
 
 test.run();

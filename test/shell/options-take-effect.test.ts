@@ -155,6 +155,7 @@ test('a long --timeout reaches every connection that its command uses', () =>
     assert.equal(await connections('find /d --timeout 2m -name a -exec cat {} ";"'), [120_000]);
     assert.equal(await connections('echo a > offshore:/e', { OFFSHORE_TIMEOUT: '70s' }), [70_000]);
     assert.equal(await connections('mount mnt --timeout 5m --retries 20'), [[300_000, 20]]);
+    assert.equal(await connections('mount mnt --timeout 5m'), [[300_000, 300]]);
   }));
 
 test.run();

@@ -20,6 +20,7 @@ const replaceIt = ({ name }: ClusterNode): string => `To replace it: offshore cl
 
 const cures: Readonly<Record<string, (node: ClusterNode) => string>> = {
   'wiped-member': replaceIt, 'log-damaged': replaceIt, 'state-damaged': replaceIt,
+  'version-unsupported': () => 'Upgrade offshore, and keep the data as it is',
   'member-removed': ({ name, role }) => `To add it again: offshore cluster start ${name} --join${role === 'tracker' ? `, then: offshore tracker add ${name} URL` : ''}`,
 };
 

@@ -15,6 +15,7 @@ import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { lockedTrackerApp } from './encryption/lock-api.ts';
 import { TrackerLock } from './encryption/tracker-lock.ts';
+import { upgradeAdvice } from './cure.ts';
 import { openTracker, type Tracker } from './tracker.ts';
 import { Dialer } from '../access/dialer.ts';
 import { GuardedUpgrades } from '../http/guarded-upgrades.ts';
@@ -45,7 +46,7 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
     ...deps, files, openKv: checkedOpen(openLevelKv, files), drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock, secured: dialer?.stream }),
     onQuiet: (isQuiet) => (isQuiet ? streamTicker(clock).pause() : streamTicker(clock).resume()),
     identity, lock, send,
-  });
+  }).catch((error: Error) => Promise.reject(upgradeAdvice(error, options.data) ?? error));
 
   // Trackers, seeders and clients all come to the same port. A locked tracker listens too, so that two of them can unlock each other.
   let served: Served = identity !== undefined && lock?.isLocked

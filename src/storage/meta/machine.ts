@@ -7,6 +7,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, LogIndex, Term } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { isNewerFormat } from '../../base/newer-format.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import { singlesOf } from '../../model/operation.ts';
 import type { Kv, KvWrite } from '../kv/kv.ts';
@@ -365,6 +366,7 @@ function mustDecode(committed: CommittedEntry): Entry {
     return decodeEntry(committed.data);
   } catch (cause) {
     if (isOffshoreError(cause)) throw cause;
+    if (isNewerFormat(cause)) throw new OffshoreError('version-unsupported', { what: 'log entry', index: committed.index }, { cause });
     throw new OffshoreError('state-damaged', { reason: 'entry cannot be decoded', index: committed.index, bytes: Math.min(committed.data.length, limits.entryBytesMax) }, { cause });
   }
 }

@@ -10,10 +10,11 @@ import { digestSalt } from '../../model/inventory-digest.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
 import { hex, readHex, readU16, u16, u64 } from './core/records/key.ts';
 import { sinceIn, type Since } from './core/records/record-parts.ts';
-import { clockFact, feedFact, foundedFact, lostFact } from './core/records/records-facts.ts';
+import { clockFact, feedFact, foundedFact } from './core/records/records-facts.ts';
 import { chunkTable } from './core/records/records-content.ts';
 import { classTable, type FeedRow, feedTable, partitionTable, type SliceRow, sliceTable } from './core/records/records-data.ts';
 import { addSums, changeSums, emptySums, slotSums } from './core/content/slice-sums.ts';
+import { mustNotBeLost } from './lost-history.ts';
 import { bodyAfter, bodyBehind, mustBeFounded, type PinnedView } from './pinned-view.ts';
 import type { DigestRequest, PartitionDigest, SliceDigest } from './query-types.ts';
 
@@ -36,8 +37,8 @@ export async function feed(view: PinnedView, request: { readonly after: LogIndex
   mustBeFounded(view);
   const { after, seeder } = request;
   const { trimmedThrough } = mustExist(view.get(feedFact, 'only'), 'a founded state has a feed');
-  const lost = view.get(lostFact, 'only')?.find((range) => after > range.from && after < range.to);
-  if (after < trimmedThrough || lost !== undefined) throw new OffshoreError('pruned', { oldest: lost?.to ?? trimmedThrough });
+  mustNotBeLost(view, after);
+  if (after < trimmedThrough) throw new OffshoreError('pruned', { oldest: trimmedThrough });
   const limit = Math.max(1, Math.min(request.limit, limits.feedPageMax));
   const scanned = await scanEntries(view, after, limit);
   const mine = memberOf(view, seeder);

@@ -15,6 +15,7 @@ import { historyPrefix, historyTable, type Inode, inodeTable } from './core/reco
 import { rootIno } from './core/namespace/resolve.ts';
 import { isPrunedUnevenly } from './core/retention/retention.ts';
 import { direntsAt } from './past-listing.ts';
+import { mustNotBeLost } from './lost-history.ts';
 import { below, describeAt, describeOld, inodeAt, mustInodeAt, type PastView, pruned, resolveAt, type Version } from './past-view.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
 import { mustSnapshot } from './query-kept.ts';
@@ -58,7 +59,10 @@ export async function manifest(past: PastView, target: FileTarget, range: Manife
 export async function indexOf(view: PinnedView, when: When): Promise<LogIndex> {
   mustBeFounded(view);
   const { prunedThrough, prunedWallMs } = view.get(collectionFact, 'only') ?? noCollection;
-  if (when.kind === 'index') return when.index;
+  if (when.kind === 'index') {
+    mustNotBeLost(view, when.index);
+    return when.index;
+  }
   if (when.kind === 'now') return view.index;
   if (when.kind === 'snapshot') return mustSnapshot(view, when.name).index;
   const isBehind = when.wallMs < prunedWallMs;

@@ -11,6 +11,7 @@ import { changeTable, type ChangeRow } from './core/records/records-change.ts';
 import { collectionFact, noCollection } from './core/records/records-facts.ts';
 import { type RecordName, standingTable } from './core/records/records-names.ts';
 import { resolve, rootIno } from './core/namespace/resolve.ts';
+import { mustNotBeLost } from './lost-history.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
 import type { ChangesPage } from './query-types.ts';
 
@@ -24,6 +25,7 @@ export interface WatchRequest {
 export async function watched(view: PinnedView, request: WatchRequest): Promise<ChangesPage> {
   mustBeFounded(view);
   const { after } = request;
+  mustNotBeLost(view, after);
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
   if (after < prunedThrough) throw new OffshoreError('pruned', { after, oldest: prunedThrough, hint: `Changes after index ${prunedThrough} are still available.` });
   const rows = await view.scan(changeTable, { from: u64(after + 1) }, limits.listPageMax);

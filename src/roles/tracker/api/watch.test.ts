@@ -125,6 +125,14 @@ test('without news a watch is answered after a while with where to go on', async
   assert.equal((await waiting).value, { index: world.state.index, changes: [] });
 });
 
+test('an index that the log has not reached is refused, instead of skipping all changes until then', async () => {
+  const { world, ask } = await deskOf();
+  const waiting = ask(`after=${world.state.index + 1000}`);
+  await settle();
+  for (let ms = 0; ms <= limits.watchMs; ms += limits.watchCollectMs) await world.clock.advance(limits.watchCollectMs);
+  assert.is((await waiting).status, 410);
+});
+
 test('changes that are forgotten are refused with the oldest index to go on from', async () => {
   const { world, ask } = await deskOf();
   await world.state.put('/a', '1');

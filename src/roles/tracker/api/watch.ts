@@ -5,6 +5,7 @@ import type { Context, Hono } from 'hono';
 import type { InferOutput } from 'valibot';
 import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { type WatchAnswer, watchQuery } from '../../../protocol/watch-api.ts';
@@ -56,6 +57,8 @@ async function news(c: Context, { path, scope, after, leftOut }: Watch, { raft, 
   }
   // A tracker that was cut off hears of nothing: only a majority knows that there is nothing new.
   await raft.readBarrier(signal);
+  // Such an index is from another cluster. Waiting for it would skip every change until then.
+  if (from > raft.status().applied) throw new OffshoreError('pruned', { after, hint: 'Read the files again, and watch from now on.' }, { message: `Index ${after} is later than the newest log entry` });
   return toAnswer(await look(from));
 }
 

@@ -4,6 +4,7 @@ import { forEachLimit } from '../../../async/for-each-limit.ts';
 import { Mutex } from '../../../async/mutex.ts';
 import { concatBytes, totalBytes } from '../../../base/bytes.ts';
 import { limits } from '../../../base/limits.ts';
+import { isOffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import type { RemoteFile, RemoteFiles } from '../../../client/remote-files.ts';
 import { Option, type Operand } from '../../framework/base-command.ts';
@@ -133,9 +134,16 @@ export class Tail extends LookCommand {
     const remote = await this.remote();
     const turn = new Mutex({ waitersMax: files.length });
     await forEachLimit(files, files.length, async (file, signal) => {
-      for await (const { changes } of remote.watch(file.path, { scope: 'itself', after: file.version, signal })) {
-        if (changes.length === 0) continue;
-        await turn.run(signal, () => this.attempt(`cannot read ${quoteName(file.typed)}`, file.path, () => this.#added(remote, file, files.length)));
+      for (;;) {
+        try {
+          // The first answer is the start of the watch. The file's version is no cursor: it may be older than the history.
+          for await (const _ of remote.watch(file.path, { scope: 'itself', signal })) {
+            await turn.run(signal, () => this.attempt(`cannot read ${quoteName(file.typed)}`, file.path, () => this.#added(remote, file, files.length)));
+          }
+        } catch (error) {
+          if (!isOffshoreError(error, 'pruned')) throw error;
+          await this.warn(`changes to ${quoteName(file.typed)} may have been missed: ${error.message}`);
+        }
       }
     }, this.signal);
   }

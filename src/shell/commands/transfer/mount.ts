@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { OffshoreError } from '../../../base/errors.ts';
-import { limits } from '../../../base/limits.ts';
+import { limits, second } from '../../../base/limits.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSize, parseDuration, parseSize } from '../../core/format.ts';
 import { ownPath } from '../../core/own-folders.ts';
@@ -58,7 +58,9 @@ With a key other than root's, all processes act as the key's user, whose files a
 
   async #serve(wish: MountWish, trackers: readonly string[]): Promise<void> {
     const { connect, mounts } = this.session.deps;
-    const options = { retries: this.retryCount ?? limits.mountRetries, ...(this.timeout === undefined ? {} : { timeoutMs: mustDuration(this.timeout, '--timeout') }) };
+    const timeoutMs = this.timeout === undefined ? limits.requestTimeoutMs : mustDuration(this.timeout, '--timeout');
+    // The pauses between retries exceed a second, so these retries outlast a long timeout.
+    const options = { timeoutMs, retries: this.retryCount ?? (timeoutMs > limits.requestTimeoutMs ? Math.ceil(timeoutMs / second) : limits.mountRetries) };
     const remote = await connect(trackers, options);
     const connectAs = wish.as === undefined ? undefined : await this.session.deps.connectAs?.(trackers, options);
     const tell = (text: string): void => void this.note(text).catch(() => undefined);
