@@ -41,8 +41,8 @@ export const layers = {
     imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/transport/stream.ts', 'src/mount/device.ts', 'src/backup/target.ts', 'src/backup/store/cipher.ts', 'src/client/read/block-cache.ts'],
     node: 'all',
   },
-  // Trackers and seeders serve clients; they are none.
-  nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
+  // Trackers and seeders serve clients; they are none. The leader copies trees for users as a client does.
+  nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core', 'src/client/history/tree-copy.ts'], node: 'all' },
   roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'backup', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
   // The second entry point. It shares the shell's search for trackers and keys.
   library: { imports: [...ground, 'async', 'erasure', 'client', 'platform', 'src/roles/shell/', 'src/shell/configuration.ts', 'src/shell/cluster/trackers.ts', 'src/shell/core/remote-path.ts'], node: 'all' },

@@ -17,6 +17,7 @@ import { linkLimits } from './limits/links.ts';
 import { day, GiB, hour, KiB, MiB, minute, second } from './limits/measures.ts';
 import { mountLimits } from './limits/mount.ts';
 import { s3Limits } from './limits/s3.ts';
+import { sharingLimits } from './limits/sharing.ts';
 import { stateLimits } from './limits/state.ts';
 import { uploadLimits } from './limits/uploads.ts';
 
@@ -36,6 +37,7 @@ export const limits = {
   ...linkLimits,
   ...mountLimits,
   ...s3Limits,
+  ...sharingLimits,
   ...stateLimits,
   ...uploadLimits,
 

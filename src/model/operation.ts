@@ -95,6 +95,17 @@ export interface NodeVersion {
   readonly until?: ChangeName;
 }
 
+/** How the leader copies a node for a user who restores a tree in place. Clients cannot send it. Format level 6. */
+export interface RestoredNode {
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+  /** `moved`: it comes from elsewhere, and the user may not write it. `unread`: the user cannot read the file. `link`: another name of a copy. */
+  readonly marks: readonly ('moved' | 'unread' | 'link')[];
+  /** Of the top: the path at which it may be attached, and the deepest existing directory on that path. */
+  readonly place?: { readonly path: string; readonly directory: Ino };
+}
+
 /**
  * Appends a record to the journal of a lease: to the stream of `file`, or else to the stream of the holder's next group.
  * An empty record clears the stream. Format level 5.
@@ -175,7 +186,7 @@ export type SingleOperation =
    * `times`: whether the copy keeps the time of what it is a copy of. `link`: the source is already in that tree, and gets another name instead of a copy.
    * Format level 5.
    */
-  | { readonly kind: 'copy-node'; readonly source: NodeVersion; readonly into?: { readonly directory: Ino; readonly name: string }; readonly times: 'kept' | 'now'; readonly link?: true }
+  | { readonly kind: 'copy-node'; readonly source: NodeVersion; readonly into?: { readonly directory: Ino; readonly name: string }; readonly times: 'kept' | 'now'; readonly link?: true; readonly restored?: RestoredNode }
   /** Puts the top of a tree that was removed, or built out of sight, in a place; what is there is removed whole. */
   | (Linked & { readonly kind: 'attach'; readonly ino: Ino; readonly path: string; readonly replace: 'allowed' | 'never' })
   /** The tree as it is, or as it was right after an earlier entry, stays readable until the snapshot is dropped. */
@@ -221,6 +232,7 @@ export function isGrouped(operation: Operation): operation is GroupedOperation {
 
 /** The format level that a cluster must have for the operation (docs/formats.md, Levels): older trackers stop at some, and pass over parts of others. */
 export function levelOfOperation(operation: Operation): number {
+  if (operation.kind === 'copy-node' && operation.restored !== undefined) return 6;
   if (operation.kind === 'together' ? operation.operations.some(needsLevel5) : needsLevel5(operation)) return 5;
   if (operation.kind === 'edit-lock' || (operation.kind === 'together' && operation.operations.some(({ kind }) => kind === 'edit-lock'))) return 4;
   if (operation.kind === 'take-lease' || operation.kind === 'renew-lease' || operation.kind === 'drop-lease' || (operation.kind === 'together' && operation.done !== undefined)) return 3;

@@ -3,7 +3,7 @@
 // check scopes and paths (`storage/meta/core/access/permission-checker.ts`).
 
 import { limits } from '../base/limits.ts';
-import { type Actor, operators } from './access.ts';
+import { type Actor, nobody, operators } from './access.ts';
 import type { Grant, GrantEffect, GrantLevel } from './grant.ts';
 import type { NodeKind } from './node-info.ts';
 import type { AttributeChange } from './operation.ts';
@@ -28,6 +28,8 @@ export interface PathAccess {
   readonly granted: GrantLevel | 'none';
   /** Below a node that was moved without its owner, a grant from above covers only what all users may read. */
   readonly covers: 'shared' | 'public';
+  /** Set where the user has lost `edit`: the owner of that directory, who stands in as the owner of the user's nodes. */
+  readonly heir?: number | undefined;
 }
 
 export const accessByModes: PathAccess = { reach: 'modes', granted: 'none', covers: 'shared' };
@@ -37,6 +39,10 @@ export interface NodeSharing {
   /** Undefined unless the node is a directory that is, or was, shared. */
   readonly grants: readonly Grant[] | undefined;
   readonly wasMovedByOthers: boolean;
+  /** The uids of the users who have lost `edit` on the directory. */
+  readonly former: readonly number[] | undefined;
+  /** The strongest grant that can cover a node that was moved without its owner. */
+  readonly movedMax: GrantLevel;
 }
 
 export type User = Pick<Actor, 'uid' | 'gid' | 'groups'>;
@@ -66,32 +72,57 @@ export function permissionBits(user: User, node: OwnedNode): number {
 /** One step of a walk: the access to a node, given the access to the entries of its directory. */
 export function accessTo(user: User, node: OwnedNode, sharing: NodeSharing, directory: PathAccess): PathAccess {
   const covers = sharing.wasMovedByOthers ? 'public' : directory.covers;
-  const isPrivate = (node.mode & (covers === 'public' ? 0o004 : 0o077)) === 0;
-  const inherited = isPrivate ? 'none' : directory.granted;
+  const isHidden = covers === 'public' ? (node.mode & 0o004) === 0 : isPrivate(node);
+  const isLimited = covers === 'public' && directory.granted === 'edit';
+  const inherited = isHidden ? 'none' : isLimited ? sharing.movedMax : directory.granted;
   // The owner of a shared directory edits whatever others put there, but gains no way through closed parents.
   const isManager = sharing.grants !== undefined && node.uid === user.uid && canModify(directory);
   const own = (sharing.grants ?? [])
     .filter((grant) => isGrantee(user, grant))
     .reduce<GrantLevel | 'none'>((best, { level }) => stronger(best, level), isManager ? 'edit' : 'none');
-  if (own === 'none') return { reach: directory.reach, granted: inherited, covers };
-  return { reach: stronger(directory.reach, own), granted: stronger(inherited, own), covers: 'shared' };
+  const granted = stronger(inherited, own);
+  const wasEditor = node.uid !== user.uid && sharing.former?.includes(user.uid) === true;
+  const heir = granted === 'edit' ? undefined : heirAt(user, node, wasEditor ? node.uid : directory.heir);
+  if (own === 'none') return { reach: directory.reach, granted, covers, heir };
+  return { reach: stronger(directory.reach, own), granted, covers: 'shared', heir };
+}
+
+/** Another user's directory that the modes let a former editor write is open to them, as it is to anyone else. */
+function heirAt(user: User, node: OwnedNode, heir: number | undefined): number | undefined {
+  if (heir === undefined || node.kind !== 'directory' || node.uid === user.uid) return heir;
+  return permits(user, inheritedBy(heir, user, node), 'wx') ? undefined : heir;
+}
+
+/** The node as if the user did not own it, neither directly nor by the user's own group. */
+function inheritedBy<Node extends OwnedNode>(heir: number | undefined, user: User, node: Node): Node {
+  if (heir === undefined) return node;
+  return { ...node, uid: node.uid === user.uid ? heir : node.uid, gid: node.gid === user.gid ? nobody.uid : node.gid };
+}
+
+/** No grant covers a private node. */
+export function isPrivate({ mode }: Pick<OwnedNode, 'mode'>): boolean {
+  return (mode & 0o077) === 0;
 }
 
 /** The access to the entries of a directory, given the access to the directory itself. */
 export function accessInside(user: User, directory: OwnedNode, access: PathAccess): PathAccess {
-  return permits(user, directory, 'x') ? access : { ...access, reach: access.granted };
+  return permits(user, inheritedBy(access.heir, user, directory), 'x') ? access : { ...access, reach: access.granted };
 }
 
 /** A grant does not override the mode of the user's own nodes, so that they can protect a file from themselves. */
-export function withGrant<Node extends OwnedNode>(user: User, node: Node, { reach, granted }: PathAccess): Node {
+export function withGrant<Node extends OwnedNode>(user: User, node: Node, { reach, granted, heir }: PathAccess): Node {
+  if (heir !== undefined) {
+    const inherited = { ...inheritedBy(heir, user, node), mode: node.mode & ~0o222 };
+    return granted === 'none' ? inherited : { ...inherited, grant: 'view-only' };
+  }
   if (granted === 'none') return node;
   if (reach === 'view') return { ...node, grant: 'view-only' };
   return node.uid === user.uid ? node : { ...node, grant: granted };
 }
 
-/** A user who gets in only by a `view` grant changes nothing, whatever the modes and owners inside are. */
-export function canModify({ reach }: PathAccess): boolean {
-  return reach === 'modes' || reach === 'edit';
+/** A former editor, or a user who gets in only by a `view` grant, changes nothing, whatever the modes and owners are. */
+export function canModify({ reach, heir }: PathAccess): boolean {
+  return heir === undefined && (reach === 'modes' || reach === 'edit');
 }
 
 export function isGrantee(user: User, { to, id }: Pick<Grant, 'to' | 'id'>): boolean {
@@ -100,7 +131,8 @@ export function isGrantee(user: User, { to, id }: Pick<Grant, 'to' | 'id'>): boo
 
 /** For a file with several names. */
 export function strongerAccess(left: PathAccess, right: PathAccess): PathAccess {
-  return { ...left, reach: stronger(left.reach, right.reach), granted: stronger(left.granted, right.granted) };
+  const [reach, granted] = [stronger(left.reach, right.reach), stronger(left.granted, right.granted)];
+  return { ...left, reach, granted, heir: left.heir ?? right.heir };
 }
 
 function stronger<Level extends Reach>(left: Level, right: Level): Level {

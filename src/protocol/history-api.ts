@@ -103,3 +103,9 @@ export const undoAnswer = v.object({
   }),
 });
 export type UndoAnswer = TypeOf<typeof undoAnswer>;
+
+export const restoreRequest = v.object({ path: queryPath, at: logIndex });
+
+/** `ordinary`: the client makes the copy itself. `building`: it asks again. `built`: it attaches `ino`. */
+export const restoreAnswer = v.object({ state: v.picklist(['ordinary', 'building', 'built']), nodes: whole, ino: v.exactOptional(ino) });
+export type RestoreAnswer = TypeOf<typeof restoreAnswer>;

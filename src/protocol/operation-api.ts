@@ -25,7 +25,8 @@ export type WireFileContent =
   Exclude<FileContent, { kind: 'inline' }> | { readonly kind: 'inline'; readonly base64: string };
 type Publish = Extract<SingleOperation, { kind: 'publish' }>;
 export type WireSingleOperation =
-  | Exclude<SingleOperation, { kind: 'publish' | 'journal' }>
+  | Exclude<SingleOperation, { kind: 'publish' | 'journal' | 'copy-node' }>
+  | Omit<Extract<SingleOperation, { kind: 'copy-node' }>, 'restored'>
   | (Omit<Publish, 'content'> & { readonly content: WireFileContent })
   | (Omit<JournalOperation, 'record'> & { readonly base64: string });
 export type WireOperation =

@@ -60,6 +60,7 @@ export const routes = {
   snapshots: { roles: tracker, who: users, method: 'GET', pattern: '/v1/snapshots', about: 'Lists named snapshots, ordered by their point in time.' },
   undo: { roles: tracker, who: users, method: 'GET', pattern: '/v1/undo', about: 'Previews the undo of an operation: `index` or `operation`. The default is the user\'s last operation.' },
   path: { roles: tracker, who: users, method: 'GET', pattern: '/v1/path', about: 'Returns the current path of an inode, if the caller can find it by listing directories: `ino`. Of several hard links, one below `near` is preferred.' },
+  restore: { roles: tracker, who: files, method: 'POST', pattern: '/v1/restore', about: 'Builds a detached copy of `path` as of the index `at` that keeps its owners, for an `attach` at the same path. Repeat the request while `state` is `building`; leader only.' },
   manifests: { roles: tracker, who: users, method: 'GET', pattern: '/v1/manifests', about: 'Returns the first manifest pages of many files, for tree scans: `inos`. `inline=too` adds the content of inline files.' },
   contents: { roles: tracker, who: users, method: 'GET', pattern: '/v1/contents', about: 'Lists files whose content id begins with `prefix` (at least 5 hex digits).' },
   watch: { roles: tracker, who: users, method: 'GET', pattern: '/v1/watch', about: 'Long poll for changes at `path` after the index `after`: `scope=itself|below`. A `pruned` error gives the oldest index to resume from. With `whose=others`, a lease holder\'s own changes may be omitted.' },

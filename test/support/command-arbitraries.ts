@@ -1,5 +1,7 @@
 // Random operations and commands in any form that the log can hold, sense or no sense: what the codecs and the machine must bear.
 
+import type { RestoredNode } from '../../src/model/operation.ts';
+import { findingCodes, type TreeInspection } from '../../src/storage/meta/core/sharing/records.ts';
 import * as fc from 'fast-check';
 import { limits } from '../../src/base/limits.ts';
 import type { BackupReport, BackupSettings } from '../../src/model/backup.ts';
@@ -84,7 +86,7 @@ const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<Sin
   journal: plain({ kind: fc.constant('journal'), top: number, granted: number, file: plain({ path: text, ino: number, version: number }), record: bytes, witnessed: fc.constant(true) }, 'file', 'witnessed'),
   'drop-lease': plain({ kind: fc.constant('drop-lease'), top: number }),
   'take-back': plain({ kind: fc.constant('take-back'), change: plain<Since>({ index: number, position: number }), conflicts: fc.constantFrom('refuse', 'overrule') }),
-  'copy-node': plain({
+  'copy-node': plain<Omit<Of<Operation, 'copy-node'>, 'restored'>>({
     kind: fc.constant('copy-node'), source: plain<NodeVersion>({ ino: number, version: number, until: plain<Since>({ index: number, position: number }) }, 'until'),
     into: plain({ directory: number, name: text }), times: fc.constantFrom('kept', 'now'), link: fc.constant(true),
   }, 'into', 'link'),
@@ -92,11 +94,20 @@ const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<Sin
   'make-snapshot': plain({ kind: fc.constant('make-snapshot'), name: text, at: fc.nat() }, 'at'),
   'drop-snapshot': plain({ kind: fc.constant('drop-snapshot'), name: text }),
 };
+const restored = plain<RestoredNode>({
+  uid: number, gid: number, mode: number, marks: list(fc.constantFrom('moved', 'unread', 'link')), place: plain({ path: text, directory: number }),
+}, 'place');
+const restoreNode = fc.tuple(singles['copy-node'], restored).map(([{ link: _link, ...copy }, each]): SingleOperation => ({ ...copy, restored: each }));
 const single: fc.Arbitrary<SingleOperation> = fc.oneof(...Object.values(singles));
 const together = plain<Omit<Of<Operation, 'together'>, 'done'>>({ kind: fc.constant('together'), operations: list(single.filter(isGrouped), 3) });
 const done = plain<WriteBackInfo>({ wallMs: signed, ino: positive }, 'ino');
 const told = list(fc.tuple(single.filter(isGrouped), done), 3).map((each): Operation => ({ kind: 'together', operations: each.map(([one]) => one), done: each.map(([, before]) => before) }));
 export const operation: fc.Arbitrary<Operation> = fc.oneof({ weight: 8, arbitrary: single }, { weight: 1, arbitrary: together }, { weight: 1, arbitrary: told });
+const finding = fc.oneof(
+  plain({ kind: fc.constantFrom('own', 'mixed') }),
+  plain({ kind: fc.constant('copied'), copy: number }),
+  plain({ kind: fc.constant('refused'), code: fc.constantFrom(...findingCodes), path: text, hint: text }),
+);
 
 const since = plain<Since>({ index: number, position: number });
 export const recordName: fc.Arbitrary<RecordName> = fc.oneof(
@@ -110,7 +121,11 @@ export const jobSpec: fc.Arbitrary<JobSpec> = fc.oneof(
 );
 
 const mark = plain<NonNullable<BatchCommand['session']>>({ id: number, firstSequence: number, firstUnacked: number });
-const batch = plain<BatchCommand>({ kind: fc.constant('batch'), session: mark, operation: hex(16), user: text, holder: hex(16), by: requester, operations: list(operation) }, 'session', 'holder', 'by');
+const clientBatch = plain<Omit<BatchCommand, 'inspections'>>({ kind: fc.constant('batch'), session: mark, operation: hex(16), user: text, holder: hex(16), by: requester, operations: list(operation) }, 'session', 'holder', 'by');
+/** With the parts that only the leader adds. */
+const leaderBatch = fc.tuple(clientBatch, requester, list(restoreNode), list(plain<TreeInspection>({ top: number, index: number, finding })))
+  .map(([each, by, operations, inspections]): BatchCommand => ({ ...each, by, operations: [...each.operations, ...operations], inspections }));
+const batch: fc.Arbitrary<BatchCommand> = fc.oneof({ weight: 4, arbitrary: clientBatch }, { weight: 1, arbitrary: leaderBatch });
 const setting = plain<ConfigSetting>({ name: fc.constantFrom(...configNames), value: text });
 const proof = plain<SettleProof>({ seeder: number, index: number, deletionsPending: number });
 

@@ -11,13 +11,13 @@ import type { ChangeName } from '../../model/node-info.ts';
 import type { GroupedOperation, Operation, Outcome } from '../../model/operation.ts';
 import type { HistoryLoss, Retention } from '../../model/retention.ts';
 import type { When } from '../../model/when.ts';
-import { logAnswer, momentAnswer, removedAnswer, snapshotsAnswer, undoAnswer, versionsAnswer } from '../../protocol/history-api.ts';
+import { logAnswer, momentAnswer, removedAnswer, restoreAnswer, snapshotsAnswer, undoAnswer, versionsAnswer } from '../../protocol/history-api.ts';
 import { retentionsAnswer } from '../../protocol/namespace-api.ts';
 import type { RemoteFiles } from '../remote-files.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { Query, TrackerClient } from '../../rpc/tracker-client.ts';
 import { runInTransactions } from './run-in-transactions.ts';
-import { buildTree, type TreeCopyOptions } from './tree-copy.ts';
+import { type BuiltTree, buildTree, type TreeCopyOptions } from './tree-copy.ts';
 
 export interface LogFilter {
   /** What was done to the path, to what is below it, and to what it is in. */
@@ -61,7 +61,7 @@ export interface FileHistory {
   snapshots(signal: AbortSignal): Promise<readonly Snapshot[]>;
   /**
    * Puts a copy of what was at a path in a place, with everything in it; what is there is removed whole. No byte travels, and all of it comes to light at
-   * once. Missing directories above are made.
+   * once. Missing directories above are made. At its own path the copy keeps the owners.
    */
   copy(source: { readonly path: string; readonly when: When }, target: string, options: CopyOptions): Promise<{ readonly nodes: number }>;
   /** Makes all changes or none (`run-in-transactions.ts`), and throws the first refusal. */
@@ -126,14 +126,26 @@ export class ClusterHistory implements FileHistory {
     return this.#copyFrom(files, source, target, options).finally(() => files.close());
   }
 
-  async #copyFrom(files: RemoteFiles, source: { readonly path: string }, target: string, options: CopyOptions): Promise<{ readonly nodes: number }> {
+  /** Undefined if the client's own copy is as good: for root, and below format level 6. */
+  async #restoredTree({ path, when }: { readonly path: string; readonly when: When }, options: CopyOptions): Promise<BuiltTree | undefined> {
+    const { signal, onProgress } = options;
+    if (!await this.#level.reaches(6, signal)) return undefined;
+    const request = { path, at: await this.indexOf(when, signal) };
+    for (;;) {
+      const { state, ino, nodes } = await this.#trackers.ask('restore', request, restoreAnswer, signal);
+      if (state !== 'building') return ino === undefined ? undefined : { ino, nodes };
+      await onProgress?.(nodes);
+    }
+  }
+
+  async #copyFrom(files: RemoteFiles, source: { readonly path: string; readonly when: When }, target: string, options: CopyOptions): Promise<{ readonly nodes: number }> {
     const { signal, operationId, replace } = options;
     const run = (operations: readonly Operation[]): Promise<readonly Outcome[]> => this.#files.run(operations, { signal, ...(operationId === undefined ? {} : { operationId }) });
     const parent = target.slice(0, target.lastIndexOf('/'));
     const operations: GroupedOperation[] = parent === '' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' }];
     let nodes = 0;
     const place = async (path: string, to: string): Promise<void> => {
-      const built = await buildTree(path, { files, run }, options);
+      const built = (path === to ? await this.#restoredTree({ ...source, path }, options) : undefined) ?? await buildTree(path, { files, run }, options);
       operations.push({ kind: 'attach', ino: built.ino, path: to, replace });
       nodes += built.nodes;
     };

@@ -197,7 +197,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountFindApi(app, { raft, recalls, clock });
   mountWatchApi(app, { raft, clock });
   mountHistoryApi(app, { raft, recalls });
-  mountBatchApi(app, { raft, proposer, recalls, canStore: () => roster.canStore(), onKeyless: (address) => gate.noteKeyless(address) });
+  mountBatchApi(app, { raft, proposer, recalls, clock, canStore: () => roster.canStore(), onKeyless: (address) => gate.noteKeyless(address) });
   mount(app, 'consoleFolders', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     mustLead(raft);

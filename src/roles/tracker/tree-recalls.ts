@@ -204,7 +204,7 @@ export class TreeRecalls {
  * Responds before the client considers this tracker dead. On `not-leader`, clients of every release retry at the
  * tracker named in the error without penalizing either tracker, and show the message when they time out.
  */
-function retryHereError(raft: TrackerRaft, message: string): OffshoreError {
+export function retryHereError(raft: Pick<TrackerRaft, 'status'>, message: string): OffshoreError {
   const { id, members } = raft.status();
   const url = members.find((member) => member.id === id)?.url;
   return new OffshoreError(

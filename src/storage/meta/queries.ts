@@ -36,7 +36,8 @@ import * as history from './query-history.ts';
 import * as kept from './query-kept.ts';
 import * as names from './query-names.ts';
 import { locks, locksDue } from './query-locks.ts';
-import { hasQuotaBelow, leasesDue } from './query-leases.ts';
+import { quotaTable } from './core/records/records-names.ts';
+import { hasRowBelow, leasesDue } from './query-leases.ts';
 import { quotas } from './query-quotas.ts';
 import { outOfTurn, type OutOfTurn, type OutOfTurnPlaces, retentions, retentionState } from './query-retention.ts';
 import { type Thinnable, thinnable, type ThinningCursors } from './query-thinning.ts';
@@ -203,7 +204,7 @@ export class MetaQueries {
 
   /** Whether a directory below this one has a quota, as far as `limits.leaseQuotasMax` of them tell. */
   isBoundedBelow(top: Ino): Promise<boolean> {
-    return this.#at((view) => hasQuotaBelow(view, top));
+    return this.#at((view) => hasRowBelow(view, quotaTable, top));
   }
 
   totals(): Promise<Totals> {

@@ -19,6 +19,7 @@ export async function rehearse(reader: KvReader, { batch, wallMs }: { readonly b
   const draft = new Draft({ get: (key) => reader.get(toBytes(key)) }, deps.group);
   // What is only tried waits for nobody.
   draft.remove(treeLeasesFact, 'only');
+  draft.isRehearsal = true;
   const entry = { wallMs, clusterAge: clockOf(view), commands: [batch] };
   const steps = applyEntry(draft, { index: (view.index + 1) as LogIndex, entry }, deps.sha256);
   const turns = new Turns({ msMax: limits.applyBlockMsMax }, deps);

@@ -131,11 +131,12 @@ test('the owner still edits what a former member left behind', async () => {
 
 test("moving another user's unreadable file into a shared directory does not make it readable", async () => {
   await world.must(ben, put('/team/salaries', { mode: 0o640, gid: world.actor(ben).uid }));
-  await grant('cy', 'edit');
+  await world.must(ann, mkdir('/team/anns'), mv('/team/salaries', '/team/anns/salaries'));
 
-  await world.must(ann, mv('/team/salaries', `${folder}/salaries`));
+  await grant('cy', 'edit', '/team/anns');
 
-  for (const by of [ann, cy]) assert.is(await world.read(by, `${folder}/salaries`), 'permission-denied');
+  for (const by of [ann, cy]) assert.is(await world.read(by, '/team/anns/salaries'), 'permission-denied');
+  assert.is(await world.code(ann, mv('/team/anns/salaries', `${folder}/salaries`)), 'permission-denied');
 });
 
 test("a new user with a removed user's name gets neither the grants nor the files", async () => {

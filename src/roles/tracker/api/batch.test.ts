@@ -40,7 +40,7 @@ async function routesOver(world: StateWorld) {
   };
   const app = createApi({ log: silentLog, clock: new ManualClock(), metrics: noMetrics, cluster: () => 'c1' as ClusterId, onBug: (error) => { throw error; } });
   const recalls = { change: (...batch: Parameters<Proposer['one']>) => proposer.one(...batch) };
-  mountBatchApi(app, { proposer, recalls, raft: { ...unasked, machine: () => world.machine, useMachine: async (use) => use(world.machine) } });
+  mountBatchApi(app, { proposer, recalls, clock: new ManualClock(), raft: { ...unasked, machine: () => world.machine, useMachine: async (use) => use(world.machine) } });
   const network = new InProcessNetwork();
   network.connect(leader, app);
   const post = async (route: RouteName, body: unknown): Promise<Answer> => mustSucceed(

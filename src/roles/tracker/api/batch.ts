@@ -2,10 +2,12 @@
 
 import type { Context, Hono } from 'hono';
 import { assert, mustExist } from '../../../base/assert.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { forLevel, isGrouped, type GroupedOperation, type Operation, type SingleOperation, singlesOf } from '../../../model/operation.ts';
+import { forLevel, isGrouped, type GroupedOperation, type Operation, type OperationId, type SingleOperation, singlesOf } from '../../../model/operation.ts';
 import { type BatchAnswer, type BatchRequest, batchRequest, closeSessionRequest, type SessionAnswer } from '../../../protocol/batch-api.ts';
+import { type RestoreAnswer, restoreRequest } from '../../../protocol/history-api.ts';
 import { decodeJsonBytes } from '../../../protocol/json-body.ts';
 import type { WireOperation, WireSingleOperation } from '../../../protocol/operation-api.ts';
 import { empty } from '../../../protocol/schema/values.ts';
@@ -28,11 +30,14 @@ import { sessionTable } from '../../../storage/meta/core/records/records-cluster
 import type { RouteCaller } from '../../http/gate.ts';
 import { queriesForCaller } from '../access/route-helpers.ts';
 import { mustLead } from '../must-lead.ts';
+import { needsInspection, TreeInspector } from '../sharing/tree-inspector.ts';
+import { TreeRestorer } from '../sharing/tree-restorer.ts';
 
 export interface BatchApiDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'useMachine' | 'leadership' | 'status' | 'isLeader'>;
   readonly proposer: Pick<Proposer, 'one' | 'propose'>;
   readonly recalls: Pick<TreeRecalls, 'change'>;
+  readonly clock: Clock;
   /** False while a journal record could not be replayed, for lack of seeders or space. */
   readonly canStore?: () => boolean;
   /** 64 hex digits that nobody can guess; those of the operating system if absent. */
@@ -41,7 +46,19 @@ export interface BatchApiDeps {
   readonly onKeyless?: (address: string) => void;
 }
 
-export function mountBatchApi(app: Hono, deps: BatchApiDeps): void {
+export function mountBatchApi(app: Hono, given: BatchApiDeps): void {
+  const [inspector, restorer] = [new TreeInspector(given), new TreeRestorer(given)];
+  const change: TreeRecalls['change'] = (batch, signal, urgency) => inspector.change(batch, (each) => given.recalls.change(each, signal, urgency), signal);
+  const deps = { ...given, recalls: { change } };
+  mount(app, 'restore', async (c, signal) => {
+    const { path, at } = await readJson(c, restoreRequest, limits.jsonBodyBytesMax, signal);
+    const { actor, by, user = anyone } = frameOf(c).caller;
+    mustLead(deps.raft);
+    if (actor === undefined || by === undefined || actor.uid === 0 || metaMachine(deps.raft).level() < 6) return answerJson(c, { state: 'ordinary', nodes: 0 } satisfies RestoreAnswer);
+    // Detached copies are no changes, so the operation id is never stored.
+    const batch = { kind: 'batch', operation: (deps.drawSecret ?? drawSecret)().slice(0, 32) as OperationId, user, by } as const;
+    return answerJson(c, await restorer.prepare({ path, at, actor, batch }, signal));
+  });
   mount(app, 'sessions', (c, signal) => registerSession(c, deps, signal));
   mount(app, 'closeSession', (c, signal) => closeSession(c, deps, signal));
   mount(app, 'batch', async (c, signal) => {
@@ -51,8 +68,9 @@ export function mountBatchApi(app: Hono, deps: BatchApiDeps): void {
   mount(app, 'batches', async (c, signal) => {
     const { batches } = await readJson(c, batchesRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    // A batch that meets a lease ends with `leased`, so that the others need not wait with it.
-    const impatient = { ...deps, recalls: { change: deps.proposer.one.bind(deps.proposer) } };
+    // A batch that meets a lease or needs an inspection ends with `leased`, so that the others need not wait with it.
+    const once: TreeRecalls['change'] = (...args) => deps.proposer.one(...args).catch((error: unknown) => Promise.reject(needsInspection(error) ? new OffshoreError('leased') : error));
+    const impatient = { ...deps, recalls: { change: once } };
     const run = (batch: unknown) => resultOf(async () => runBatch(c, mustFitSchema(batch, batchRequest), impatient, signal));
     return answerJson(c, { results: await inRaft(c, () => Promise.all(batches.map(run))) } satisfies BatchesAnswer);
   });

@@ -19,6 +19,7 @@ import { mustTrustSymlinks } from '../core/access/directory-identity.ts';
 import { denied, treeLocationOf } from '../core/access/permission-checker.ts';
 import { userTable } from '../core/access/records.ts';
 import { inoOf, mustResolve } from '../core/namespace/resolve.ts';
+import { withHalfSeenMoves } from './half-seen-moves.ts';
 import { listSharedDirectories } from './lists.ts';
 import { listPassage, statPassage } from './passages.ts';
 import { isReadableThumbnail } from './thumbnails.ts';
@@ -249,13 +250,14 @@ export class UserQueries {
   log(query: LogQuery): Promise<LogPage> {
     return this.#query((view, filter) => {
       if (query.path !== undefined) filter?.permissions.resolve(query.path, 'never');
-      return log(view, query, filter && ((row, index) => filter.canSeeChange(row, index)));
+      return log(withHalfSeenMoves(view, filter), query, filter && ((row, index) => filter.canSeeChange(row, index)));
     });
   }
 
   watched(request: WatchRequest): Promise<ChangesPage> {
-    return this.#query(async (view, filter) => {
+    return this.#query(async (whole, filter) => {
       filter?.permissions.resolve(request.path, 'never');
+      const view = withHalfSeenMoves(whole, filter);
       const page = await watched(view, request);
       if (filter === undefined) return page;
       return {

@@ -38,6 +38,7 @@ import { thin } from './history/thin.ts';
 import { expireLeases, recallLeases } from './leases/tree-leases.ts';
 import { expireUploads } from './content/uploads.ts';
 import { applyBatch, noTrees } from './whole-batch.ts';
+import { followingGroups } from './sharing/former-editors.ts';
 import { applyAccess } from './access/apply.ts';
 
 /** Ends with one result a command. Throws `version-unsupported` for what this program must not skip; the tracker then exits. */
@@ -66,7 +67,7 @@ function contextOf(draft: Draft, { index, entry }: { readonly index: LogIndex; r
     salt: founded === undefined ? emptyBytes : digestSalt(founded.cluster),
     settings: draft.get(settingsFact, 'only') ?? defaultSettings,
     position: 0, feedEvents: 0, touched: new Map(), weighed: new Map(), leased: noTrees,
-    given: undefined, actor: undefined, moved: undefined, credential: undefined, running: undefined, lastBundle: undefined,
+    given: undefined, actor: undefined, moved: undefined, credential: undefined, running: undefined, lastBundle: undefined, gainedOwners: undefined, inspections: undefined,
   };
 }
 
@@ -130,7 +131,7 @@ function applySystem(context: Context, command: Exclude<SystemCommand, { kind: '
     case 'expire-leases': return expireLeases(context, command.tops);
     case 'recover-stream': return recoverStream(context, command);
     case 'renew-share-key': return renewShareKey(context, command);
-    case 'access': return applyAccess(context, command);
+    case 'access': return followingGroups(context, command.change, () => applyAccess(context, command));
     case 'backup': applyBackupChange(context, command.change); return { kind: 'done' };
     case 'events': changeEventQueues(context, command.change); return { kind: 'done' };
     case 'encryption': applyEncryptionChange(context, command.change); return { kind: 'done' };

@@ -37,6 +37,10 @@ import { applyBucketRules, beginOperationTracking } from './s3/rules.ts';
 import { markUnreadMoves } from './access/unread-moves.ts';
 import { editLock } from './leases/edit-locks.ts';
 import { markForeignMoves } from './sharing/foreign-moves.ts';
+import { reassignChanged } from './accounts/heirs.ts';
+import { checkNewBoundary, withNodeToPlace } from './sharing/crossing.ts';
+import { restoreNode } from './sharing/restored-nodes.ts';
+import { noteGuardedChanges } from './sharing/tree-guards.ts';
 
 /** One step an operation. Throws `TreesLeased` when one comes into a tree that another client has a lease on: then the batch waits (`whole-batch.ts`). */
 export function runBatch(context: Context, batch: BatchCommand): Steps<readonly Outcome[]> {
@@ -116,6 +120,7 @@ function begin(context: Context): Start {
   context.draft.savepoint();
   if (context.weighed.size > 0) context.weighed = new Map();
   context.ownedBefore = undefined;
+  context.gainedOwners = undefined;
   return { feedEvents: context.feedEvents, position: context.position };
 }
 
@@ -170,9 +175,16 @@ function* performAll(context: Context, batch: BatchCommand, { operations, done }
 
 function performTold(context: Context, batch: BatchCommand, operation: GroupedOperation, told: { readonly telling: WriteBackLeases; readonly done: WriteBackInfo }): Outcome {
   prepareWriteBackOperation(context, told.telling, operation, told.done);
-  const outcome = performNoted(context, batch, judged(context, operation, 'unhindered'));
-  checkWriteBackOperation(context);
-  return outcome;
+  const { inspections } = context;
+  // The holder's applications have seen the nodes, so copies cannot replace them. No boundary is in a leased tree.
+  context.inspections = undefined;
+  try {
+    const outcome = performNoted(context, batch, judged(context, operation, 'unhindered'));
+    checkWriteBackOperation(context);
+    return outcome;
+  } finally {
+    context.inspections = inspections;
+  }
 }
 
 function tryOne(work: () => Outcome): Outcome {
@@ -185,7 +197,9 @@ function tryOne(work: () => Outcome): Outcome {
 
 function performOne(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
   checkUnleased(context, operation);
-  return performNoted(context, batch, judged(context, operation, 'by-mode'));
+  const permitted = judged(context, operation, 'by-mode');
+  checkNewBoundary(context, permitted);
+  return performNoted(context, batch, withNodeToPlace(context, permitted));
 }
 
 /** Throws `permission-denied`. */
@@ -209,6 +223,8 @@ function performNoted(context: Context, batch: BatchCommand, operation: SingleOp
   if (outcome.ok) markUnreadMoves(context, operation);
   if (outcome.ok && running !== undefined) applyBucketRules(context, running, outcome);
   if (outcome.ok && context.touched.size > 0) noteChange(context, { batch, operation, outcome });
+  if (outcome.ok) noteGuardedChanges(context, operation, outcome);
+  if (outcome.ok) reassignChanged(context);
   return outcome;
 }
 
@@ -247,7 +263,7 @@ function perform(context: Context, batch: BatchCommand, operation: SingleOperati
     case 'drop-lease': return dropLease(context, operation, batch);
     case 'journal': return appendToJournal(context, operation, batch);
     case 'take-back': return takeBack(context, operation, batch.operation);
-    case 'copy-node': return operation.link ? linkNode(context, operation) : copyNode(context, operation);
+    case 'copy-node': return operation.restored !== undefined ? restoreNode(context, operation, operation.restored) : operation.link ? linkNode(context, operation) : copyNode(context, operation);
     case 'attach': return attach(context, operation);
     case 'make-snapshot': return makeSnapshot(context, operation, batch.user);
     case 'drop-snapshot': return dropSnapshot(context, operation);

@@ -15,6 +15,7 @@ import type { ContentNumber, DirentName, HistoryName } from './records/records-n
 import type { ReplacedFile } from './retention/retention.ts';
 import type { TransientFile } from './history/thinning.ts';
 import type { EventQueueChange } from './s3/event-queues.ts';
+import type { TreeInspection } from './sharing/records.ts';
 import type { ConfigName } from './settings.ts';
 import type { Requester } from '../../../model/access.ts';
 import type { WitnessedStream } from '../../../model/tree-lease.ts';
@@ -39,6 +40,8 @@ export interface BatchCommand {
   readonly holder?: string;
   /** The key or link whose secret the client knew. A closed cluster refuses a batch without one. Level 4. */
   readonly by?: Requester;
+  /** Added by the leader when it proposes the batch again. Level 6. */
+  readonly inspections?: readonly TreeInspection[];
   readonly operations: readonly Operation[];
 }
 

@@ -12,6 +12,7 @@ import type { Since } from './records/record-parts.ts';
 import type { ClassChunk, ClassPage } from './records/records-content.ts';
 import type { DirentName, Inode, RecordName } from './records/records-names.ts';
 import type { Settings } from './settings.ts';
+import type { TreeInspection, TreeQuestion } from './sharing/records.ts';
 import type { Actor } from '../../../model/access.ts';
 
 export interface Context {
@@ -56,8 +57,19 @@ export interface Context {
   readonly forGood?: boolean;
   /** Users with a quota whose files the running operation changed, by uid, and what they used before. */
   ownedBefore?: Map<number, UserUsage> | undefined;
+  /** Directories below which a counted user had no bytes before the running operation (`accounts/heirs.ts`). */
+  gainedOwners?: Set<Ino> | undefined;
+  /** Undefined where boundaries do not apply: below level 6, for root and for S3, and for changes made under a lease. */
+  inspections?: Inspections | undefined;
   /** Directories with a quota below which the running operation changed something, and what they held before. */
   weighed: Map<Ino, { readonly bytes: number; readonly inodes: number }>;
+}
+
+/** What the leader has found in trees for the running batch, and what the batch still must know (`sharing/tree-guards.ts`). */
+export interface Inspections {
+  readonly user: Actor;
+  readonly given: readonly TreeInspection[];
+  readonly wanted: Map<Ino, TreeQuestion>;
 }
 
 /** What the running operation replaced, for the rules that are checked after it (`s3/rules.ts`). */

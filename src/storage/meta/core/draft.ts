@@ -36,6 +36,8 @@ type Undo = Readonly<Pick<Cell, 'row' | 'changed' | 'encoded'>> & { readonly cel
 export class Draft implements Rows {
   /** Set while a user's batch runs. */
   follower: number | undefined;
+  /** Set for a draft that is never written. */
+  isRehearsal = false;
   readonly #view: View;
   readonly #heads: readonly string[];
   readonly #cells = new Map<Key, Cell>();

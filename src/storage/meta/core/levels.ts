@@ -22,7 +22,13 @@ export function levelOf(command: Command): number {
     case 'batch':
       return command.operations.reduce(
         (highest, operation) => Math.max(highest, levelOfOperation(operation)),
-        command.by !== undefined ? 4 : command.holder === undefined ? firstLevel : 3,
+        command.inspections !== undefined
+          ? 6
+          : command.by !== undefined
+            ? 4
+            : command.holder === undefined
+              ? firstLevel
+              : 3,
       );
     case 'set-config':
       return levelOfSetting(command.setting.name);

@@ -17,6 +17,7 @@ import {
   standingTable,
 } from '../records/records-names.ts';
 import { topOf } from '../namespace/tree.ts';
+import { mayAttachRestored } from '../sharing/restored-nodes.ts';
 import type { PermissionChecker } from './permission-checker.ts';
 
 type OperationOf<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
@@ -43,8 +44,9 @@ export function authorizeUndo(
 export function authorizeCopyNode(
   { draft }: Context,
   permissions: PermissionChecker,
-  { source, into, link }: OperationOf<'copy-node'>,
+  { source, into, link, restored }: OperationOf<'copy-node'>,
 ): boolean {
+  if (restored !== undefined) return true;
   const root = into && topOf(draft, into.directory);
   const mayAdd =
     into === undefined ||
@@ -67,11 +69,13 @@ export function authorizeCopyNode(
 }
 
 export function authorizeAttach(
+  { draft }: Context,
   permissions: PermissionChecker,
   { ino, path, follow, replace }: OperationOf<'attach'>,
 ): boolean {
   const found = permissions.resolve(path, follow ?? 'never');
-  if (permissions.inode(ino) !== undefined && !mayMoveNode(permissions, ino)) return false;
+  const mayRestore = mayAttachRestored(draft, permissions.actor.uid, { ino, path, found });
+  if (permissions.inode(ino) !== undefined && !(mayRestore ?? mayMoveNode(permissions, ino))) return false;
   if (found.kind === 'vacant') return found.rest.length > 0 || permissions.canCreate(found);
   return (
     found.kind === 'root' ||

@@ -144,8 +144,11 @@ export class PermissionChecker {
   canUnlink({ parent, name }: DirentName, ino: Ino, right: 'remove' | 'write'): boolean {
     const [directory, node] = [this.inode(parent), this.inode(ino)];
     if (directory === undefined || node === undefined) return false;
+    // A grant on a directory covers its contents, not its name.
+    const isOwnGrant = this.grants?.hasBoundaries === true && directory.grant !== 'edit';
+    const named = isOwnGrant ? { kind: node.kind, mode: node.mode, uid: node.uid, gid: node.gid } : node;
     return (
-      this.has(directory, 'wx') && passesSticky(this.actor, directory, node) && this.allows({ parent, name }, right)
+      this.has(directory, 'wx') && passesSticky(this.actor, directory, named) && this.allows({ parent, name }, right)
     );
   }
 

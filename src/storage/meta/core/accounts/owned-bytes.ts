@@ -20,6 +20,7 @@ import {
   profileTable,
   type UserUsage,
 } from './records.ts';
+import { type Heirs, heirTable } from '../sharing/records.ts';
 
 type OwnedFile = Pick<FileInode, 'uid' | 'bytes'>;
 
@@ -51,9 +52,8 @@ export function countName(
   const { draft } = context;
   if (draft.get(countedUsersFact, 'only') === undefined) return;
   const inode = draft.get(inodeTable, ino);
-  const owned =
-    inode?.kind === 'file' ? (isCounted(draft, ino, inode) ? [inode] : []) : draft.get(ownedBytesTable, ino);
-  for (const { uid, bytes } of owned ?? []) add(context, directory, { uid, bytes: sign * bytes });
+  const owned = inode?.kind === 'file' ? (isCounted(draft, ino, inode) ? [inode] : []) : chargedAbove(draft, ino);
+  for (const { uid, bytes } of owned) add(context, directory, { uid, bytes: sign * bytes });
 }
 
 /** Call when a file gets a new version. */
@@ -97,6 +97,30 @@ export function countFiles(context: Context, { next, from }: ChangeOf<'count-fil
   );
 }
 
+/** The bytes of `uids` below the directory count for `heir` above it, from now on. */
+export function setHeir(context: Context, directory: Ino, heirs: Heirs): void {
+  const { draft } = context;
+  const old = draft.get(heirTable, directory);
+  if (old === undefined ? heirs.uids.length === 0 : old.heir === heirs.heir && old.uids.join() === heirs.uids.join())
+    return;
+  const parent = (draft.get(standingTable, directory)?.parent ?? 0) as Ino;
+  countName(context, parent, { ino: directory, sign: -1 });
+  if (heirs.uids.length === 0) draft.remove(heirTable, directory);
+  else draft.put(heirTable, directory, heirs);
+  countName(context, parent, { ino: directory, sign: 1 });
+}
+
+/** What a directory adds to the totals of its parent. */
+function chargedAbove(rows: Rows, directory: Ino): readonly OwnedBytes[] {
+  const owned = rows.get(ownedBytesTable, directory) ?? [];
+  return owned.map(({ uid, bytes }) => ({ uid: payerAbove(rows, directory, uid), bytes }));
+}
+
+function payerAbove(rows: Rows, directory: Ino, uid: number): number {
+  const heirs = rows.get(heirTable, directory);
+  return heirs?.uids.includes(uid) === true ? heirs.heir : uid;
+}
+
 function isCounted(rows: Rows, ino: Ino, { uid }: OwnedFile): boolean {
   const user = countedUser(rows, uid);
   return user !== undefined && ino < (user.next ?? Infinity);
@@ -108,15 +132,25 @@ function addToNames(context: Context, ino: Ino, change: OwnedBytes): void {
     add(context, parent as Ino, change);
 }
 
-function add(context: Context, directory: Ino, { uid, bytes }: OwnedBytes): void {
+function add(context: Context, directory: Ino, { uid: owner, bytes }: OwnedBytes): void {
   const { draft } = context;
   if (bytes === 0) return;
-  if (context.ownedBefore?.has(uid) !== true && quotaBytesOf(draft, uid) !== undefined)
-    context.ownedBefore = (context.ownedBefore ?? new Map()).set(uid, usageOf(draft, uid));
+  let uid = owner;
+  noteUsage(context, uid);
   for (let ino = directory; ino !== 0; ino = (draft.get(standingTable, ino)?.parent ?? 0) as Ino) {
     const total = bytesOwnedBelow(draft, ino, uid) + bytes;
     const others = draft.get(ownedBytesTable, ino)?.filter((each) => each.uid !== uid) ?? [];
     if (total === 0 && others.length === 0) draft.remove(ownedBytesTable, ino);
     else draft.put(ownedBytesTable, ino, total === 0 ? others : [...others, { uid, bytes: total }]);
+    if (context.level < 6) continue;
+    if (total === bytes) context.gainedOwners = (context.gainedOwners ?? new Set()).add(ino);
+    const payer = payerAbove(draft, ino, uid);
+    if (payer !== uid) noteUsage(context, payer);
+    uid = payer;
   }
+}
+
+function noteUsage(context: Context, uid: number): void {
+  if (context.ownedBefore?.has(uid) !== true && quotaBytesOf(context.draft, uid) !== undefined)
+    context.ownedBefore = (context.ownedBefore ?? new Map()).set(uid, usageOf(context.draft, uid));
 }

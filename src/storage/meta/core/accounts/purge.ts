@@ -10,6 +10,7 @@ import { PermissionChecker } from '../access/permission-checker.ts';
 import { type Context, refusal } from '../context.ts';
 import { detachedTable, standingTable } from '../records/records-names.ts';
 import { hasOwnRule } from '../retention/retention.ts';
+import { boundariesAround } from '../sharing/boundaries.ts';
 import { bytesOwnedBelow, countedUser } from './owned-bytes.ts';
 import { profileTable, purgedFact } from './records.ts';
 
@@ -41,6 +42,11 @@ function authorizePurge(
   const isOwn = permissions.isOwn(ino) && (!isDirectory || bytesOwnedBelow(draft, ino, actor.uid) === bytes);
   if (!isOwn || !permissions.canReach(ino, 'remove'))
     throw refusal('permission-denied', { hint: "Only root can permanently delete other users' files." });
+  const places = context.level < 6 ? [] : lastNamesOf(draft, ino);
+  if (places.some(({ parent }) => boundariesAround(draft, parent).some(({ uid }) => uid !== actor.uid)))
+    throw refusal('permission-denied', {
+      hint: "Only root can permanently delete what was in another user's home, bucket or shared folder.",
+    });
   if (hasOwnRule(draft, context, { kind: 'inode', ino }))
     throw refusal('permission-denied', {
       hint: 'A retention rule protects this entry, so only root can delete it permanently.',

@@ -11,6 +11,7 @@ import { backupChangeShape } from '../backup/records.ts';
 import type { BatchCommand, Command, ConfigSetting, CondemnItem, Entry, LayoutMove, RecoverStreamCommand, RemovedTree, SettleItem, SettleProof, SystemCommand } from '../command.ts';
 import { encryptionChangeShape } from '../encryption/records.ts';
 import { eventQueueChangeShape } from '../s3/event-queues.ts';
+import { inspectionsShape } from '../sharing/records.ts';
 import { readContent, writeContent } from './content-codec.ts';
 import { readOperation, writeOperation } from './operation-codec.ts';
 import { readClassCode, readHexField, readHexText, readSigned, readSince, readVariant, writeHex, writeSigned, writeSince } from '../records/record-parts.ts';
@@ -31,7 +32,8 @@ const commandKinds = [
   'start-job', 'steer-job', 'note-job', 'convert', 'split', 'forget-kept',
   'expire-locks', 'renew-share-key', 'give-up', 'thin', 'relocate', 'recall-leases', 'expire-leases', 'batch-of-holder', 'access', 'batch-of-user',
   'recover-stream', 'backup', 'events', 'encryption',
-] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user')[];
+  'inspected-batch',
+] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user' | 'inspected-batch')[];
 
 const maybeAsker = maybe(requesterShape);
 const recoveryShape = struct<Omit<RecoverStreamCommand, 'kind'>>({
@@ -71,6 +73,7 @@ export function encodeCommand(command: Command): Uint8Array {
   const isHolders = command.kind === 'batch' && command.holder !== undefined;
   const writer = new ByteWriter(160);
   // The batch follows, with a tag of its own.
+  if (command.kind === 'batch' && command.inspections !== undefined) inspectionsShape.write(writer.u8(commandKinds.indexOf('inspected-batch')), command.inspections);
   if (command.kind === 'batch' && command.by !== undefined) requesterShape.write(writer.u8(commandKinds.indexOf('batch-of-user')), command.by);
   writer.u8(commandKinds.indexOf(isHolders ? 'batch-of-holder' : command.kind));
   if (command.kind === 'batch') {
@@ -96,6 +99,11 @@ export function decodeCommand(bytes: Uint8Array): Command {
 }
 
 function readCommand(reader: ByteReader, kind: (typeof commandKinds)[number]): Command {
+  if (kind === 'inspected-batch') {
+    const inspections = inspectionsShape.read(reader);
+    if (commandKinds[reader.u8()] !== 'batch-of-user') throw new DecodeError('inspections must be followed by the batch of a user');
+    return { inspections, ...(readCommand(reader, 'batch-of-user') as BatchCommand) };
+  }
   if (kind === 'batch-of-user') {
     const by = requesterShape.read(reader);
     const inner = commandKinds[reader.u8()];

@@ -5,9 +5,9 @@ import { unreachable } from '../../../../base/assert.ts';
 import { type ByteReader, type ByteWriter, DecodeError } from '../../../../base/codec.ts';
 import { OffshoreError } from '../../../../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../../base/ids.ts';
-import { blob, count, maybe, struct, text } from '../../../../base/shape.ts';
+import { blob, count, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
 import {
-  type AttributeChange, type Expect, type ExtendedChange, type Follow, type GroupedOperation, isGrouped, isResolving, type JournalOperation, type NodeVersion, type Operation, type OperationKind,
+  type AttributeChange, type Expect, type ExtendedChange, type Follow, type GroupedOperation, isGrouped, isResolving, type JournalOperation, type NodeVersion, type Operation, type OperationKind, type RestoredNode,
 } from '../../../../model/operation.ts';
 import type { WriteBackInfo } from '../../../../model/tree-lease.ts';
 import { readContent, readEntries, writeContent, writeEntries } from './content-codec.ts';
@@ -16,7 +16,7 @@ import { lockModes } from '../records/records-locks.ts';
 import { editLockStepShape } from '../claims/edit-lock-shapes.ts';
 
 /** Tags that stand for an option of an operation, or wrap operations. */
-const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory', 'witnessed-journal', 'take-quota-lease', 'link-node'] as const;
+const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory', 'witnessed-journal', 'take-quota-lease', 'link-node', 'restore-node'] as const;
 type FormTag = (typeof formTags)[number];
 
 export function isFormTag(tag: string): tag is FormTag {
@@ -32,6 +32,7 @@ export const operationTags = [
   'take-lease', 'renew-lease', 'drop-lease', 'told',
   'edit-lock',
   'make-inheriting-directory', 'make-implied-directory', 'journal', 'witnessed-journal', 'take-quota-lease', 'link-node',
+  'restore-node',
 ] as const satisfies readonly (OperationKind | FormTag)[];
 
 const parentModes = ['must-exist', 'make'] as const;
@@ -42,6 +43,9 @@ const conflictModes = ['refuse', 'overrule'] as const;
 const timeModes = ['kept', 'now'] as const;
 const journalShape = struct<Omit<JournalOperation, 'kind' | 'witnessed'>>({
   top: count(), granted: count(), file: maybe(struct({ path: text, ino: count(), version: count() })), record: blob,
+});
+const restoredShape = struct<RestoredNode>({
+  uid: count(), gid: count(), mode: count(), marks: listOf(oneOf(['moved', 'unread', 'link'])), place: maybe(struct({ path: text, directory: count<Ino>() })),
 });
 
 export function writeOperation(writer: ByteWriter, operation: Operation): void {
@@ -143,6 +147,7 @@ export function writeOperation(writer: ByteWriter, operation: Operation): void {
       writeVersion(writer, operation.source);
       writer.u8(timeModes.indexOf(operation.times)).u8(operation.into === undefined ? 0 : 1);
       if (operation.into !== undefined) writer.varint(operation.into.directory).text(operation.into.name);
+      if (operation.restored !== undefined) restoredShape.write(writer, operation.restored);
       return;
     case 'attach':
       writer.varint(operation.ino).text(operation.path).u8(replaceModes.indexOf(operation.replace));
@@ -165,6 +170,7 @@ function tagOf(operation: Operation): (typeof operationTags)[number] {
   if (operation.kind === 'make-directory' && operation.implied) return 'make-implied-directory';
   if (operation.kind === 'journal' && operation.witnessed) return 'witnessed-journal';
   if (operation.kind === 'take-lease' && operation.quota !== undefined) return 'take-quota-lease';
+  if (operation.kind === 'copy-node' && operation.restored !== undefined) return 'restore-node';
   if (operation.kind === 'copy-node' && operation.link) return 'link-node';
   return operation.kind;
 }
@@ -241,9 +247,11 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
     case 'witnessed-journal': return { kind: 'journal', ...journalShape.read(reader), witnessed: true };
     case 'take-back': return { kind, change: readSince(reader), conflicts: readVariant(reader, conflictModes) };
     case 'copy-node':
+    case 'restore-node':
     case 'link-node': {
       const head = { kind: 'copy-node', source: readVersion(reader), times: readVariant(reader, timeModes), ...(kind === 'link-node' && { link: true as const }) } as const;
-      return { ...head, ...(readVariant(reader, ['top', 'below'] as const) === 'top' ? {} : { into: { directory: reader.varint() as Ino, name: reader.text() } }) };
+      const copy = { ...head, ...(readVariant(reader, ['top', 'below'] as const) === 'top' ? {} : { into: { directory: reader.varint() as Ino, name: reader.text() } }) };
+      return kind === 'restore-node' ? { ...copy, restored: restoredShape.read(reader) } : copy;
     }
     case 'make-snapshot': {
       const name = reader.text();

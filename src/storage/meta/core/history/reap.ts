@@ -99,7 +99,7 @@ function dropNode(context: Context, ino: Ino, removed: Since): number {
   draft.remove(inodeTable, ino);
   draft.remove(standingTable, ino);
   if (context.level >= 5) draft.remove(holdsTable, ino);
-  if (context.level >= 5) forgetSharing(draft, ino);
+  if (context.level >= 5) forgetSharing(context, ino);
   if (inode.kind === 'directory') indexRules(context, ino, { before: inode, after: {} });
   if (inode.kind === 'file') draft.remove(contentIndexTable, { contentId: inode.contentId, ino });
   return 1 + retireInode(context, { kind: 'inode', ino }, { row: inode, until: removed });

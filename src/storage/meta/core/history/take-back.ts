@@ -15,6 +15,8 @@ import { rootIno } from '../namespace/resolve.ts';
 import { checkDepth, topOf, touchDirectory } from '../namespace/tree.ts';
 import { keptDirectory } from '../../../../model/bucket-settings.ts';
 import { attributeText, hasAttribute, s3Attributes } from '../../../../model/s3.ts';
+import { lastNamesOf } from '../access/directory-identity.ts';
+import { nodeToPlace } from '../sharing/crossing.ts';
 import { checkAttributeChange } from '../s3/object-lock.ts';
 
 /** The change to take back, and who does: what both of them did is nobody else's. */
@@ -34,8 +36,9 @@ export function takeBack(context: Context, operation: Extract<Operation, { kind:
   // Backwards: directories were made from the top down, and taken away from the bottom up.
   const places = row.records.flatMap((record) => (record.kind === 'dirent' ? [placeOf(context, task, record)] : [])).reverse()
     .filter(({ before, present }) => before?.ino !== present?.ino);
+  const returning = places.map((place) => nodeToReturn(context, place, places));
   for (const place of places) clear(context, task, place);
-  for (const place of places) fill(context, task, place);
+  places.forEach((place, at) => fill(context, task, place, returning[at]));
   return { ok: true, index: context.index, ino: row.ino, version: context.index };
 }
 
@@ -71,6 +74,20 @@ function placeOf({ draft }: Context, task: Task, of: { readonly kind: 'dirent' }
   return { name: of, before: stored === undefined ? undefined : direntTable.decode(stored), present: draft.get(direntTable, of) };
 }
 
+/** The node that had the name, or its copy if it is now beyond a boundary. */
+function nodeToReturn(context: Context, { name, before }: Place, places: readonly Place[]): Ino | undefined {
+  if (before === undefined || context.inspections === undefined) return before?.ino;
+  const { ino } = before;
+  const names = lastNamesOf(context.draft, ino);
+  // Of several names, the one that this change gave it; a name that is only given back crosses nothing.
+  const from = places.find(({ present }) => present?.ino === ino)?.name ?? (names.some(({ parent }) => parent === name.parent) || wasLinked(context, ino) ? undefined : names[0]);
+  return from === undefined ? ino : nodeToPlace(context, { ino, from: from.parent, to: name.parent });
+}
+
+function wasLinked({ draft }: Context, ino: Ino): boolean {
+  return (draft.get(inodeTable, ino)?.links ?? 1) > 1 && isReachable(draft, ino);
+}
+
 function clear(context: Context, task: Task, { name, present }: Place): void {
   const { draft } = context;
   // Whatever was in a directory that is gone went with it.
@@ -95,15 +112,15 @@ function wasOnlyChanged({ draft, level }: Context, task: Task, ino: Ino): boolea
   return level >= 5 && draft.get(historyTable, { of: { kind: 'inode', ino }, until: task.change }) !== undefined;
 }
 
-function fill(context: Context, task: Task, { name, before }: Place): void {
+function fill(context: Context, task: Task, { name, before }: Place, returning: Ino | undefined): void {
   const { draft } = context;
-  if (before === undefined) return;
+  if (before === undefined || returning === undefined) return;
   const standing = draft.get(standingTable, before.ino);
   if (standing === undefined) throw refusal('pruned', { index: task.change.index });
   // What the node's other names are is no matter of this one.
   if (standing.removed === undefined && mustInode(context, before.ino).links > 1) {
     checkPlace(context, task, name);
-    return giveName(context, before.ino, name);
+    return returning === before.ino ? giveName(context, before.ino, name) : attachNode(context, returning, name);
   }
   if (standing.removed === undefined) {
     if (topOf(draft, before.ino) !== rootIno) throw conflict(task, 'it was removed since');
@@ -113,9 +130,9 @@ function fill(context: Context, task: Task, { name, before }: Place): void {
     refuse(task, 'it was removed again since');
   }
   checkPlace(context, task, name);
-  attachNode(context, before.ino, name);
+  attachNode(context, returning, name);
   // A directory may have held more than its quota, which then was set too late: what comes back with it is as welcome as it was.
-  context.weighed.set(before.ino, { bytes: Infinity, inodes: Infinity });
+  context.weighed.set(returning, { bytes: Infinity, inodes: Infinity });
 }
 
 function checkPlace({ draft }: Context, task: Task, name: DirentName): void {

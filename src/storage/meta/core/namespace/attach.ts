@@ -14,17 +14,19 @@ import { attachNode, detachNode } from './remove.ts';
 import { resolve, rootIno } from './resolve.ts';
 import { propagateRetention, withoutShortRule } from '../retention/carry.ts';
 import { checkDepth, standingOf, tallyOf, topOf, touchDirectory } from './tree.ts';
+import { grantTable, restoredTreeTable } from '../sharing/records.ts';
 import { asCopiedBy } from '../access/batch-user.ts';
 
 type CopyNode = Extract<Operation, { kind: 'copy-node' }>;
 
 /** Shares the bytes of the version that is copied. */
-export function copyNode(context: Context, { source, into, times }: CopyNode): Outcome {
+export function copyNode(context: Context, { source, into, times }: CopyNode, ownership?: Pick<Inode, 'uid' | 'gid' | 'mode'>): Outcome & { readonly ok: true; readonly ino: Ino } {
   const version = mustVersion(context, source);
-  const inode = withoutShortRule(context, { ...asCopiedBy(context.actor, version), ...originOf(context, source.ino, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs });
+  const inode = withoutShortRule(context, { ...asCopiedBy(context.actor, version), ...ownership, ...originOf(context, source.ino, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs });
   const ino = into === undefined ? createTop(context, inode) : addBelow(context, inode, into, () =>
     createNode(context, { parent: into.directory, name: into.name }, { path: into.name, inode, content: 'shared', group: 'own' }));
   if (inode.kind === 'directory' && inode.retention !== undefined) propagateRetention(context, ino);
+  if (inode.kind === 'directory') keepFormerEditors(context, source.ino, ino);
   // Nobody can see it yet, so there is no change to tell, to prune or to take back: `attach` is that.
   context.touched = new Map();
   return { ok: true, index: context.index, ino, version: context.index };
@@ -46,6 +48,12 @@ export function linkNode(context: Context, { source, into }: CopyNode): Outcome 
   });
   context.touched = new Map();
   return { ok: true, index: context.index, ino, version };
+}
+
+/** In a copy that keeps the owners, former editors still own files. Grants follow a restored directory only once it is attached. */
+function keepFormerEditors({ draft, level, actor }: Context, source: Ino, copy: Ino): void {
+  const former = level >= 6 && (actor?.uid ?? 0) === 0 ? draft.get(grantTable, source)?.former : undefined;
+  if (former !== undefined) draft.put(grantTable, copy, { grants: [], inos: [copy], former });
 }
 
 /** Keys and links recognize a restored directory by it. */
@@ -99,5 +107,6 @@ export function attach(context: Context, { ino, path, replace, follow }: Extract
   checkDepth(draft, found.parent, { levels: 1, path });
   if (found.kind === 'entry') detachNode(context, found);
   attachNode(context, ino, found);
+  if (context.level >= 6) draft.remove(restoredTreeTable, ino);
   return { ok: true, index: context.index, ino };
 }

@@ -7,6 +7,7 @@ import { checkName } from './path.ts';
 import { detachNode } from './remove.ts';
 import { mustResolve, resolve } from './resolve.ts';
 import { checkDepth } from './tree.ts';
+import { checkLink } from '../sharing/crossing.ts';
 
 export function link(context: Context, operation: Extract<Operation, { kind: 'link' }>): Outcome {
   const { from, to, follow = 'never' } = operation;
@@ -21,6 +22,7 @@ export function link(context: Context, operation: Extract<Operation, { kind: 'li
   if (found.kind === 'entry' && found.dirent.kind === 'directory') throw refusal('is-a-directory', { path: to });
   checkName(found.name, to);
   checkDepth(draft, found.parent, { levels: 1, path: to });
+  checkLink(context, { ino, from: source.parent, to: found.parent });
   if (found.kind === 'entry') detachNode(context, found);
   giveName(context, ino, found);
   return { ok: true, index: context.index, ino };

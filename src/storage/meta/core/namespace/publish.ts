@@ -71,7 +71,9 @@ function copyTo(context: Context, copied: { readonly inode: Inode; readonly foun
 function isReplacedByName(context: Context, ino: Ino): boolean {
   const { draft, actor } = context;
   const file = mustInode(context, ino);
-  return actor !== undefined && isTakenOver(actor, file) && isTakenOver(actor, new PermissionChecker(draft, actor).withGrant(ino, file));
+  // From level 6 on, a file that has another name in a folder that the user has lost is closed to that user.
+  const mayBeClosed = isTakenOver(actor, file) || (context.level >= 6 && file.links > 1);
+  return actor !== undefined && mayBeClosed && isTakenOver(actor, new PermissionChecker(draft, actor).withGrant(ino, file));
 }
 
 /** Where to make what is not there; undefined when something is. */

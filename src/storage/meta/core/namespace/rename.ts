@@ -7,10 +7,11 @@ import { dropDirent, mustInode, putDirent } from '../history/history.ts';
 import { otherNames, saveNames } from './names.ts';
 import { checkName } from './path.ts';
 import { type DirentName, standingTable } from '../records/records-names.ts';
-import { childrenOf, detachNode } from './remove.ts';
+import { attachNode, childrenOf, detachNode } from './remove.ts';
 import { type FoundEntry, mustResolve, resolve, type Vacant } from './resolve.ts';
 import { checkDepth, growTree, isWithin, standingOf } from './tree.ts';
 import { checkUnlink } from '../s3/object-lock.ts';
+import { mustCrossAsItIs, nodeToPlace } from '../sharing/crossing.ts';
 
 export function rename(context: Context, operation: Extract<Operation, { kind: 'rename' }>): Outcome {
   const { from, to, follow = 'never' } = operation;
@@ -29,9 +30,15 @@ export function rename(context: Context, operation: Extract<Operation, { kind: '
   checkName(target.name, to);
   checkDepth(draft, target.parent, { levels: 1, path: to });
   checkUnlink(context, source.dirent.ino, source, target);
+  const ino = nodeToPlace(context, { ino: source.dirent.ino, from: source.parent, to: target.parent });
   if (target.kind === 'entry') detachNode(context, target);
-  move(context, source, target);
-  return { ok: true, index: context.index, ino: source.dirent.ino };
+  if (ino === source.dirent.ino) {
+    move(context, source, target);
+  } else {
+    detachNode(context, source);
+    attachNode(context, ino, target);
+  }
+  return { ok: true, index: context.index, ino };
 }
 
 /** RENAME_EXCHANGE: each node gets the other's name, whatever the two are. */
@@ -43,6 +50,8 @@ function exchange(context: Context, source: FoundEntry, other: { readonly target
   if (contains(source, target) || contains(target, source)) throw refusal('into-itself', { path: from, to });
   checkUnlink(context, source.dirent.ino, source, target);
   checkUnlink(context, target.dirent.ino, target, source);
+  mustCrossAsItIs(context, { ino: source.dirent.ino, from: source.parent, to: target.parent });
+  mustCrossAsItIs(context, { ino: target.dirent.ino, from: target.parent, to: source.parent });
   const leaving = [takeFrom(context, source), takeFrom(context, target)] as const;
   putAt(context, target, leaving[0]);
   putAt(context, source, leaving[1]);

@@ -68,6 +68,9 @@ export const tableNumbers = {
   vault: 59,
   backupReport: 60,
   eventQueue: 61,
+  treeGuard: 66,
+  heir: 67,
+  restoredTree: 68,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;

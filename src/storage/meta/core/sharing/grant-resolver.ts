@@ -4,11 +4,13 @@
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { Actor } from '../../../../model/access.ts';
+import type { Grant } from '../../../../model/grant.ts';
 import {
   accessByModes,
   accessInside,
   accessTo,
   isGrantee,
+  type NodeSharing,
   noAccess,
   type OwnedNode,
   owns,
@@ -19,14 +21,18 @@ import { lastNamesOf } from '../access/directory-identity.ts';
 import { selfAndAncestors } from '../leases/tree-footprint.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import { standingOf, topOf } from '../namespace/tree.ts';
+import { foundedFact } from '../records/records-facts.ts';
 import { inodeTable, standingTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
 import { withS3Restrictions } from '../s3/closed-directories.ts';
+import { homesIno } from './boundaries.ts';
 import { granteeTable, grantsChangedFact, grantTable, movedByOthersTable } from './records.ts';
 
 type OwnerRule = 'by-mode' | 'unhindered';
 
 export class GrantResolver {
+  /** Whether the rules of format level 6 apply. */
+  readonly hasBoundaries: boolean;
   readonly #owners: OwnerRule;
   readonly #rows: Rows;
   readonly #actor: Actor;
@@ -43,6 +49,7 @@ export class GrantResolver {
     this.#owners = owners;
     this.#rows = rows;
     this.#actor = actor;
+    this.hasBoundaries = (rows.get(foundedFact, 'only')?.level ?? 0) >= 6;
   }
 
   /** The access to a node by its current or last names. `endedAt`: the entry that replaced this version of it. */
@@ -78,11 +85,25 @@ export class GrantResolver {
 
   step(ino: Ino, node: OwnedNode, parent: PathAccess, until = Infinity): PathAccess {
     const shared = node.kind === 'directory' ? this.#rows.get(grantTable, ino) : undefined;
-    const sharing = {
-      grants: shared?.grants.filter(({ since }) => since < until),
+    // A former editor cannot let themselves back in, but always keeps their own home.
+    const isFormer = parent.heir !== undefined && node.kind === 'directory';
+    const isSelfMade = ({ id }: Grant): boolean =>
+      this.#rows.get(granteeTable, id)?.some((each) => each.ino === shared?.inos[0] && each.by === this.#actor.uid) ===
+      true;
+    const isHome =
+      isFormer && node.uid === this.#actor.uid && lastNamesOf(this.#rows, ino)[0]?.parent === homesIno(this.#rows);
+    const sharing: NodeSharing = {
+      grants: shared?.grants.filter((grant) => grant.since < until && !(isFormer && isSelfMade(grant))),
+      former: shared?.former,
+      movedMax: this.hasBoundaries ? 'view' : 'edit',
       wasMovedByOthers: parent.granted !== 'none' && this.#rows.get(movedByOthersTable, ino) !== undefined,
     };
-    return accessTo(this.#actor, withS3Restrictions(this.#rows, this.#actor, node), sharing, parent);
+    return accessTo(
+      this.#actor,
+      withS3Restrictions(this.#rows, this.#actor, node),
+      sharing,
+      isHome ? { ...parent, heir: undefined } : parent,
+    );
   }
 
   stepInside(ino: Ino, node: OwnedNode, parent: PathAccess, until = Infinity): PathAccess {

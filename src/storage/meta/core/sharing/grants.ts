@@ -6,24 +6,31 @@ import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import { type Actor, nobody, rootUser } from '../../../../model/access.ts';
 import type { Grant } from '../../../../model/grant.ts';
+import { isGrantee, permits } from '../../../../model/permission.ts';
 import type { ChangeOf } from '../access/change.ts';
 import { mustTrustSymlinks } from '../access/directory-identity.ts';
 import { PermissionChecker, treeLocationOf } from '../access/permission-checker.ts';
 import { accountsFact, userTable } from '../access/records.ts';
 import { scopeDirectoryOf, successorOf } from '../access/restored-keys.ts';
+import { reassignAbove } from '../accounts/heirs.ts';
 import { type Context, refusal, type Steps } from '../context.ts';
 import type { Draft } from '../draft.ts';
 import { selfAndAncestors } from '../leases/tree-footprint.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import { topOf } from '../namespace/tree.ts';
+import { inodeTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
+import { addFormerEditors, usersOf } from './former-editors.ts';
 import {
   type GrantedDirectory,
   granteeTable,
   grantsChangedFact,
   grantTable,
+  heirTable,
   movedByOthersTable,
+  restoredTreeTable,
   type SharedDirectory,
+  treeGuardTable,
 } from './records.ts';
 
 export function setGrant(
@@ -39,15 +46,27 @@ export function setGrant(
   mustTrustSymlinks(draft, path, [actor.uid]);
   // The owner of an enclosing directory can revoke the grants of a directory that was moved into it.
   const managed = level === undefined ? [...selfAndAncestors(draft, ino)] : [ino];
-  if (!managed.some((each) => permissions.isOwn(each) && permissions.isReachedByModes(each)))
+  if (
+    !managed.some((each) => permissions.isOwn(each) && permissions.isReachedByModes(each)) ||
+    (context.level >= 6 && level !== undefined && isGuestAt(draft, actor, ino))
+  )
     throw refusal('permission-denied', {
       path,
       hint: 'Only root and the owner of a directory can share it, and not inside a directory that another user has shared with them.',
     });
   const grantee = mustGrantee(draft, name);
-  const { grants = [], inos = [ino] } = draft.get(grantTable, ino) ?? {};
+  const shared = draft.get(grantTable, ino) ?? { grants: [], inos: [ino] };
+  const { grants } = shared;
+  // Without grants, nothing has kept the current directory first.
+  const inos = context.level >= 6 && grants.length === 0 ? [...new Set([ino, ...shared.inos])] : shared.inos;
   const old = grants.find(({ id }) => id === grantee.id);
-  if (old?.level === level) return;
+  // Repeating a revocation that was made below level 6 completes it.
+  const isRevocation = level === undefined ? old?.level !== 'view' : level === 'view' && old?.level === 'edit';
+  const former = context.level >= 6 && isRevocation ? usersOf(draft, grantee) : [];
+  if (old?.level === level) {
+    addFormerEditors(context, ino, former);
+    return;
+  }
   const others = grants.filter((grant) => grant !== old);
   if (others.length >= limits.grantsPerDirectoryMax)
     throw refusal('too-many', {
@@ -56,8 +75,9 @@ export function setGrant(
   if (old === undefined) addToIndex(draft, grantee.id, { ino: inos[0] ?? ino, by: actor.uid });
   if (level === undefined) removeFromIndex(draft, grantee.id, inos);
   const added = level === undefined ? [] : [{ ...grantee, level, since: old?.since ?? index }];
-  save(draft, { grants: [...others, ...added], inos });
+  save(draft, { ...shared, grants: [...others, ...added], inos });
   draft.put(grantsChangedFact, 'only', index);
+  addFormerEditors(context, ino, former);
 }
 
 export function revokeGrantsTo(draft: Draft, id: number): void {
@@ -69,8 +89,13 @@ export function revokeGrantsTo(draft: Draft, id: number): void {
 }
 
 /** Call when a node is deleted permanently. */
-export function forgetSharing(draft: Draft, ino: Ino): void {
+export function forgetSharing({ draft, level }: Context, ino: Ino): void {
   draft.remove(movedByOthersTable, ino);
+  if (level >= 6) {
+    draft.remove(treeGuardTable, ino);
+    draft.remove(restoredTreeTable, ino);
+    draft.remove(heirTable, ino);
+  }
   const shared = draft.get(grantTable, ino);
   if (shared !== undefined)
     rebind(
@@ -89,20 +114,29 @@ export function* rebindGrants(context: Context): Steps<void> {
       const shared = topOf(draft, ino) === rootIno ? undefined : draft.get(grantTable, ino);
       if (shared === undefined) continue;
       const successor = successorOf(context, ino, { ...scopeDirectoryOf(draft, { ino }), earlier: shared.inos });
-      if (
-        successor === undefined ||
-        (!shared.inos.includes(successor) && draft.get(grantTable, successor) !== undefined)
-      )
-        continue;
+      if (successor === undefined) continue;
+      const own = shared.inos.includes(successor) ? undefined : draft.get(grantTable, successor);
+      if (own !== undefined && (context.level < 6 || own.grants.length > 0 || own.inos.length > 1)) continue;
       rebind(draft, shared, [...new Set([successor, ...shared.inos])].slice(0, limits.keyRestoresMax));
+      reassignAbove(context, successor);
     }
     yield;
   }
 }
 
-function rebind(draft: Draft, { grants, inos: before }: SharedDirectory, inos: readonly Ino[]): void {
+/** Whether the user writes in an enclosing directory of another user only by a grant. */
+function isGuestAt(rows: Rows, actor: Actor, directory: Ino): boolean {
+  return [...selfAndAncestors(rows, directory)].some((ino) => {
+    const isEditor = rows.get(grantTable, ino)?.grants.some((each) => each.level === 'edit' && isGrantee(actor, each));
+    const inode = isEditor === true ? rows.get(inodeTable, ino) : undefined;
+    return inode !== undefined && inode.uid !== actor.uid && !permits(actor, inode, 'wx');
+  });
+}
+
+function rebind(draft: Draft, shared: SharedDirectory, inos: readonly Ino[]): void {
+  const { grants, inos: before } = shared;
   for (const ino of before) draft.remove(grantTable, ino);
-  save(draft, { grants, inos });
+  save(draft, { ...shared, inos });
   const [ino] = inos;
   for (const { id } of grants) {
     if (ino === undefined) removeFromIndex(draft, id, before);

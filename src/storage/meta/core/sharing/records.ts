@@ -1,7 +1,8 @@
-// The rows of grants (format level 5). They have no history, so neither undo nor restore revives a revoked grant.
+// The rows of grants (format level 5) and of boundaries (level 6). They have no history, so neither undo nor restore
+// revives a revoked grant.
 
-import type { Ino, LogIndex } from '../../../../base/ids.ts';
-import { count, listOf, oneOf, struct } from '../../../../base/shape.ts';
+import type { ClusterAge, Ino, LogIndex } from '../../../../base/ids.ts';
+import { count, extendedStruct, kinds, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
 import { type Grant, grantLevels } from '../../../../model/grant.ts';
 import { fact, table } from '../access/records.ts';
 import { u64 } from '../records/key.ts';
@@ -15,6 +16,8 @@ export interface SharedDirectory {
    * grants also cover the directory's history.
    */
   readonly inos: readonly Ino[];
+  /** The uids of the users who have lost `edit` here. Level 6. */
+  readonly former?: readonly number[];
 }
 
 export interface GrantedDirectory {
@@ -28,12 +31,15 @@ export const grantLevelShape = oneOf(grantLevels);
 export const grantTable = table<Ino, SharedDirectory>(
   tableNumbers.grant,
   u64,
-  struct<SharedDirectory>({
-    grants: listOf(
-      struct<Grant>({ to: oneOf(['user', 'group']), id: count(), level: grantLevelShape, since: count() }),
-    ),
-    inos: listOf(count<Ino>()),
-  }),
+  extendedStruct<SharedDirectory, 'former'>(
+    {
+      grants: listOf(
+        struct<Grant>({ to: oneOf(['user', 'group']), id: count(), level: grantLevelShape, since: count() }),
+      ),
+      inos: listOf(count<Ino>()),
+    },
+    { former: maybe(listOf(count())) },
+  ),
 );
 
 /** The directories that are shared with a uid or gid. */
@@ -48,3 +54,82 @@ export const movedByOthersTable = table<Ino, LogIndex>(tableNumbers.movedByOther
 
 /** The entry that last changed a grant. While it is absent, permission checks skip grants altogether. */
 export const grantsChangedFact = fact(20, count<LogIndex>());
+
+/** What apply must know about a tree: whether all of it is the user's own, a copy of it, or the copy only if it is not. */
+export const treeQuestions = ['is-own', 'copy', 'copy-unless-own'] as const;
+export type TreeQuestion = (typeof treeQuestions)[number];
+
+export const findingCodes = ['permission-denied', 'too-many', 'busy'] as const;
+
+export type TreeFinding =
+  | { readonly kind: 'own' }
+  | { readonly kind: 'mixed' }
+  /** `copy`: the top of a detached tree. */
+  | { readonly kind: 'copied'; readonly copy: Ino }
+  | {
+      readonly kind: 'refused';
+      readonly code: (typeof findingCodes)[number];
+      readonly path: string;
+      readonly hint: string;
+    };
+
+/** The leader's answer about a tree, which it began to inspect after the entry `index`. */
+export interface TreeInspection {
+  readonly top: Ino;
+  readonly index: LogIndex;
+  readonly finding: TreeFinding;
+}
+
+export const inspectionsShape = listOf(
+  struct<TreeInspection>({
+    top: count(),
+    index: count(),
+    finding: kinds<TreeFinding>({
+      own: {},
+      mixed: {},
+      copied: { copy: count() },
+      refused: { code: oneOf(findingCodes), path: text, hint: text },
+    }),
+  }),
+);
+
+/** The last entries that changed a tree, and that may have put another user's node in it. Recorded only until `until`. */
+interface TreeGuard {
+  readonly changed: LogIndex;
+  readonly mixed: LogIndex;
+  readonly until: ClusterAge;
+}
+
+export const treeGuardTable = table<Ino, TreeGuard>(
+  tableNumbers.treeGuard,
+  u64,
+  struct<TreeGuard>({ changed: count(), mixed: count(), until: count() }),
+);
+
+/** When the last guard expires. After that, operations need not look for guards. */
+export const guardsUntilFact = fact(29, count<ClusterAge>());
+
+/** Who may attach a restored tree, at which path, and a directory with the boundaries that the path must have. */
+interface RestoredTree {
+  readonly uid: number;
+  readonly path: string;
+  readonly directory: Ino;
+}
+
+export const restoredTreeTable = table<Ino, RestoredTree>(
+  tableNumbers.restoredTree,
+  u64,
+  struct<RestoredTree>({ uid: count(), path: text, directory: count() }),
+);
+
+/** The users whose files below a directory count against the quota of `heir`. The uids are in ascending order. */
+export interface Heirs {
+  readonly heir: number;
+  readonly uids: readonly number[];
+}
+
+export const heirTable = table<Ino, Heirs>(
+  tableNumbers.heir,
+  u64,
+  struct<Heirs>({ heir: count(), uids: listOf(count()) }),
+);

@@ -1,0 +1,311 @@
+// Moves, links, restores and undo at the boundaries of homes and shared folders (docs/sharing.md). ann shares
+// /home/ann/team with ben.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { LogIndex } from '../../../src/base/ids.ts';
+import type { Requester } from '../../../src/model/access.ts';
+import type { Operation } from '../../../src/model/operation.ts';
+import { TreeRestorer } from '../../../src/roles/tracker/sharing/tree-restorer.ts';
+import { audit } from '../state-audit.ts';
+import { StateRows } from '../state-rows.ts';
+import { AccessWorld, ann, ben, cy, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
+
+const team = '/home/ann/team';
+const denied = 'permission-denied';
+let world: AccessWorld;
+
+const grant = (name: string, level?: 'view' | 'edit', path = team, by = ann) =>
+  world.change(by, { kind: 'set-grant', path, name, ...(level && { level }) });
+const stat = (path: string) => world.queries(root).stat(path, 'never');
+const exists = (path: string) => stat(path).then(Boolean, () => false);
+const ownerOf = async (path: string) => {
+  const { uid } = await stat(path);
+  return [ann, ben, cy].map((by) => world.actor(by)).find((actor) => actor.uid === uid)?.name;
+};
+const trashOf = async (by: Requester) => (await world.queries(by).removed({ limit: 100 })).nodes;
+const activityOf = async (by: Requester, path: string) =>
+  (await world.queries(by).log({ path, each: 'change', limit: 1 })).changes.map(({ user, what, paths }) =>
+    [user, what, ...paths].join(' '),
+  );
+const ln = (from: string, to: string): Operation => ({ kind: 'link', from, to, replace: 'never' });
+const exchange = (from: string, to: string): Operation => ({ kind: 'rename', from, to, replace: 'exchange' });
+
+async function create(level?: number): Promise<void> {
+  world = await AccessWorld.create(level);
+  await world.must(ann, mkdir(`${team}/trip/day`), put(`${team}/trip/day/photo`), put(`${team}/file`));
+  await grant('ben', 'edit');
+}
+
+test.before.each(() => create());
+test.after.each(async () => {
+  assert.equal(audit(await StateRows.of(world.state.machine)), []);
+});
+
+test("what an editor moves out is the editor's copy, and the original is in the owner's trash and activity", async () => {
+  await world.must(ben, put(`${team}/bens`), mkdir(`${team}/empty`));
+  for (const name of ['trip', 'file', 'bens', 'empty']) {
+    const [from, to] = [`${team}/${name}`, `/home/ben/${name}`];
+    const original = await stat(from);
+
+    await world.must(ben, mv(from, to));
+
+    assert.equal([await ownerOf(to), (await stat(to)).contentId], ['ben', original.contentId]);
+    assert.equal(await activityOf(ann, team), [`ben remove ${from}`]);
+    const [removed] = await trashOf(ann);
+    assert.equal([removed?.path, removed?.ino], [from, original.ino]);
+    await world.must(ann, { kind: 'attach', ino: original.ino, path: from, replace: 'never' });
+    assert.is((await stat(from)).uid, original.uid);
+  }
+  assert.is(await ownerOf('/home/ben/trip/day/photo'), 'ben');
+  await world.must(ben, rm('/home/ben/trip'));
+});
+
+test('below level 6 a move out stays a rename, as older trackers apply it', async () => {
+  await create(5);
+  await world.must(ben, mv(`${team}/trip`, '/home/ben/trip'));
+  assert.is(await ownerOf('/home/ben/trip'), 'ann');
+});
+
+test('undo of a move out brings the original back, unless the copy has changed since', async () => {
+  const { ino } = await stat(`${team}/trip`);
+  await world.must(ben, world.undo(await world.must(ben, mv(`${team}/trip`, '/home/ben/trip'))));
+  assert.equal([(await stat(`${team}/trip`)).ino, await exists('/home/ben/trip')], [ino, false]);
+
+  const moved = await world.must(ben, mv(`${team}/file`, '/home/ben/file'));
+  await world.must(ben, put('/home/ben/file'));
+  assert.is(await world.code(ben, world.undo(moved)), 'precondition-failed');
+});
+
+test("a user's own tree moves in as it is, and undoing that leaves it in the owner's trash", async () => {
+  await world.must(
+    ben,
+    mkdir('/home/ben/own/sub'),
+    put('/home/ben/own/a'),
+    ln('/home/ben/own/a', '/home/ben/own/sub/b'),
+  );
+  const { ino } = await stat('/home/ben/own');
+
+  const moved = await world.must(ben, mv('/home/ben/own', `${team}/own`));
+  assert.is((await stat(`${team}/own`)).ino, ino);
+  assert.equal(await activityOf(ann, team), [`ben attach ${team}/own`]);
+  await world.must(ann, put(`${team}/own/anns`));
+  const plan = await world.queries(ben).planUndo({ kind: 'index', index: moved });
+  await world.must(ben, world.undo(moved));
+
+  assert.equal(plan.conflicts, []);
+  assert.equal([await ownerOf('/home/ben/own/anns'), (await stat('/home/ben/own/a')).links], ['ben', 2]);
+  assert.is((await trashOf(ann))[0]?.ino, ino);
+});
+
+test("restoring from the owner's trash to another user's home gives a copy, and the original stays", async () => {
+  for (const name of ['trip', 'file']) {
+    const { ino } = await stat(`${team}/${name}`);
+    await world.must(ben, rm(`${team}/${name}`), { kind: 'attach', ino, path: `/home/ben/${name}`, replace: 'never' });
+    assert.equal([await ownerOf(`/home/ben/${name}`), (await trashOf(ann))[0]?.ino], ['ben', ino]);
+  }
+});
+
+test("the owner's move takes members' files along as copies, but a shared folder moves with them as it is", async () => {
+  await world.must(ben, put(`${team}/trip/bens`), put(`${team}/bens`));
+
+  await world.must(ann, mv(`${team}/trip`, '/home/ann/trip'), mv(team, '/tmp/team'));
+
+  assert.equal([await ownerOf('/home/ann/trip/bens'), await ownerOf('/tmp/team/bens')], ['ann', 'ben']);
+  assert.is(await world.code(ben, mv('/tmp/team', '/tmp/taken')), denied, 'an editor cannot take its name');
+});
+
+test('a move that needs a copy changes nothing if a file is unreadable or a shared folder is inside', async () => {
+  await world.must(ann, put(`${team}/trip/day/diary`, { mode: 0o600 }));
+  const [unreadable] = await world.run(ben, [mv(`${team}/trip`, '/home/ben/trip')]);
+  assert.equal(unreadable?.ok === false && [unreadable.code, unreadable.details['path']], [
+    denied,
+    `${team}/trip/day/diary`,
+  ]);
+  assert.is(await world.code(ben, mv(`${team}/trip/day/diary`, '/home/ben/diary')), denied);
+
+  await world.must(ann, rm(`${team}/trip/day/diary`));
+  await grant('cy', 'view', `${team}/trip/day`);
+  assert.is(await world.code(ben, mv(`${team}/trip`, '/home/ben/trip')), denied);
+  assert.equal([await exists(`${team}/trip/day/photo`), await exists('/home/ben/trip')], [true, false]);
+  await grant('cy', undefined, `${team}/trip/day`);
+  await world.must(ben, mv(`${team}/trip`, '/home/ben/trip'));
+});
+
+test('a write during the copy is in the result, and a folder that keeps changing is not moved', async () => {
+  const writeBeforeMove = (times: number) => {
+    world.beforeProposal = async (command) => {
+      if (command.kind === 'batch' && command.inspections !== undefined && times-- > 0)
+        await world.must(ann, put(`${team}/trip/day/photo`));
+    };
+  };
+  writeBeforeMove(Infinity);
+  assert.is(await world.code(ben, mv(`${team}/trip`, '/home/ben/trip')), 'busy');
+
+  writeBeforeMove(1);
+  const { ino } = await stat(`${team}/trip`);
+  await world.must(ben, mv(`${team}/trip`, '/home/ben/trip'));
+  await world.must(ann, { kind: 'attach', ino, path: `${team}/trip`, replace: 'never' });
+  assert.is((await stat('/home/ben/trip/day/photo')).contentId, (await stat(`${team}/trip/day/photo`)).contentId);
+});
+
+test("another user's file cannot be slipped into a tree after it was found to be the mover's own", async () => {
+  await world.must(ann, put('/team/anns'));
+  await world.must(ben, mkdir('/team/box'), put('/team/box/own'));
+  world.beforeProposal = async (command) => {
+    if (command.kind === 'batch' && command.inspections !== undefined && (await exists('/team/anns')))
+      await world.must(ben, mv('/team/anns', '/team/box/anns'));
+  };
+  await world.must(ben, mv('/team/box', '/home/ben/box'));
+  assert.is(await ownerOf('/home/ben/box/anns'), 'ben');
+});
+
+test('the other operations of a batch run once, in order, around moves that need the leader', async () => {
+  await world.must(ann, mkdir(`${team}/more`), put(`${team}/more/a`));
+  const outcomes = await world.run(ben, [
+    { kind: 'make-directory', path: '/home/ben/to', mode: 0o755, parents: 'must-exist' },
+    mv(`${team}/trip`, '/home/ben/to/trip'),
+    mv(`${team}/more`, '/home/ben/to/more'),
+    rm('/home/ben/to/more/a'),
+  ]);
+  assert.equal(
+    outcomes.map(({ ok }) => ok),
+    [true, true, true, true],
+  );
+});
+
+test('hard links and exchanges cross a boundary only for the user who owns everything involved', async () => {
+  await world.must(ben, put('/home/ben/own', { mode: 0o666 }), put(`${team}/bens`));
+  await world.must(
+    ann,
+    put('/home/ann/own'),
+    ln('/home/ann/own', `${team}/linked`),
+    ln('/home/ann/own', '/team/linked'),
+  );
+
+  for (const operation of [
+    ln('/home/ben/own', `${team}/link`),
+    ln(`${team}/bens`, '/home/ben/link'),
+    exchange('/home/ben/own', `${team}/bens`),
+  ])
+    assert.is(await world.code(ben, operation), denied, JSON.stringify(operation));
+  await world.must(ben, ln('/home/ben/own', '/home/ben/twin'), mv('/home/ben/twin', `${team}/twin`));
+  assert.is((await stat(`${team}/twin`)).links, 1);
+  await world.must(ben, mkdir('/home/ben/d'), ln('/home/ben/own', '/home/ben/d/twin'), mv('/home/ben/d', `${team}/d`));
+  assert.is((await stat(`${team}/d/twin`)).links, 1);
+});
+
+test("moving another user's file into a folder and then sharing that gives no right to write it", async () => {
+  await world.must(ann, put('/home/ann/run', { mode: 0o644 }), ln('/home/ann/run', '/team/run'));
+  const { contentId } = await stat('/home/ann/run');
+  await world.must(ben, mkdir('/team/bens'), mv('/team/run', '/team/bens/run'));
+  await grant('cy', 'edit', '/team/bens', ben);
+
+  await world.must(ben, put('/team/bens/run'));
+
+  assert.equal([(await stat('/home/ann/run')).contentId, await ownerOf('/team/bens/run')], [contentId, 'ben']);
+});
+
+test("an editor cannot hide the owner's files in a private folder", async () => {
+  await world.must(ben, mkdir(`${team}/closed`, 0o700), mv(`${team}/file`, `${team}/closed/file`));
+  assert.equal([await ownerOf(`${team}/closed/file`), (await trashOf(ann))[0]?.path], ['ben', `${team}/file`]);
+
+  await world.must(ben, mkdir(`${team}/open`), put(`${team}/open/own`), mv(`${team}/trip`, `${team}/open/trip`));
+  assert.is(await world.code(ben, set(`${team}/open`, { mode: 0o700 })), denied);
+  await world.must(ben, mv(`${team}/open/trip`, `${team}/trip`), set(`${team}/open`, { mode: 0o700 }));
+  await world.must(ann, rm(`${team}/open`));
+});
+
+test('a restore in place gives back all owners and modes, also of files that the user cannot read', async () => {
+  await grant('cy', 'edit');
+  await world.must(cy, mkdir(`${team}/trip/closed`, 0o700), put(`${team}/trip/closed/notes`));
+  const at = await world.must(
+    ben,
+    put(`${team}/trip/bens`, { mode: 0o640 }),
+    ln(`${team}/trip/bens`, `${team}/trip/twin`),
+  );
+  const paths = ['', '/day', '/day/photo', '/closed', '/closed/notes', '/bens', '/twin'].map(
+    (each) => `${team}/trip${each}`,
+  );
+  const attributes = async () =>
+    (await Promise.all(paths.map(stat))).map(({ uid, gid, mode, links, contentId }) => [
+      uid,
+      gid,
+      mode,
+      links,
+      contentId,
+    ]);
+  const before = await attributes();
+
+  for (const [by, path] of [
+    [ben, `${team}/trip`],
+    [ann, team],
+  ] as const) {
+    await world.must(ben, rm(`${team}/trip/day`));
+    await world.restore(by, path, at);
+    assert.equal(await attributes(), before);
+    assert.is(await world.read(by, `${team}/trip/closed/notes`), denied);
+    await world.must(cy, put(`${team}/trip/day/photo`));
+    assert.is(await ownerOf(`${team}/trip/day/photo`), 'ann', 'editors still write in place');
+  }
+});
+
+test('a restore does not reopen a file that its owner has closed since, nor give back one that root took away', async () => {
+  const at = await world.must(ben, put(`${team}/trip/bens`));
+  await world.must(ann, set(`${team}/trip/day/photo`, { mode: 0o600 }));
+  await world.must(root, set(`${team}/trip/bens`, { uid: world.actor(cy).uid }));
+
+  await world.restore(ben, `${team}/trip`, at);
+
+  assert.equal([await world.read(ben, `${team}/trip/day/photo`), await ownerOf(`${team}/trip/bens`)], [denied, 'cy']);
+});
+
+test('a restored tree can be attached only by its restorer, and only where it was', async () => {
+  const [path, at, actor] = [`${team}/trip`, world.state.index as LogIndex, world.actor(ben)];
+  const batch = { kind: 'batch', operation: randomHex(16), user: 'ben', by: ben } as never;
+  const { ino = 0 as never } = await new TreeRestorer(world.leader).prepare(
+    { path, at, actor, batch },
+    new AbortController().signal,
+  );
+  const attach = (to: string): Operation => ({ kind: 'attach', ino, path: to, replace: 'allowed' });
+
+  assert.equal(
+    [await world.code(ben, attach('/home/ben/trip')), await world.code(ann, attach(path))],
+    [denied, denied],
+  );
+  await world.must(ben, attach(path));
+});
+
+test('an unreadable file that left a folder does not come under its grants by a restore', async () => {
+  await world.must(ann, put('/team/anns', { mode: 0o640, gid: world.actor(ann).gid }));
+  const at = await world.must(ben, mkdir('/team/bens', 0o777), mv('/team/anns', '/team/bens/anns'));
+  await world.must(ann, mv('/team/bens/anns', '/team/anns'));
+
+  await world.restore(ben, '/team/bens', at);
+  await grant('cy', 'view', '/team/bens', ben);
+
+  assert.equal([await world.read(ben, '/team/bens/anns'), await world.read(cy, '/team/bens/anns')], [denied, denied]);
+});
+
+test("root's move stays a rename, and is in the owner's activity without its target", async () => {
+  await world.must(root, mv(`${team}/trip`, '/home/cy/trip'));
+  assert.equal([await ownerOf('/home/cy/trip'), await activityOf(ann, team)], ['ann', [`root remove ${team}/trip`]]);
+  assert.equal(await activityOf(ann, '/home/ann'), [`root remove ${team}/trip`]);
+  const { changes } = await world
+    .queries(ann)
+    .watched({ path: '/', scope: 'below', after: (world.state.index - 1) as LogIndex });
+  assert.equal(
+    changes.map(({ what, paths }) => [what, ...paths]),
+    [['remove', `${team}/trip`]],
+  );
+});
+
+test('a node that gets another name has a new ctime, and keeps its version', async () => {
+  const before = await stat(`${team}/file`);
+  world.state.wallMs += 5000;
+  await world.must(ann, mv(`${team}/file`, `${team}/renamed`));
+  const { version, ctimeMs, movedMs = 0 } = await stat(`${team}/renamed`);
+  assert.equal([version, ctimeMs, movedMs >= before.ctimeMs + 5000], [before.version, before.ctimeMs, true]);
+});
+
+test.run();
