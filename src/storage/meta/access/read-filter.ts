@@ -10,7 +10,7 @@ import type { Follow } from '../../../model/operation.ts';
 import { accessByModes, noAccess, owns, type PathAccess, permits, withGrant } from '../../../model/permission.ts';
 import { lastPathOf } from '../core/access/directory-identity.ts';
 import { denied, PermissionChecker, type TreeLocation } from '../core/access/permission-checker.ts';
-import { profileTable } from '../core/accounts/records.ts';
+import { wasRemovedSince } from '../core/accounts/lookup.ts';
 import { isDeniedByPolicy } from '../core/bucket-policy/denials.ts';
 import { describeInode } from '../core/namespace/describe.ts';
 import type { ChangeRow } from '../core/records/records-change.ts';
@@ -144,8 +144,7 @@ export class ReadFilter {
       this.#canList(directory) && permissions.grants?.inside(directory, index).reach !== 'none';
     if (
       user === permissions.actor.name &&
-      // An earlier change is by a removed user of the same name.
-      index > (this.#view.get(profileTable, user)?.removedAt ?? 0) &&
+      !wasRemovedSince(this.#view, user, index) &&
       permissions.actor.scopes.length === 0 &&
       permissions.actor.link === undefined
     )

@@ -5,6 +5,7 @@ import type { Ino } from '../../../../base/ids.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
 import { owns, widensAccess } from '../../../../model/permission.ts';
 import { s3Attributes } from '../../../../model/s3.ts';
+import { wasRemovedSince } from '../accounts/lookup.ts';
 import type { Context } from '../context.ts';
 import type { Since } from '../records/record-parts.ts';
 import { changeTable } from '../records/records-change.ts';
@@ -30,7 +31,8 @@ export function authorizeUndo(
 ): boolean {
   const row = context.draft.get(changeTable, change);
   if (row === undefined) return true;
-  if (row.user !== permissions.actor.name && permissions.actor.uid !== 0) return false;
+  const isNamesake = context.level >= 6 && wasRemovedSince(context.draft, row.user, change.index);
+  if ((row.user !== permissions.actor.name || isNamesake) && permissions.actor.uid !== 0) return false;
   return row.records.every((record) =>
     record.kind === 'inode'
       ? mayRevert(context, permissions, record.ino, change)
