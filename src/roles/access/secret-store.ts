@@ -100,6 +100,12 @@ export class SecretStore {
     if (this.of(secret.authority) === undefined) this.#write(`${number}.${key.slice(2, 18)}`, secret);
   }
 
+  /** Unlike `encryptWith`, it leaves the other files as they are. */
+  addEncrypted(secret: ClusterSecret, diskKey: DiskKey): void {
+    this.#diskKey = diskKey;
+    if (this.of(secret.authority) === undefined) this.#write(String(secret.authority.number), secret);
+  }
+
   /** Makes the secret the current one, and deletes older secrets and other candidates with the same number. */
   commit(secret: ClusterSecret): void {
     const name = String(secret.authority.number);

@@ -74,7 +74,7 @@ export async function runDaemon(options: ProcessOptions, machine?: MachineHooks)
   for (const reason of await variableWarnings(process.env, 'unknown')) log.warn('option.ignored', { reason });
   try {
     if (options.mountPoint !== undefined) mustBeMounted(options.mountPoint);
-    for (const each of options.roles) if (each.role === 'tracker') checkFirstStart(each.options);
+    for (const each of options.roles) if (each.role === 'tracker') await checkFirstStart(each.options);
   } catch (error) {
     return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs });
   }

@@ -1,13 +1,20 @@
 // `serve --restore`. The backup file is copied into the machine's directory until the tracker has loaded it, so that an
 // interrupted start, or a service, continues the restore instead of creating an empty cluster.
 
-import { createReadStream, existsSync, rmSync } from 'node:fs';
+import { existsSync, rmSync, symlinkSync } from 'node:fs';
 import { copyFile, rename } from 'node:fs/promises';
-import { sha256Of } from '../../platform/node-crypto.ts';
+import { resolve } from 'node:path';
+import { retry } from '../../async/retry.ts';
+import { limits } from '../../base/limits.ts';
+import type { RoleOptions } from '../../config/core/role-options.ts';
+import { nodeClock } from '../../platform/node-clock.ts';
+import { nodeRng } from '../../platform/node-rng.ts';
 import { readPrivate, writePrivate } from '../../platform/private-files.ts';
-import { readBackup } from '../../protocol/backup-file.ts';
 import type { ClusterSecret } from '../../security/cluster-secret.ts';
 import { readFetchedSecret } from '../access/secret-store.ts';
+import { isEncryptedNode } from '../access/tracker-secret.ts';
+import { unlockTracker } from '../shell/unlock-tracker.ts';
+import { encryptedPageOf } from '../tracker/encryption/prepare-restore.ts';
 import { serveError, type ServeOptions } from './serve-options.ts';
 
 export function pendingRestoreOf(home: string): string {
@@ -27,18 +34,33 @@ export async function checkRestore(home: string, { restore, join }: ServeOptions
   if (!existsSync(restore))
     throw serveError(`${restore} does not exist`, 'To create it: offshore backup fetch TARGET FILE');
   readFetchedSecret(restore);
-  for await (const _ of readBackup(createReadStream(restore), sha256Of));
+  await encryptedPageOf(restore);
 }
 
 /** Returns the secret of the pending restore, if there is one. */
 export async function stageRestore(home: string, { restore }: ServeOptions): Promise<ClusterSecret | undefined> {
   const pending = pendingRestoreOf(home);
   if (restore !== undefined) {
-    writePrivate(`${pending}.secret`, readPrivate(`${restore}.secret`) ?? '');
+    removePendingRestore(home);
+    // The secret of an encrypted cluster must not be copied to this disk.
+    if (await encryptedPageOf(restore)) symlinkSync(resolve(`${restore}.secret`), `${pending}.secret`);
+    else writePrivate(`${pending}.secret`, readPrivate(`${restore}.secret`) ?? '');
     await copyFile(restore, `${pending}.partial`);
     await rename(`${pending}.partial`, pending);
   }
   return existsSync(pending) ? readFetchedSecret(pending) : undefined;
+}
+
+/** The service's user cannot read the owner's copy of the secret, so its encrypted tracker starts locked. */
+export async function unlockRestoredService(
+  { home, roles }: { readonly home: string; readonly roles: readonly RoleOptions[] },
+  { restore }: Pick<ServeOptions, 'restore'>,
+): Promise<void> {
+  if (restore === undefined || !isEncryptedNode(`${home}/tracker`)) return;
+  const request = { url: roles[0]?.options.advertise ?? '', secret: readFetchedSecret(restore).reveal() };
+  const options = { attemptsMax: 1000, deadlineMs: limits.serviceStartMs, backoff: { baseMs: 200, capMs: 2000 } };
+  const { signal } = new AbortController();
+  await retry(() => unlockTracker(request, nodeClock, signal), options, { clock: nodeClock, rng: nodeRng() }, signal);
 }
 
 /** Call once the tracker is ready. */

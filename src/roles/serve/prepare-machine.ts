@@ -20,14 +20,15 @@ import { joinMachineAnswer, type JoinMachineRequest } from '../../protocol/machi
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { readTrustFile, saveInvitation } from '../access/node-identity.ts';
 import { SecretStore } from '../access/secret-store.ts';
-import { readTrackerSecret } from '../access/tracker-secret.ts';
+import { isEncryptedNode, readTrackerSecret } from '../access/tracker-secret.ts';
+import { prepareRestore } from '../tracker/encryption/prepare-restore.ts';
 import { readCertificateFiles } from '../gateway/certificate-files.ts';
 import { readInvitation } from '../join/new-node.ts';
 import { provisionCredentials } from '../local-cluster/node-keys.ts';
 import { isPortFree } from '../local-cluster/node-process.ts';
 import { withTrackers } from './cluster-connection.ts';
 import { type MachineFile, sameDiskWarnings, surveyDirectories, writeMachineFile } from './machine-directory.ts';
-import { checkRestore, stageRestore } from './machine-restore.ts';
+import { checkRestore, pendingRestoreOf, stageRestore } from './machine-restore.ts';
 import { type MachineLayout, machineRoles } from './machine-roles.ts';
 import { serveError, type ServeOptions } from './serve-options.ts';
 
@@ -77,7 +78,8 @@ export async function prepareMachine(options: ServeOptions): Promise<Machine> {
   }));
   const keyless = nodes.filter(({ data }) => !hasJoined(data));
   const others = keyless.filter(({ role }) => role !== 'tracker');
-  let secret = others.length === 0 ? undefined : await readTrackerSecret(`${home}/tracker`);
+  const isRestoringLocked = existsSync(pendingRestoreOf(home)) && isEncryptedNode(`${home}/tracker`);
+  let secret = others.length === 0 || isRestoringLocked ? undefined : await readTrackerSecret(`${home}/tracker`);
   const needsInvitation = invitation !== undefined && secret === undefined && others.length > 0;
   const invitations = needsInvitation ? await redeem(invitation, keyless) : [];
   const paths = [...(file?.disks ?? [])];
@@ -89,15 +91,19 @@ export async function prepareMachine(options: ServeOptions): Promise<Machine> {
     address,
     publicUrl: file?.publicUrl,
   });
+  let fetched: ClusterSecret | undefined;
   if (planned.tracker === 'found' && keyless.length === nodes.length && secret === undefined) {
-    secret = (await stageRestore(home, options)) ?? ClusterSecret.generate(1);
-    new SecretStore(`${home}/tracker`).commit(secret);
+    fetched = await stageRestore(home, options);
+    secret = fetched ?? ClusterSecret.generate(1);
+    if (fetched === undefined) new SecretStore(`${home}/tracker`).commit(secret);
   }
   for (const { role, name: node, data } of keyless) {
     const redeemed = invitations.find((each) => each.role === role && each.name === node);
     if (redeemed !== undefined) saveInvitation(data, redeemed);
   }
   if (secret !== undefined) provisionCredentials(others, { nodes, secret }, 'all');
+  if (fetched !== undefined)
+    await prepareRestore({ data: `${home}/tracker`, id: name as NodeName, restore: pendingRestoreOf(home) }, fetched);
   const uninvited = others.find(({ data }) => !existsSync(`${data}/invitation`));
   if (uninvited !== undefined)
     throw serveError(

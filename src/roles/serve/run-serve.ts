@@ -9,7 +9,7 @@ import { ownProgram } from '../local-cluster/node-process.ts';
 import { provisionS3, readS3Provision } from './first-buckets.ts';
 import { runMachineBackups } from './machine-backups.ts';
 import { surveyDirectories } from './machine-directory.ts';
-import { removePendingRestore } from './machine-restore.ts';
+import { removePendingRestore, unlockRestoredService } from './machine-restore.ts';
 import { type Machine, prepareMachine } from './prepare-machine.ts';
 import { parseServeOptions, serviceArguments } from './serve-options.ts';
 import { updatePublicUrl, welcomeText } from './welcome.ts';
@@ -63,6 +63,7 @@ export async function addServeService(argv: readonly string[]): Promise<number> 
   for (const warning of machine.warnings) warn(warning);
   for (const { directory } of machine.disks) giveToServiceUser(directory);
   startService(service);
+  await unlockRestoredService(machine, options);
   await waitUntilReady(
     service.name,
     machine.roles.flatMap(({ role, options: { advertise } }) => (role === 'seeder' ? [] : [advertise])),

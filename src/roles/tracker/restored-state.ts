@@ -100,7 +100,7 @@ function mustDecode(bytes: Uint8Array): SnapshotPage {
   }
 }
 
-async function* chunksOf(path: string, files: FileIo): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* chunksOf(path: string, files: FileIo): AsyncGenerator<Uint8Array, void, undefined> {
   const file = await files.open(path, 'read');
   try {
     for (let at = 0; ;) {

@@ -24,9 +24,9 @@ export interface TrackerIdentity {
 /** Undefined for a tracker with neither a secret nor an invitation. */
 export function openTrackerIdentity(
   { data, id, start, invitation }: Pick<TrackerOptions, 'data' | 'id' | 'start' | 'invitation'>,
-  deps: { readonly log: Logger },
+  deps: { readonly log: Logger; readonly secrets?: SecretStore },
 ): TrackerIdentity | undefined {
-  const secrets = new SecretStore(data);
+  const secrets = deps.secrets ?? new SecretStore(data);
   const secret = secrets.newest;
   const isEmpty = !existsSync(`${data}/identity`);
   const isClosed = hasClosedMarker(data);

@@ -15,6 +15,10 @@ export function encryptBackupPage(page: Uint8Array, secret: ClusterSecret): Uint
   return concatBytes([encodeUtf8(`${purpose} ${key.id} ${secret.authority.number}\n`), wrap(key, purpose, page)]);
 }
 
+export function isEncryptedPage(page: Uint8Array): boolean {
+  return Buffer.from(page.subarray(0, purpose.length)).toString('latin1') === purpose;
+}
+
 /** Returns an unencrypted page as it is. */
 export function decryptBackupPage(
   page: Uint8Array,

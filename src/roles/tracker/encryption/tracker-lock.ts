@@ -3,7 +3,7 @@
 
 import { resolve } from 'node:path';
 import { ConditionWaiters } from '../../../async/condition-waiters.ts';
-import { isOffshoreError, messageOf, OffshoreError } from '../../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, messageOf, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import type { TrackerOptions } from '../../../config/core/role-options.ts';
 import { mustSucceed } from '../../../rpc/send-within.ts';
@@ -20,6 +20,8 @@ import {
   type Wrapping,
   writeKeyFile,
 } from '../../../storage/encryption/key-file.ts';
+import { recoveryKeyOf } from '../../access/lasting-keys.ts';
+import { readFetchedSecret } from '../../access/secret-store.ts';
 import type { FileIo } from '../../../storage/file-io.ts';
 import type { NodeIdentity } from '../../access/node-identity.ts';
 import type { RoleDeps } from '../../role.ts';
@@ -34,7 +36,7 @@ import {
   wrappingsOf,
 } from './key-shares.ts';
 
-export type TrackerLockOptions = Pick<TrackerOptions, 'data' | 'peers' | 'advertise' | 'unlockFile'>;
+export type TrackerLockOptions = Pick<TrackerOptions, 'data' | 'peers' | 'advertise' | 'unlockFile' | 'restore'>;
 
 export interface TrackerLockDeps extends Pick<RoleDeps, 'send' | 'clock' | 'log'> {
   readonly files: FileIo;
@@ -158,6 +160,7 @@ export class TrackerLock {
     });
     this.#keys ??= openWithShares(wrappings, [], file);
     const pairs = wrappings.filter(({ ownShare }) => ownShare !== undefined);
+    if (pairs.length === 0) return this.#unlockRestored();
     if (!pairs.some(({ unlockFile }) => unlockFile === undefined || unlockFile.id === file?.key.id))
       return file === undefined
         ? (fileProblem ??
@@ -175,6 +178,22 @@ export class TrackerLock {
     };
     if (this.isLocked) await Promise.all(this.#peerUrls().map(ask));
     return reason;
+  }
+
+  /** A restored tracker has no key shares at first. Its secret is where the owner put it for the restore, if at all. */
+  #unlockRestored(): string {
+    const [{ restore }, { secrets, node }] = [this.#options, this.#deps.identity];
+    const found = [...secrets.all];
+    try {
+      if (restore !== undefined) found.push(readFetchedSecret(restore));
+    } catch (error) {
+      ignoreOffshoreError(error);
+    }
+    this.#keys ??= openWrappings<TrackerKeys>(
+      this.#wrappings ?? [],
+      found.map((each) => recoveryKeyOf(each, node.key)),
+    );
+    return 'It was restored, and has not yet run with a second tracker or an unlock file';
   }
 
   #peerUrls(): readonly string[] {

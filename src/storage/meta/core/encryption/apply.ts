@@ -39,7 +39,7 @@ export function applyEncryptionChange(context: Context, change: EncryptionChange
   }
 }
 
-/** Restored trackers load the state unencrypted, because they have no keys yet. */
+/** Restored trackers have no key shares yet, and older programs load the state unencrypted. */
 export function markEncryptionRestored(context: Context): void {
   const current = context.draft.get(encryptionFact, 'only');
   if (current !== undefined) save(context, { ...current, phase: 'restored', coverage: 'none', origin: 'converted' });
