@@ -5,7 +5,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
-import { FairCache } from '../http/fair-cache.ts';
+import { FairCache } from '../base/fair-cache.ts';
 import { isDeny } from '../model/bucket-policy/statements.ts';
 import type { GroupedOperation, Outcome } from '../model/operation.ts';
 import type { BatchRequest } from '../protocol/batch-api.ts';

@@ -5,7 +5,7 @@
 import type { Clock } from '../base/clock.ts';
 import { memoizeLast3 } from '../base/memoize-last.ts';
 import { limits } from '../base/limits.ts';
-import { FairCache } from '../http/fair-cache.ts';
+import { FairCache } from '../base/fair-cache.ts';
 import { accessKeyPattern, keyIdPattern } from '../model/access-strings.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
 import { keyIdOf } from '../security/key-pair.ts';

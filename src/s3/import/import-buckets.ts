@@ -8,12 +8,12 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { isBucketName } from '../../model/s3.ts';
 import { parseBucketUrl, RemoteBucket } from '../client/remote-bucket.ts';
-import { listRemote, type RemoteVersion } from '../client/remote-listing.ts';
+import type { RemoteVersion } from '../client/remote-listing.ts';
 import { S3Error } from '../core/errors.ts';
-import { childOf, childrenOf, textOf } from '../core/xml.ts';
 import { type ImportDeps, importError, type ImportJob, type ImportOptions } from './import-job.ts';
 import { importKey } from './import-key.ts';
 import { importSettings } from './import-settings.ts';
+import { listOneKey, sourceBuckets, sourceKeys } from './source-keys.ts';
 
 export async function importBuckets(options: ImportOptions, deps: ImportDeps, signal: AbortSignal): Promise<void> {
   const address = parseBucketUrl(options.url);
@@ -21,11 +21,7 @@ export async function importBuckets(options: ImportOptions, deps: ImportDeps, si
     new RemoteBucket({ ...address, bucket }, options.credentials, deps);
   if (address.bucket === '' && options.bucket !== undefined)
     throw importError('The URL must name the bucket that gets the new name', 'bad-option');
-  const all = address.bucket === '' ? await sourceOf('').readXml({}, 'ListAllMyBucketsResult', signal) : undefined;
-  const names =
-    all === undefined
-      ? [address.bucket]
-      : childrenOf(childOf(all, 'Buckets')).map((each) => textOf(each, 'Name') ?? '');
+  const names = address.bucket === '' ? await sourceBuckets(sourceOf(''), signal) : [address.bucket];
   if (names.length === 0) throw importError(`${address.origin} lists no bucket for this key`, 'not-found');
   for (const name of names) {
     const bucket = options.bucket ?? name;
@@ -44,29 +40,33 @@ async function importBucket(requested: ImportJob): Promise<void> {
       'A bucket name must consist of 3 to 63 lowercase letters, digits, dots and hyphens. Give a new name after the URL',
       'invalid-name',
     );
-  const { versioning, lock } = await importSettings(requested);
-  if (versioning !== undefined && requested.versions === 'current')
+  const { isVersioned, hasLock } = await importSettings(requested);
+  if (isVersioned && requested.versions === 'current')
     await listener.onSkippedSetting(bucket, 'older versions are included only with --versions');
   const job: ImportJob = {
     ...requested,
-    ...(versioning === undefined && { versions: 'current' }),
+    hasLock,
+    ...(!isVersioned && { versions: 'current' }),
     // A legal hold that was placed since the last run must not be missed.
-    ...(lock !== undefined && requested.mode === 'copy' && { mode: 'refresh' }),
+    ...(hasLock && requested.mode === 'copy' && { mode: 'refresh' }),
   };
   const attempt = (key: string, remotes: readonly RemoteVersion[], inner: AbortSignal): Promise<void> =>
     importKey({ ...job, signal: inner }, key, remotes).catch((error: unknown) =>
       onKeyFailure({ ...job, signal: inner }, key, error),
     );
   const seen = new KeySet();
-  await forEachLimit(
-    readAhead(sourceKeys(job, job.source.address.prefix), limits.s3PageMax, signal),
-    limits.importedKeysInFlight,
-    async ([key, remotes], inner) => {
-      // A server may repeat a key that is written during the listing, with only some of its versions.
-      if (seen.add(key)) await attempt(key, remotes, inner);
-    },
-    signal,
-  );
+  // A check lists twice, because it would call the buckets equal if one listing missed what this cluster lacks.
+  for (let listings = job.mode === 'check' ? 2 : 1; listings > 0; listings -= 1)
+    await forEachLimit(
+      readAhead(sourceKeys(job, job.source.address.prefix), limits.s3PageMax, signal),
+      limits.importedKeysInFlight,
+      async ([key, remotes], inner) => {
+        const hasOtherVersions = job.mode === 'check' && seen.add(`${key}/../${remotes.length}`);
+        // A server may repeat a key that is written during the listing, with only some of its versions.
+        if (seen.add(key) || hasOtherVersions) await attempt(key, remotes, inner);
+      },
+      signal,
+    );
   await forEachLimit(
     localKeys(job),
     limits.importedKeysInFlight,
@@ -93,34 +93,6 @@ async function onKeyFailure(
   if (isOffshoreError(error, 'remote-unavailable')) await source.read({ method: 'HEAD' }, signal);
   tally.failed += 1;
   await listener.onFailure(bucket, key, error instanceof S3Error ? importError(error.message, 'bad-request') : error);
-}
-
-/** Yields each key with its versions, newest first. Some servers list a page's delete markers after all its versions. */
-async function* sourceKeys(
-  { source, versions, signal }: ImportJob,
-  prefix: string,
-): AsyncGenerator<readonly [string, readonly RemoteVersion[]], void, undefined> {
-  const open = new Map<string, RemoteVersion[]>();
-  for await (const { rows, continuedKey } of listRemote(source, { prefix, versions }, signal)) {
-    for (const row of rows) (open.get(row.key) ?? open.set(row.key, []).get(row.key))?.push(row);
-    for (const [key, list] of open) {
-      if (key === continuedKey) continue;
-      open.delete(key);
-      const distinct = [...new Map(list.map((each) => [each.versionId, each])).values()];
-      yield [
-        key,
-        distinct.sort(
-          (left, right) => Number(right.isLatest) - Number(left.isLatest) || right.modifiedMs - left.modifiedMs,
-        ),
-      ];
-    }
-  }
-}
-
-/** A long listing can miss a key, so its absence is confirmed before anything is deleted. */
-async function listOneKey(job: ImportJob, key: string): Promise<readonly RemoteVersion[]> {
-  for await (const [listed, remotes] of sourceKeys(job, key)) if (listed === key) return remotes;
-  return [];
 }
 
 async function* localKeys({

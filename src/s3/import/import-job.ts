@@ -52,10 +52,22 @@ export interface ImportDeps extends RemoteBucketDeps {
 export interface ImportJob extends Omit<ImportOptions, 'bucket'>, ImportDeps {
   readonly source: RemoteBucket;
   readonly bucket: string;
+  /** Whether the source's objects may be locked. */
+  readonly hasLock?: boolean;
   readonly tally: ImportTally;
   readonly signal: AbortSignal;
 }
 
 export function importError(message: string, code: ErrorCodeName = 'changed'): OffshoreError {
   return new OffshoreError(code, {}, { message });
+}
+
+export function changedAtSource(): OffshoreError {
+  return importError('It changed at the source meanwhile. Run the import again');
+}
+
+/** `subject` continues "The source did not reveal". */
+export function unreadable(subject: string, action: string, cause: Error): OffshoreError {
+  const message = `The source did not reveal ${subject}, which requires a key with s3:${action}: ${cause.message}`;
+  return new OffshoreError('remote-refused', {}, { message, cause });
 }

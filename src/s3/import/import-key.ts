@@ -7,18 +7,18 @@ import { bytesOf, etagOf, modifiedMsOf, type ObjectVersion } from '../core/key-s
 import { isFolderMarker, namesOf } from '../core/keys.ts';
 import { asDeleteMarker, isDeleteMarker, sortKeyOf } from '../core/versions.ts';
 import { formatIsoTime } from '../core/xml.ts';
-import { importError, type ImportJob } from './import-job.ts';
+import { changedAtSource, importError, type ImportJob } from './import-job.ts';
 import { LocalKey } from './local-key.ts';
-import { type SourceObject, withSourceObject } from './source-object.ts';
-
-interface MatchedVersion {
-  readonly remote: RemoteVersion;
-  readonly local: ObjectVersion | undefined;
-}
+import { confirmVersions } from './source-keys.ts';
+import { type MatchedVersion, type SourceObject, withSourceObject } from './source-object.ts';
 
 /** `remotes` are ordered newest first, and are empty for a key that the source does not have. */
 export async function importKey(job: ImportJob, key: string, remotes: readonly RemoteVersion[]): Promise<void> {
   namesOf(key);
+  if (remotes.some(({ modifiedMs }) => modifiedMs === 0))
+    throw importError('The source lists it without a date', 'bad-answer');
+  // Without the newest version, an older one would become current.
+  if (remotes[0]?.isLatest === false) throw changedAtSource();
   const target = new LocalKey(job, key);
   const locals = await target.versions();
   // A directory has no versions.
@@ -47,11 +47,13 @@ export async function importKey(job: ImportJob, key: string, remotes: readonly R
   for (const remote of newer.toReversed()) await copy(remote);
 
   const wasReplaced = newer.length > 0 && (job.versions === 'current' || isFolderMarker(key));
+  if (!wasReplaced && job.surplus === 'delete' && surplus.some(isImported)) await confirmVersions(job, key, remotes);
   for (const version of wasReplaced ? [] : surplus.toReversed()) {
     const deletes = job.surplus === 'delete' && isImported(version);
     if (deletes) await target.delete(version);
     job.tally[deletes ? 'deleted' : 'surplus'] += 1;
   }
+  if (target.gap !== undefined) throw target.gap;
 }
 
 function matchVersions(
@@ -84,12 +86,17 @@ function nextOlderName(name: string, { isDeleteMarker: isMarker }: RemoteVersion
 
 /** Tags and locks change without a trace in the listing. */
 async function refresh(job: ImportJob, target: LocalKey, remote: RemoteVersion, local: ObjectVersion): Promise<void> {
-  const object =
-    job.mode === 'refresh' && !remote.isDeleteMarker
-      ? await withSourceObject(job, 'HEAD', remote, async (each) => each)
-      : undefined;
+  const read = () => withSourceObject(job, 'HEAD', { remote, local }, async (each) => each);
+  const object = job.mode === 'refresh' && !remote.isDeleteMarker ? await read() : undefined;
   const differs = object !== undefined && !hasSameMetadata(local, object);
-  if (differs) await target.update(local, object);
+  target.gap ??= object?.gap;
+  if (differs) {
+    // A proxy may have removed headers or answered from its cache, and an update overwrites what was imported.
+    const again = await read();
+    if (JSON.stringify([again.record, again.lock]) !== JSON.stringify([object.record, object.lock]))
+      throw changedAtSource();
+    await target.update(local, object);
+  }
   job.tally[differs ? 'updated' : 'unchanged'] += 1;
 }
 
@@ -104,10 +111,11 @@ async function checkKey(
       throw importError(`The version of ${formatIsoTime(remote.modifiedMs)} is missing in this cluster`);
     const compare = async (object: SourceObject): Promise<void> => {
       if (!(await target.hasBytes(local, object.body))) throw importError('Its bytes differ');
+      if (object.gap !== undefined) throw object.gap;
       if (!hasSameMetadata(local, object))
         throw importError('Its metadata, tags or lock differ. Import it with --metadata');
     };
-    if (!remote.isDeleteMarker) await withSourceObject(job, 'GET', remote, compare);
+    if (!remote.isDeleteMarker) await withSourceObject(job, 'GET', { remote, local }, compare);
     job.listener.onProgress(remote.bytes);
     job.tally.unchanged += 1;
     job.tally.bytes += remote.bytes;

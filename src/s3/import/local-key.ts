@@ -38,6 +38,8 @@ import { importError, type ImportJob } from './import-job.ts';
 import { type SourceObject, withSourceObject } from './source-object.ts';
 
 export class LocalKey {
+  /** The first reason why tags or a lock of a version may be missing. */
+  gap: OffshoreError | undefined;
   readonly #job: ImportJob;
   readonly #key: string;
   #state: Promise<KeyState & { readonly storageClass: string }> | undefined;
@@ -95,28 +97,34 @@ export class LocalKey {
       uid,
     };
     if (version.isDeleteMarker) return void (await write(empty));
-    await withSourceObject(this.#job, 'GET', version, async ({ record, lock, body }) => {
-      const { storageClass, place } = await this.#read();
-      if (lock !== undefined && isLocked(parseLock(lock), this.#job.clock.wallMs())) mustHaveLock({ place });
-      const whole = version.bytes <= limits.wholeBodyBytesMax ? await readResponse({ body }) : undefined;
-      if (isFolderMarker(this.#key)) {
-        if (whole === undefined || whole.length > limits.inlineBytesMax)
-          throw importError('A key that ends with a slash cannot hold more than 1 KiB', 'file-too-large');
-        return this.#commit((state) =>
-          writeMarker(state, { ...record, body: toBase64(whole), writtenMs: version.modifiedMs }),
-        );
-      }
-      const source: UploadSource =
-        whole === undefined ? { kind: 'stream', stream: body, bytes: version.bytes } : inMemory(whole);
-      const publish = async (content: FileContent) =>
-        write({ ...empty, content, lock, record: (await recordFor(content, record, files)).record });
-      return files.upload(source, pathIn(bucket, locateObject(this.#key, place.way).names), {
-        signal,
-        operationId,
-        storageClass,
-        publish,
-      });
-    });
+    await withSourceObject(
+      this.#job,
+      'GET',
+      { remote: version, local: undefined },
+      async ({ record, lock, gap, body }) => {
+        this.gap ??= gap;
+        const { storageClass, place } = await this.#read();
+        if (lock !== undefined && isLocked(parseLock(lock), this.#job.clock.wallMs())) mustHaveLock({ place });
+        const whole = version.bytes <= limits.wholeBodyBytesMax ? await readResponse({ body }) : undefined;
+        if (isFolderMarker(this.#key)) {
+          if (whole === undefined || whole.length > limits.inlineBytesMax)
+            throw importError('A key that ends with a slash cannot hold more than 1 KiB', 'file-too-large');
+          return this.#commit((state) =>
+            writeMarker(state, { ...record, body: toBase64(whole), writtenMs: version.modifiedMs }),
+          );
+        }
+        const source: UploadSource =
+          whole === undefined ? { kind: 'stream', stream: body, bytes: version.bytes } : inMemory(whole);
+        const publish = async (content: FileContent) =>
+          write({ ...empty, content, lock, record: (await recordFor(content, record, files)).record });
+        return files.upload(source, pathIn(bucket, locateObject(this.#key, place.way).names), {
+          signal,
+          operationId,
+          storageClass,
+          publish,
+        });
+      },
+    );
     listener.onProgress(version.bytes);
   }
 
