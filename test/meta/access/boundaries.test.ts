@@ -7,6 +7,7 @@ import type { LogIndex } from '../../../src/base/ids.ts';
 import type { Requester } from '../../../src/model/access.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { TreeRestorer } from '../../../src/roles/tracker/sharing/tree-restorer.ts';
+import { KeyedClient } from '../keyed-world.ts';
 import { audit } from '../state-audit.ts';
 import { StateRows } from '../state-rows.ts';
 import { AccessWorld, ann, ben, cy, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
@@ -213,7 +214,31 @@ test("an editor cannot hide the owner's files in a private folder", async () => 
   await world.must(ben, mkdir(`${team}/open`), put(`${team}/open/own`), mv(`${team}/trip`, `${team}/open/trip`));
   assert.is(await world.code(ben, set(`${team}/open`, { mode: 0o700 })), denied);
   await world.must(ben, mv(`${team}/open/trip`, `${team}/trip`), set(`${team}/open`, { mode: 0o700 }));
-  await world.must(ann, rm(`${team}/open`));
+  await world.must(ann, world.undo(await world.must(ann, rm(`${team}/open`))));
+});
+
+test("an editor gets no lease in his own subfolder, and a lease holder cannot rename out of another user's folder", async () => {
+  await world.must(ann, mkdir('/team/shared', 0o751), put('/team/shared/anns'));
+  await grant('ben', 'edit', '/team/shared');
+  await world.must(ben, mkdir('/team/shared/bens'), mkdir('/team/bens'));
+  const holder = new KeyedClient(world.state, 'ben', ben);
+  assert.is(await holder.code({ kind: 'take-lease', path: '/team/shared/bens' }), 'locked');
+  await holder.must({ kind: 'take-lease', path: '/team/bens' }, mv('/team/shared', '/team/bens/shared'));
+  const { session } = (await world.state.command({ kind: 'register-session', user: 'ben' })) as { session: never };
+
+  await world.state.command({
+    kind: 'batch',
+    operation: randomHex(16) as never,
+    user: 'ben',
+    by: ben,
+    holder: holder.holder,
+    session: { id: session, firstSequence: 1, firstUnacked: 1 },
+    operations: [
+      { kind: 'together', operations: [mv('/team/bens/shared/anns', '/team/bens/anns') as never], done: [{ wallMs: 0 as never }] },
+    ],
+  });
+
+  assert.equal([await ownerOf('/team/bens/anns'), (await trashOf(ann))[0]?.path], ['ben', '/team/bens/shared/anns']);
 });
 
 test('a restore in place gives back all owners and modes, also of files that the user cannot read', async () => {

@@ -129,6 +129,7 @@ function finish(context: Context, { feedEvents, position }: Start, performed: Ou
   context.wallMs = context.enteredMs;
   context.given = undefined;
   context.running = undefined;
+  if (context.inspections !== undefined) context.inspections.isWriteBack = false;
   if (!outcome.ok) {
     context.draft.rollback();
     context.feedEvents = feedEvents;
@@ -158,6 +159,7 @@ function refused(error: unknown): Outcome {
 /** Each is a change of its own, in the place that it would have in a batch, so that readers of changes need not know of groups. */
 function* performAll(context: Context, batch: BatchCommand, { operations, done }: Extract<Operation, { kind: 'together' }>): Steps<Outcome> {
   const telling = done === undefined ? undefined : beginWriteBack(context, batch);
+  if (context.inspections !== undefined) context.inspections.isWriteBack = telling !== undefined;
   let last: Outcome = unstorable('no operation');
   for (const [at, operation] of operations.entries()) {
     if (at > 0) context.position += 1;
@@ -175,16 +177,9 @@ function* performAll(context: Context, batch: BatchCommand, { operations, done }
 
 function performTold(context: Context, batch: BatchCommand, operation: GroupedOperation, told: { readonly telling: WriteBackLeases; readonly done: WriteBackInfo }): Outcome {
   prepareWriteBackOperation(context, told.telling, operation, told.done);
-  const { inspections } = context;
-  // The holder's applications have seen the nodes, so copies cannot replace them. No boundary is in a leased tree.
-  context.inspections = undefined;
-  try {
-    const outcome = performNoted(context, batch, judged(context, operation, 'unhindered'));
-    checkWriteBackOperation(context);
-    return outcome;
-  } finally {
-    context.inspections = inspections;
-  }
+  const outcome = performNoted(context, batch, judged(context, operation, 'unhindered'));
+  checkWriteBackOperation(context);
+  return outcome;
 }
 
 function tryOne(work: () => Outcome): Outcome {

@@ -59,7 +59,7 @@ export interface Context {
   ownedBefore?: Map<number, UserUsage> | undefined;
   /** Directories below which a counted user had no bytes before the running operation (`accounts/heirs.ts`). */
   gainedOwners?: Set<Ino> | undefined;
-  /** Undefined where boundaries do not apply: below level 6, for root and for S3, and for changes made under a lease. */
+  /** Undefined where boundaries do not apply: below level 6, for root, and for S3. */
   inspections?: Inspections | undefined;
   /** Directories with a quota below which the running operation changed something, and what they held before. */
   weighed: Map<Ino, { readonly bytes: number; readonly inodes: number }>;
@@ -70,6 +70,8 @@ export interface Inspections {
   readonly user: Actor;
   readonly given: readonly TreeInspection[];
   readonly wanted: Map<Ino, TreeQuestion>;
+  /** The running operation was made under a lease, and its holder's applications have seen the result. */
+  isWriteBack: boolean;
 }
 
 /** What the running operation replaced, for the rules that are checked after it (`s3/rules.ts`). */

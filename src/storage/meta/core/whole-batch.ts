@@ -91,7 +91,7 @@ const crossingKinds: ReadonlySet<string> = new Set(['rename', 'link', 'attach', 
 function inspectionsFor({ level, actor }: Context, batch: BatchCommand): Inspections | undefined {
   if (level < 6 || actor === undefined || actor.uid === 0 || isS3(actor)) return undefined;
   if (!singlesOf(batch.operations).some(({ kind }) => crossingKinds.has(kind))) return undefined;
-  return { user: actor, given: batch.inspections ?? [], wanted: new Map() };
+  return { user: actor, given: batch.inspections ?? [], wanted: new Map(), isWriteBack: false };
 }
 
 /**

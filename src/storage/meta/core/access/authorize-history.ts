@@ -82,7 +82,7 @@ export function authorizeAttach(
   return (
     found.kind === 'root' ||
     replace === 'never' ||
-    (permissions.canMoveAway(found, found.dirent.ino) && permissions.canCreate(found))
+    (permissions.canRemoveTree(found, found.dirent.ino) && permissions.canCreate(found))
   );
 }
 
@@ -97,7 +97,7 @@ function mayMoveNode(permissions: PermissionChecker, ino: Ino): boolean {
     permissions.canTraverse(name.parent) &&
     (permissions.grants === undefined || permissions.canReach(ino)) &&
     permissions.allows(name, 'read') &&
-    (permissions.isOwn(ino) ? permissions.canUnlink(name, ino, 'remove') : permissions.canMoveAway(name, ino))
+    (permissions.isOwn(ino) ? permissions.canUnlink(name, ino, 'remove') : permissions.canRemoveTree(name, ino))
   );
 }
 
@@ -152,7 +152,7 @@ function mayRestoreEntry(
     current !== undefined &&
     !(permissions.isOwn(current)
       ? permissions.canUnlink(entry, current, 'remove')
-      : permissions.canMoveAway(entry, current))
+      : permissions.canRemoveTree(entry, current))
   )
     return false;
   return (

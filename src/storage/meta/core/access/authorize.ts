@@ -12,7 +12,6 @@ import type { Retention } from '../../../../model/retention.ts';
 import { type Context, Refusal } from '../context.ts';
 import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../records/records-names.ts';
 import { type Found, rootIno } from '../namespace/resolve.ts';
-import { boundariesAround } from '../sharing/boundaries.ts';
 import { isTakenOver } from './batch-user.ts';
 import {
   authorizeAttributes,
@@ -182,7 +181,7 @@ function mayCreateOrReplace(permissions: PermissionChecker, found: Found, replac
 
 /** Removing a tree is authorized like moving it away, because it can be restored. */
 function mayRemove(
-  { draft, level }: Context,
+  { draft }: Context,
   permissions: PermissionChecker,
   { path, follow, what }: OperationOf<'remove'>,
 ): boolean {
@@ -190,11 +189,7 @@ function mayRemove(
   if (found.kind !== 'entry') return true;
   const { ino } = found.dirent;
   const isTree = what === 'tree' && (draft.get(standingTable, ino)?.tally?.children ?? 0) > 0;
-  if (!isTree) return permissions.canUnlink(found, ino, 'remove');
-  if (permissions.canMoveAway(found, ino)) return true;
-  // What others leave in a user's folder can count against that user's quota.
-  const isHost = level >= 6 && boundariesAround(draft, found.parent).some(({ uid }) => uid === permissions.actor.uid);
-  return isHost && permissions.canUnlink(found, ino, 'remove');
+  return isTree ? permissions.canRemoveTree(found, ino) : permissions.canUnlink(found, ino, 'remove');
 }
 
 function mayRename(

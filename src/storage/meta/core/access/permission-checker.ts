@@ -18,10 +18,12 @@ import {
 } from '../../../../model/permission.ts';
 import { isDeniedByPolicy } from '../bucket-policy/denials.ts';
 import { type Refusal, refusal } from '../context.ts';
+import { foundedFact } from '../records/records-facts.ts';
 import { type Dirent, type DirentName, direntTable, type Inode, inodeTable } from '../records/records-names.ts';
 import { type Found, resolve, rootIno } from '../namespace/resolve.ts';
 import type { Rows, Table } from '../records/tables.ts';
 import { withS3Restrictions } from '../s3/closed-directories.ts';
+import { boundariesAround } from '../sharing/boundaries.ts';
 import { GrantResolver } from '../sharing/grant-resolver.ts';
 import { Passage } from '../sharing/passage.ts';
 import { grantTable } from '../sharing/records.ts';
@@ -156,6 +158,16 @@ export class PermissionChecker {
   canMoveAway(name: DirentName, ino: Ino): boolean {
     const node = this.inode(ino);
     return this.canUnlink(name, ino, 'remove') && (node?.kind !== 'directory' || this.has(node, 'w'));
+  }
+
+  /**
+   * Whether the user may put a tree in the trash, or take it from there. From format level 6 on, the owner of a home,
+   * bucket or shared directory may do so with what others have left in it, which can count against the owner's quota.
+   */
+  canRemoveTree(name: DirentName, ino: Ino): boolean {
+    if (this.canMoveAway(name, ino)) return true;
+    if ((this.#rows.get(foundedFact, 'only')?.level ?? 0) < 6 || !this.canUnlink(name, ino, 'remove')) return false;
+    return boundariesAround(this.#rows, name.parent).some(({ uid }) => uid === this.actor.uid);
   }
 
   /**

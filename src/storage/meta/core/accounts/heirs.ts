@@ -3,6 +3,7 @@
 
 import type { Ino } from '../../../../base/ids.ts';
 import { canModify, isPrivate } from '../../../../model/permission.ts';
+import { PermissionChecker } from '../access/permission-checker.ts';
 import { userTable } from '../access/records.ts';
 import type { Context } from '../context.ts';
 import { selfAndAncestors } from '../leases/tree-footprint.ts';
@@ -10,7 +11,6 @@ import { rootIno } from '../namespace/resolve.ts';
 import { topOf } from '../namespace/tree.ts';
 import { inodeTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
-import { GrantResolver } from '../sharing/grant-resolver.ts';
 import { grantTable } from '../sharing/records.ts';
 import { userNameOf } from './lookup.ts';
 import { setHeir } from './owned-bytes.ts';
@@ -51,8 +51,9 @@ function isExcluded(rows: Rows, directory: Ino, uid: number): boolean {
   const name = userNameOf(rows, uid);
   const groups = name === undefined ? undefined : rows.get(userTable, name)?.groups;
   if (name === undefined || groups === undefined) return false;
-  const grants = GrantResolver.of(rows, { name, uid, gid: uid, groups: [uid, ...groups], scopes: [] });
-  const access = grants?.inside(directory);
-  if (access === undefined || canModify(access)) return false;
-  return access.heir !== undefined || grants?.passagesOf(directory) === undefined;
+  const permissions = new PermissionChecker(rows, { name, uid, gid: uid, groups: [uid, ...groups], scopes: [] });
+  const { grants } = permissions;
+  if (grants === undefined) return !permissions.canTraverse(directory);
+  const access = grants.inside(directory);
+  return !canModify(access) && (access.heir !== undefined || grants.passagesOf(directory) === undefined);
 }

@@ -27,6 +27,7 @@ import {
 } from '../records/records-leases.ts';
 import { inodeTable, quotaTable } from '../records/records-names.ts';
 import { inoOf, mustResolve } from '../namespace/resolve.ts';
+import { isGuestAt } from '../sharing/boundaries.ts';
 import { GrantResolver } from '../sharing/grant-resolver.ts';
 import { selfAndAncestors, treesBelow, treesChanged } from './tree-footprint.ts';
 import { overlapsLockedBucket } from '../s3/object-lock.ts';
@@ -221,10 +222,11 @@ function isSharedWithOthers({ draft, level, actor }: Context, root: Ino): boolea
 }
 
 /** A holder serves its tree from memory, so it would not notice that its user has left a group with a grant. */
-function dependsOnGrant({ draft, actor }: Context, root: Ino): boolean {
+function dependsOnGrant({ draft, actor, level }: Context, root: Ino): boolean {
   const grants = actor && GrantResolver.of(draft, actor);
   const inode = draft.get(inodeTable, root);
   if (actor === undefined || grants === undefined || inode === undefined) return false;
+  if (level >= 6 && isGuestAt(draft, actor, root)) return true;
   return grants.inside(root).reach !== 'modes' || !permits(actor, inode, 'rwx');
 }
 

@@ -6,7 +6,7 @@ import { baseName } from '../../../../base/fs-path.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import { homesPath } from '../../../../model/access.ts';
-import { isPrivate } from '../../../../model/permission.ts';
+import { isGrantee, isPrivate, permits, type User } from '../../../../model/permission.ts';
 import { lastNamesOf } from '../access/directory-identity.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import { direntTable, inodeTable } from '../records/records-names.ts';
@@ -56,6 +56,15 @@ export function crossingOf(rows: Rows, { from, to }: { readonly from: Ino; reado
   const left = before.filter(({ id }) => !after.some((each) => each.id === id));
   const entered = after.filter(({ id }) => !before.some((each) => each.id === id));
   return left.length + entered.length === 0 ? undefined : { left, entered };
+}
+
+/** Whether the directory is in another user's shared directory, in which the user may write only by a grant. */
+export function isGuestAt(rows: Rows, user: User, directory: Ino): boolean {
+  return boundariesAround(rows, directory).some(({ ino, uid }) => {
+    const isEditor = rows.get(grantTable, ino)?.grants.some((grant) => grant.level === 'edit' && isGrantee(user, grant));
+    const inode = isEditor === true && uid !== user.uid ? rows.get(inodeTable, ino) : undefined;
+    return inode !== undefined && !permits(user, inode, 'wx');
+  });
 }
 
 export function homesIno(rows: Rows): Ino | undefined {

@@ -16,7 +16,7 @@ import { copyNode } from '../namespace/attach.ts';
 import { linksOf } from '../namespace/names.ts';
 import { standingOf } from '../namespace/tree.ts';
 import { standingTable } from '../records/records-names.ts';
-import { type Boundary, boundariesAround, crossingOf } from './boundaries.ts';
+import { type Boundary, boundariesAround, type Crossing, crossingOf } from './boundaries.ts';
 import { grantTable, type TreeFinding, type TreeQuestion } from './records.ts';
 import { findingFor } from './tree-guards.ts';
 
@@ -57,7 +57,7 @@ export function mustCrossAsItIs(context: Context, move: Move): void {
 /** A second name across a boundary would outlast a revocation. */
 export function checkLink(context: Context, move: Move): void {
   const user = context.inspections?.user;
-  const crossing = user && crossingOf(context.draft, move);
+  const crossing = enforcedCrossing(context, move);
   if (user === undefined || crossing === undefined) return;
   if (mustInode(context, move.ino).uid !== user.uid || hasOthers(user, [...crossing.left, ...crossing.entered]))
     throw atBoundary(context, move.ino, 'A hard link cannot cross the boundary of this folder. Use cp.');
@@ -92,7 +92,7 @@ export function checkNewBoundary(context: Context, operation: SingleOperation): 
 function questionAbout(context: Context, move: Move): TreeQuestion | undefined {
   const { draft, inspections } = context;
   const { ino } = move;
-  const crossing = inspections && crossingOf(draft, move);
+  const crossing = enforcedCrossing(context, move);
   if (inspections === undefined || crossing === undefined) return undefined;
   const { user } = inspections;
   const inode = mustInode(context, ino);
@@ -100,6 +100,17 @@ function questionAbout(context: Context, move: Move): TreeQuestion | undefined {
   if (hasOthers(user, crossing.entered) && hasOtherName(context, ino)) return 'copy';
   // The contents of a shared directory stay inside its own boundary.
   return isLeaf(context, ino) || draft.get(grantTable, ino) !== undefined ? undefined : 'copy-unless-own';
+}
+
+/**
+ * A copy cannot replace a node that a lease holder has already moved. A lease contains no shared directory, so a holder
+ * can be trusted with the boundaries that are its user's own, and with private directories.
+ */
+function enforcedCrossing({ draft, inspections }: Context, move: Move): Crossing | undefined {
+  const crossing = inspections && crossingOf(draft, move);
+  if (crossing === undefined || inspections?.isWriteBack !== true) return crossing;
+  const crossed = [...crossing.left, ...crossing.entered].filter(({ kind }) => kind !== 'private');
+  return hasOthers(inspections.user, crossed) ? crossing : undefined;
 }
 
 function inspect(context: Context, top: Ino, question: TreeQuestion): TreeFinding | undefined {

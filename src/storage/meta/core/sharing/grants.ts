@@ -6,7 +6,6 @@ import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import { type Actor, nobody, rootUser } from '../../../../model/access.ts';
 import type { Grant } from '../../../../model/grant.ts';
-import { isGrantee, permits } from '../../../../model/permission.ts';
 import type { ChangeOf } from '../access/change.ts';
 import { mustTrustSymlinks } from '../access/directory-identity.ts';
 import { PermissionChecker, treeLocationOf } from '../access/permission-checker.ts';
@@ -18,8 +17,8 @@ import type { Draft } from '../draft.ts';
 import { selfAndAncestors } from '../leases/tree-footprint.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import { topOf } from '../namespace/tree.ts';
-import { inodeTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
+import { isGuestAt } from './boundaries.ts';
 import { addFormerEditors, usersOf } from './former-editors.ts';
 import {
   type GrantedDirectory,
@@ -122,15 +121,6 @@ export function* rebindGrants(context: Context): Steps<void> {
     }
     yield;
   }
-}
-
-/** Whether the user writes in an enclosing directory of another user only by a grant. */
-function isGuestAt(rows: Rows, actor: Actor, directory: Ino): boolean {
-  return [...selfAndAncestors(rows, directory)].some((ino) => {
-    const isEditor = rows.get(grantTable, ino)?.grants.some((each) => each.level === 'edit' && isGrantee(actor, each));
-    const inode = isEditor === true ? rows.get(inodeTable, ino) : undefined;
-    return inode !== undefined && inode.uid !== actor.uid && !permits(actor, inode, 'wx');
-  });
 }
 
 function rebind(draft: Draft, shared: SharedDirectory, inos: readonly Ino[]): void {
