@@ -32,7 +32,7 @@ export const layers = {
   // It runs in browsers, and takes only types from the console's calls.
   page: { imports: [...ground, 'core', 'page', 'src/console/api/'], node: [] },
   s3: { imports: [...ground, 'core', 'client', 'http', 'protocol', 'security', 'async', 'observe'], node: ['crypto', 'zlib'] },
-  backup: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'src/s3/client/'], node: ['crypto', 'util', 'zlib'] },
+  backup: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'src/s3/client/', 'src/s3/core/xml.ts'], node: ['crypto', 'util', 'zlib'] },
   mount: { imports: [...ground, 'core', 'client', 'protocol', 'async'], node: [] },
   // It takes only types from backups and imports, which a port loads on demand.
   shell: { imports: [...ground, 'core', 'client', 'backup', 'src/s3/import/', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },

@@ -3,6 +3,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { until } from '../cluster/cluster-status.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { post, withKey } from './raw-requests.ts';
 import { rootOf, ShellUser } from './shell-user.ts';
@@ -13,13 +14,14 @@ let root: ShellUser;
 let ann: ShellUser;
 let bob: ShellUser;
 
-const owners = async (...paths: readonly string[]) => (await root.script(`stat -c %U ${paths.join(' ')}`)).trim().split('\n');
+const owners = async (...paths: readonly string[]) =>
+  (await root.script(`stat -c %U ${paths.join(' ')}`)).trim().split('\n');
 const statOf = async (path: string) => JSON.parse(await root.script(`stat --json ${path}`));
 
 /** The outcome of one operation, sent without the client library. */
 async function send(user: ShellUser, operation: object, headers: Record<string, string> = {}) {
   const request = { operationId: 'ab'.repeat(16), operations: [operation] };
-  const { headers: key } = withKey(user.credential.key);
+  const { headers: key } = withKey(user.credential);
   const { text } = await post(cluster.trackerUrls[0] ?? '', { headers: { ...key, ...headers } }, '/v1/batch', request);
   return JSON.parse(text).outcomes[0];
 }
@@ -52,7 +54,9 @@ test('a move that is refused names a remedy that works', async () => {
 });
 
 test("an editor's restore keeps the owners, also of a private file", async () => {
-  await ann.script(`mkdir ${team}/plans\ntouch ${team}/plans/open ${team}/plans/closed\nchmod 600 ${team}/plans/closed`);
+  await ann.script(
+    `mkdir ${team}/plans\ntouch ${team}/plans/open ${team}/plans/closed\nchmod 600 ${team}/plans/closed`,
+  );
   const { version } = await statOf(`${team}/plans/closed`);
 
   await bob.script(`rm ${team}/plans/open\nrestore ${team}/plans --at ${version}`);
@@ -82,7 +86,11 @@ test("a user cannot purge a tree with another user's file, even an empty one", a
   await bob.script('rm -r /open/mixed /open/own');
 
   assert.match((await bob.run(['trash', 'purge', '--yes', '/open/mixed'])).stderr, "other users' files");
-  await cluster.eventually(async () => (await bob.run(['trash', 'purge', '--yes', '/open/own'])).code === 0);
+  await until(
+    'the purge',
+    120,
+    async () => (await bob.run(['trash', 'purge', '--yes', '/open/own'])).code === 0 || 'refused',
+  );
 });
 
 test.run();

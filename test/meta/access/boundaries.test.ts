@@ -224,7 +224,9 @@ test("an editor gets no lease in his own subfolder, and a lease holder cannot re
   const holder = new KeyedClient(world.state, 'ben', ben);
   assert.is(await holder.code({ kind: 'take-lease', path: '/team/shared/bens' }), 'locked');
   await holder.must({ kind: 'take-lease', path: '/team/bens' }, mv('/team/shared', '/team/bens/shared'));
-  const { session } = (await world.state.command({ kind: 'register-session', user: 'ben' })) as { session: never };
+  const { session } = (await world.state.command({ kind: 'register-session', user: 'ben' })) as unknown as {
+    session: never;
+  };
 
   await world.state.command({
     kind: 'batch',
@@ -234,7 +236,11 @@ test("an editor gets no lease in his own subfolder, and a lease holder cannot re
     holder: holder.holder,
     session: { id: session, firstSequence: 1, firstUnacked: 1 },
     operations: [
-      { kind: 'together', operations: [mv('/team/bens/shared/anns', '/team/bens/anns') as never], done: [{ wallMs: 0 as never }] },
+      {
+        kind: 'together',
+        operations: [mv('/team/bens/shared/anns', '/team/bens/anns') as never],
+        done: [{ wallMs: 0 as never }],
+      },
     ],
   });
 

@@ -38,8 +38,9 @@ export function levelOf(command: Command): number {
     case 'recall-leases':
     case 'expire-leases':
       return 3;
-    case 'recover-stream':
     case 'backup':
+      return 'risk' in command.change ? 6 : 5;
+    case 'recover-stream':
     case 'events':
     case 'encryption':
       return 5;

@@ -61,7 +61,9 @@ export function crossingOf(rows: Rows, { from, to }: { readonly from: Ino; reado
 /** Whether the directory is in another user's shared directory, in which the user may write only by a grant. */
 export function isGuestAt(rows: Rows, user: User, directory: Ino): boolean {
   return boundariesAround(rows, directory).some(({ ino, uid }) => {
-    const isEditor = rows.get(grantTable, ino)?.grants.some((grant) => grant.level === 'edit' && isGrantee(user, grant));
+    const isEditor = rows
+      .get(grantTable, ino)
+      ?.grants.some((grant) => grant.level === 'edit' && isGrantee(user, grant));
     const inode = isEditor === true && uid !== user.uid ? rows.get(inodeTable, ino) : undefined;
     return inode !== undefined && !permits(user, inode, 'wx');
   });
