@@ -1,6 +1,7 @@
 // The boundaries of shared folders in a closed cluster of real processes: what the leader adds to the rules that
 // `test/meta/access/boundaries.test.ts` checks.
 
+import { randomBytes } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { until } from '../cluster/cluster-status.ts';
@@ -20,7 +21,7 @@ const statOf = async (path: string) => JSON.parse(await root.script(`stat --json
 
 /** The outcome of one operation, sent without the client library. */
 async function send(user: ShellUser, operation: object, headers: Record<string, string> = {}) {
-  const request = { operationId: 'ab'.repeat(16), operations: [operation] };
+  const request = { operationId: randomBytes(16).toString('hex'), operations: [operation] };
   const { headers: key } = withKey(user.credential);
   const { text } = await post(cluster.trackerUrls[0] ?? '', { headers: { ...key, ...headers } }, '/v1/batch', request);
   return JSON.parse(text).outcomes[0];

@@ -48,6 +48,7 @@ test('the totals equal a walk of the tree after random changes, undos and restor
         world.undo(past),
         set(path(), { uid: uids[step % 2] ?? 0 }),
         { kind: 'link', from: path(), to: path(), replace: 'allowed' },
+        set('/home/ann', { mode: step % 3 === 0 ? 0o700 : 0o755 }),
         { kind: 'copy', from: path(), to: path(), replace: 'allowed' },
         { kind: 'rename', from: path(), to: path(), replace: 'exchange' },
       ];
@@ -55,12 +56,12 @@ test('the totals equal a walk of the tree after random changes, undos and restor
       if (step % 50 === 49) await world.restore(root, '/home/ann/d', past);
       if (step === 5 * seed) await world.mustChange(root, { kind: 'count-users' });
       if (step === 10 * seed) await finishCounting(world);
-      for (const uid of step >= 10 * seed && step % 5 === 0 ? uids : [])
-        assert.is(
-          usageOf(world.state.machine.rows, uid).files,
-          await bytesOf(world, uid),
-          `seed ${seed}, step ${step}`,
-        );
+      if (step < 10 * seed || step % 5 !== 0) continue;
+      const [anns = 0, bens = 0] = await Promise.all(uids.map((uid) => bytesOf(world, uid)));
+      // ben can delete nothing in a private home.
+      const expected = (await world.mode('/home/ann')) === '700' ? [anns + bens, 0] : [anns, bens];
+      const counted = uids.map((uid) => usageOf(world.state.machine.rows, uid).files);
+      assert.equal(counted, expected, `seed ${seed}, step ${step}`);
     }
   }
 });
