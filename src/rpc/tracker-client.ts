@@ -92,6 +92,11 @@ export class TrackerClient {
     this.#doubt = new LeaderDoubt({ ...deps, trackers: () => this.#view.trackers });
   }
 
+  /** How long one request is retried. */
+  get timeoutMs(): number {
+    return this.#timeoutMs;
+  }
+
   /** Every tracker known now. */
   get trackers(): readonly string[] {
     return this.#view.trackers;

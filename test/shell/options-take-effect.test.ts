@@ -84,6 +84,8 @@ test('options that cannot take effect are refused by name before anything happen
       'checksum -a md5 --content-id /d/a': '-a and --content-id cannot be used together',
       'checksum --content-id < a': '--content-id requires a file',
       'scrub start --wait -d': '--wait and -d cannot be used together',
+      'du -s -d 1 /d': '-s cannot be used with',
+      'snapshot ls /d': 'takes no arguments',
       'put -T a b /d': '-T cannot be used',
       'get -T /d/a /d/b .': '-T cannot be used',
       'append [ab] /d/a': 'matches more than one name',
@@ -125,6 +127,40 @@ test('find obeys the common options, from the command line and from variables', 
     assert.is((await say('find /d --timeout 5s -name a -q')).stdout, '/d/a\n');
     assert.match((await say('find /d -name a', { env: { OFFSHORE_JSON: '1' } })).stdout, '"path":"/d/a"');
     assert.equal(Object.values(await say('find /d -name --json')).slice(0, 2), [0, '']);
+  }));
+
+test('-i prompts for every file that would be lost, unless -f follows it', () =>
+  withShell(async (say) => {
+    assert.is((await say('rm -fi -- /d/a\nn\nrm -if /d/b; ls /d')).stdout, 'a\n');
+    await say('mkdir /e; echo new > offshore:/e/a; echo new > offshore:/e/c');
+    assert.is((await say('cp -ri /e/. /d\nn\nhead -qn 1 /d/a /d/c')).stdout, 'x1\nnew\n');
+  }));
+
+test('--json is obeyed by every form of grep, touch and config local get', () =>
+  withShell(async (say) => {
+    await say('config local set color never');
+    for (const line of ['grep -c x /d/a', 'grep -l x /d/a', 'touch -v /d/a', 'touch -n /d/a', 'config local get color'])
+      assert.type(JSON.parse((await say(`${line} --json`)).stdout).type, 'string', line);
+  }));
+
+test('login --name names the key that replaces the first key of root', () =>
+  withShell(async (say, remote) => {
+    const authority = { number: 1, key: '02'.repeat(33) };
+    const firstKey = { id: 'A'.repeat(20), secret: 's'.repeat(40), authority };
+    const names: string[] = [];
+    const addKey = async ({ name }: { readonly name: string }): Promise<object> => {
+      names.push(name);
+      return { authority, trackers: [] };
+    };
+    Object.assign(remote, { access: { me: async () => ({ isFirstKey: true }), addKey } });
+    const logins = {
+      readFirstKey: async () => firstKey,
+      generateKey: async () => firstKey,
+      check: async () => 'root',
+      save: async () => '/keys/root',
+    } as unknown as ShellDeps['logins'];
+    await say('login --data tracker --name attic', { logins, env: { OFFSHORE_TRACKER: 'http://127.0.0.1:1' } });
+    assert.equal(names, ['attic']);
   }));
 
 test('grep -m limits a count, and may be 0', () =>

@@ -4,16 +4,16 @@
 import type { ShellSession } from '../session.ts';
 
 /** Does nothing if another key is in use, or if the key comes from the environment. */
-export async function replaceFirstKey(session: ShellSession, signal: AbortSignal): Promise<void> {
+export async function replaceFirstKey(session: ShellSession, signal: AbortSignal, name?: string): Promise<void> {
   const { access } = await session.remote();
   const isFromEnvironment = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FILE'].some(
-    (name) => (session.options.env[name] ?? '') !== '',
+    (variable) => (session.options.env[variable] ?? '') !== '',
   );
   if (isFromEnvironment || (await access.me(signal))?.isFirstKey !== true) return;
   const { logins } = session.deps;
   const { id, secret, hash } = await logins.generateKey();
   const { authority, trackers } = await access.addKey(
-    { key: { id, hash }, name: logins.machine, use: 'files', scopes: [] },
+    { key: { id, hash }, name: name ?? logins.machine, use: 'files', scopes: [] },
     signal,
   );
   await logins.save({ id, secret, authority, trackers: [...new Set([...(await session.trackers()), ...trackers])] });

@@ -4,7 +4,7 @@
 import type { CommandOption } from './option-defaults.ts';
 
 export interface TypedLine {
-  /** Each option with its name as typed, which is `--no-NAME` for a switch that was turned off. */
+  /** In the order of their last use, each option with its name as typed, which is `--no-NAME` for a switch that was turned off. */
   readonly options: ReadonlyMap<CommandOption, string>;
   readonly operands: readonly string[];
 }
@@ -22,7 +22,10 @@ export function readTypedLine(words: readonly string[], known: readonly CommandO
     const [flags = ''] = word.split('=', 1);
     for (const name of flags.startsWith('--') ? [flags] : [...flags.slice(1)].map((letter) => `-${letter}`)) {
       const option = known.find(({ names }) => names.includes(name) || names.includes(name.replace(/^--no-/, '--')));
-      if (option !== undefined) options.set(option, name);
+      if (option !== undefined) {
+        options.delete(option);
+        options.set(option, name);
+      }
       if (option?.takes === 'value' && flags === word) at += 1;
     }
   }

@@ -71,7 +71,15 @@ export function completeLine(
       return { kind: 'wrong', message: `${found.source} is '${found.text}': it must be true or false` };
     added.push(...flags);
   }
-  return { kind: 'ok', words: [...added, ...words], warnings };
+  // As in coreutils, -i overrides an earlier -f.
+  const longNames = given.map(([option]) => longName(option));
+  const isOverridden = longNames.includes('force') && longNames.indexOf('interactive') > longNames.indexOf('force');
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  return {
+    kind: 'ok',
+    words: [...added, ...words.slice(0, end), ...(isOverridden ? ['--no-force'] : []), ...words.slice(end)],
+    warnings,
+  };
 }
 
 function subcommandsOf({ about }: CommandOption): readonly string[] | undefined {

@@ -45,7 +45,7 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     const user = await logins.check(credential, this.signal);
     const file = await logins.save(credential);
     await this.#useTrackers(credential.trackers);
-    await replaceFirstKey(this.session, this.signal);
+    await replaceFirstKey(this.session, this.signal, this.name);
     await this.reportSuccess(
       { type: 'login', user, trackers: credential.trackers, file },
       `Logged in as ${user}. The key is saved in ${file}`,
@@ -64,6 +64,8 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
         `this invitation is for the ${invitation.role} ${invitation.name}. Start it with: offshore join`,
       );
     const key = keyString.parse(text);
+    if (key !== undefined && this.name !== undefined)
+      await this.warn('--name was ignored: this key already has a name');
     if (key !== undefined) return key;
     // The secret's number is unknown here. The key that replaces root's first key gets the correct number.
     const secret = await logins.deriveFromSecret(text, 0);

@@ -78,7 +78,8 @@ export abstract class OwnConfigCommand extends ShellCommand {
     this.#mustBeValid();
     const value = this.configuration.options.get(name);
     if (value === undefined) throw new OffshoreError('not-found', {}, { message: `Profile ${this.configuration.profile} has no option ${quoteName(name)}` });
-    await this.line(this.safe(value));
+    if (this.json) await this.jsonLine({ type: 'option', profile: this.configuration.profile, option: name, value });
+    else await this.line(this.safe(value));
     return exitStatus.ok;
   }
 

@@ -136,7 +136,7 @@ Use local:PATH or file:///PATH for a local path. cp then uploads like put, or do
       if (node.kind === 'directory') {
         if (way === 'free') batch.push({ from: path, to: target, operation: { kind: 'make-directory', path: target, mode: node.mode, parents: 'must-exist' } });
         if (this.preserve) directories.push(keep(target, node));
-      } else {
+      } else if (way === 'free' || !this.interactive || this.force || this.noClobber || await this.confirm(`replace ${quoteName(target)}?`)) {
         batch.push(this.#step(path, target, node));
       }
       if (batch.length >= limits.entryCommandsMax) {

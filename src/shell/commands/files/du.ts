@@ -37,6 +37,7 @@ export class Du extends LookCommand {
 
   async execute(): Promise<number> {
     if (this.depth !== undefined && !/^\d{1,6}$/.test(this.depth)) throw new UsageProblem('-d must be a non-negative integer');
+    if (this.summarise && (this.all || Number(this.depth ?? 0) > 0)) throw new UsageProblem('-s cannot be used with -a or -d');
     if (this.apparent && this.physical) throw new UsageProblem('--apparent-size and --physical cannot be used together');
     const given = this.operands.length === 0 ? ['.'] : this.operands;
     let sum = 0;

@@ -93,7 +93,7 @@ The exit status is 0 if a line matches and 1 if none does.`,
       }
       if (matches >= most) break;
     }
-    if (this.names && matches > 0 && !this.quiet) await this.line(this.safe(input.name));
-    if (this.count && !this.quiet) await this.line(`${lead}${matches}`);
+    if (this.names && matches > 0 && !this.quiet) await (this.json ? this.jsonLine({ type: 'match', path: input.name }) : this.line(this.safe(input.name)));
+    if (this.count && !this.quiet) await (this.json ? this.jsonLine({ type: 'count', path: input.name, matches }) : this.line(`${lead}${matches}`));
   }
 }

@@ -35,7 +35,9 @@ In a closed cluster, root and operators can create snapshots, and only root can 
     if (this.at !== undefined && verb !== 'create') throw new UsageProblem('--at can only be used with snapshot create');
     switch (verb) {
       case 'create': return this.#create(rest);
-      case 'ls': return this.#list();
+      case 'ls':
+        if (rest.length > 0) throw new UsageProblem('snapshot ls takes no arguments');
+        return this.#list();
       case 'rm': return this.#remove(rest);
       case 'diff': return this.#diff(rest);
       case 'restore': {
