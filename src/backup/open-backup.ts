@@ -1,18 +1,26 @@
 // Opens a backup with the key that the cluster stores, or with nothing but a secret, and adds new targets.
 
 import { emptyBytes, fromHex, toHex } from '../base/bytes.ts';
-import { ignoreOffshoreError, OffshoreError } from '../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import { type BackupSettings, isBucketUrl, type RemoteCredentials, type TargetAddress } from '../model/backup.ts';
 import { bucketsPath } from '../model/s3.ts';
 import type { SecretAnswer } from '../protocol/access-api.ts';
 import type { BackupAccess, BackupOverview } from '../protocol/backup-target-api.ts';
 import { ClusterSecret } from '../security/cluster-secret.ts';
+import { RestoreRepository } from './restore/restore-repository.ts';
 import { BackupCipher } from './store/cipher.ts';
-import { type KeyMaterial, unwrapKey, wrappingNames, writeKeyObjects } from './store/keys.ts';
-import { listObjects } from './store/objects.ts';
+import {
+  hasReadme,
+  type KeyMaterial,
+  unwrapKey,
+  wrappingNames,
+  writeKeyObjects,
+  wrongSecretError,
+} from './store/keys.ts';
+import { listObjects, withSecondRead } from './store/objects.ts';
 import { Repository, type RepositoryDeps } from './store/repository.ts';
-import type { OpenTarget } from './target.ts';
+import type { BackupTarget, OpenTarget } from './target.ts';
 
 export interface OpenedBackup extends KeyMaterial {
   readonly repository: Repository;
@@ -37,11 +45,16 @@ export async function openWithSecret(
   signal: AbortSignal,
 ): Promise<OpenedBackup> {
   const target = deps.openTarget(address);
-  const hasKeys = (await listObjects(target, 'keys', signal)).size > 0;
-  const secret = hasKeys ? mustParseSecret({ number: 0, secret: await askSecret() }) : undefined;
-  const key = secret && (await unwrapKey(target, secret, signal));
-  if (secret !== undefined && key !== undefined) return { key, secret, repository: new Repository(target, key, deps) };
-  const hint = 'Name the directory or prefix that contains README, keys and packs.';
+  const hasKeys = async (view: BackupTarget | undefined): Promise<boolean> =>
+    view !== undefined && (await listObjects(view, 'keys', signal)).size > 0;
+  if ((await hasKeys(target)) || (await hasKeys(target.originals))) {
+    const secret = mustParseSecret({ number: 0, secret: await askSecret() });
+    const key = await unwrapKey(target, secret, signal);
+    if (key === undefined) throw wrongSecretError(target);
+    return { key, secret, repository: new RestoreRepository(target, key, deps) };
+  }
+  const versions = ' If they are behind delete markers, use a key that may list and read object versions.';
+  const hint = `Name the directory or prefix that contains README, keys and packs.${target.originals ? versions : ''}`;
   throw new OffshoreError('not-found', { hint }, { message: `There is no backup in ${address.url}` });
 }
 
@@ -55,8 +68,14 @@ export async function addTarget(
   const { targets } = await mustAllowBackups(files, signal);
   const secret = mustParseSecret(await files.access.secret(signal));
   const target = deps.openTarget({ url: settings.url, ...login }, 'create');
-  const existing = await unwrapKey(target, secret, signal);
-  if (existing === undefined && (await target.get('README', undefined, signal)) !== undefined)
+  const existing = await unwrapKey(target, secret, signal).catch(async (error: unknown) => {
+    // The target has had no round since `encrypt` replaced the secret, but the cluster still has its key.
+    const stored = await files.backups.access(settings.name, signal).catch(unlessAbsent);
+    const key = stored && fromHex(stored.key);
+    if (key === undefined || !(await hasReadme(target, new BackupCipher(key), signal))) throw error;
+    return key;
+  });
+  if (existing === undefined && (await withSecondRead(() => target.get('README', undefined, signal))) !== undefined)
     throw new OffshoreError(
       'not-empty',
       { hint: 'Name a new directory or prefix.' },
@@ -69,7 +88,7 @@ export async function addTarget(
     const other =
       existing === undefined || name === settings.name
         ? undefined
-        : await files.backups.access(name, signal).catch(ignoreOffshoreError);
+        : await files.backups.access(name, signal).catch(unlessAbsent);
     if (other !== undefined && other.key === toHex(existing ?? emptyBytes))
       throw new OffshoreError('exists', {}, { message: `${target.url} already holds the backup ${name}` });
   }
@@ -80,6 +99,12 @@ export async function addTarget(
     for (const name of written) await target.delete(name, signal);
     throw new OffshoreError('bad-option', {}, { message: 'A cluster cannot be backed up into one of its own buckets' });
   }
+  // The report of the backup that was there before would call the new one complete.
+  if (
+    existing === undefined &&
+    targets.some((each) => each.settings.name === settings.name && each.settings.url === settings.url)
+  )
+    await files.backups.change({ kind: 'remove-target', name: settings.name }, signal);
   await files.backups.change({ kind: 'set-target', settings, secrets: { key: toHex(key), ...login } }, signal);
   return existing === undefined ? 'created' : 'continued';
 }
@@ -106,7 +131,12 @@ export async function mustAllowBackups(files: RemoteFiles, signal: AbortSignal):
 
 async function isInCluster(files: RemoteFiles, objectUrl: string, signal: AbortSignal): Promise<boolean> {
   const path = objectUrl.replace(/^https?:\/\/[^/]+/i, bucketsPath);
-  return isBucketUrl(objectUrl) && (await files.stat(path, 'never', signal).catch(ignoreOffshoreError)) !== undefined;
+  return isBucketUrl(objectUrl) && (await files.stat(path, 'never', signal).catch(unlessAbsent)) !== undefined;
+}
+
+/** A cluster that does not answer has not said that something is absent. */
+function unlessAbsent(error: unknown): undefined {
+  if (!isOffshoreError(error) || error.row.exit === 5) throw error;
 }
 
 function mustParseSecret({ number, secret }: SecretAnswer): ClusterSecret {

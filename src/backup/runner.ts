@@ -8,7 +8,13 @@ import type { Clock } from '../base/clock.ts';
 import { hintOf, ignoreOffshoreError, isOffshoreError, messageOf, OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
-import { backupLockPath, type BackupSettings, type ConfiguredTarget, mustFindTarget } from '../model/backup.ts';
+import {
+  backupLockPath,
+  type BackupRisk,
+  type BackupSettings,
+  type ConfiguredTarget,
+  mustFindTarget,
+} from '../model/backup.ts';
 import { openConfigured, type OpenedBackup } from './open-backup.ts';
 import type { RoundResult } from './round/round.ts';
 import { mustHoldBackup, writeKeyObjects } from './store/keys.ts';
@@ -25,12 +31,15 @@ export interface RunnerDeps {
   readonly clock: Clock;
   /** This machine's host name. */
   readonly machine: string;
+  /** On a server: whether the directory would be lost with it. Undefined while that cannot be told. */
+  readonly isOnOwnDisk?: (url: string, signal: AbortSignal) => Promise<boolean | undefined>;
 }
 
 export type RunnerEvent = { readonly target: string } & (
   | ({ readonly type: 'backup-round' } & RoundResult)
   | ({ readonly type: 'backup-verified' } & VerifyResult)
   | ({ readonly type: 'backup-pruned' } & PruneResult)
+  | { readonly type: 'backup-same-disk' }
   | { readonly type: 'backup-failed'; readonly message: string }
 );
 
@@ -38,7 +47,9 @@ export class BackupRunner {
   readonly #deps: RunnerDeps;
   /** Kept between rounds, so that the index is not downloaded each time. */
   readonly #opened = new Map<string, { readonly access: string; readonly repository: Repository }>();
+  readonly #checkedDisks = new Map<string, string>();
   #leaderOffsetMs = 0;
+  #level = 5;
 
   constructor(deps: RunnerDeps) {
     this.#deps = deps;
@@ -57,11 +68,15 @@ export class BackupRunner {
           if (!targets.some(({ settings }) => settings.name === name)) this.#opened.delete(name);
         for (const target of targets) {
           const { name } = target.settings;
-          if (this.#isDue(target) && !running.has(name))
-            running.set(
-              name,
-              this.#runDue(target, onEvent, stopping.signal).finally(() => running.delete(name)),
-            );
+          if (running.has(name)) continue;
+          const work = Promise.all([
+            this.#checkDisk(target, onEvent, stopping.signal).catch(ignoreOffshoreError),
+            this.#isDue(target) && this.#runDue(target, onEvent, stopping.signal),
+          ]);
+          running.set(
+            name,
+            work.finally(() => running.delete(name)),
+          );
         }
         await sleep(
           Math.min(limits.backupPollMs, ...targets.map(({ settings }) => settings.everyMs)),
@@ -97,8 +112,15 @@ export class BackupRunner {
       if (!hasWrapping)
         for (const written of await writeKeyObjects(opened.repository, opened, signal))
           opened.repository.index.damaged.add(written);
+      if (
+        target.risks?.includes('old-secret') &&
+        (await this.#open(name, signal)).secret.reveal() === opened.secret.reveal()
+      )
+        await this.#setRisk(target, 'old-secret', 'gone', signal);
       const job = new TargetJob({
         ...opened,
+        level: this.#level,
+        setRisk: (risk, state) => this.#setRisk(target, risk, state, signal),
         settings: target.settings,
         cluster: files.backups,
         clock,
@@ -161,7 +183,11 @@ export class BackupRunner {
         throw error;
       }
       if (!verifies) return;
-      onEvent({ type: 'backup-verified', target, ...(await job.verify(isWeekly ? limits.backupSampleShare : 0)) });
+      onEvent({
+        type: 'backup-verified',
+        target,
+        ...(await (isWeekly ? job.verify(limits.backupSampleShare) : job.verify(0, 'short'))),
+      });
       await prune();
     };
     try {
@@ -181,6 +207,31 @@ export class BackupRunner {
     }
   }
 
+  async #setRisk(
+    { settings: { name }, risks = [] }: ConfiguredTarget,
+    risk: BackupRisk,
+    state: 'found' | 'gone',
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (this.#level >= 6 && risks.includes(risk) !== (state === 'found'))
+      await this.#deps.files.backups.change({ kind: 'risk', name, risk, state }, signal);
+  }
+
+  /** Looks again after each report, whichever runner made it. */
+  async #checkDisk(
+    target: ConfiguredTarget,
+    onEvent: (event: RunnerEvent) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { name, url, machine } = target.settings;
+    const [last, seen] = [this.#checkedDisks.get(name), `${url} ${target.report.dueMs} ${this.#level}`];
+    if (machine !== this.#deps.machine || seen === last) return;
+    this.#checkedDisks.set(name, seen);
+    const isShared = await this.#deps.isOnOwnDisk?.(url, signal);
+    if (isShared && last === undefined) onEvent({ type: 'backup-same-disk', target: name });
+    if (isShared !== undefined) await this.#setRisk(target, 'same-disk', isShared ? 'found' : 'gone', signal);
+  }
+
   #isDue({ settings, report: { dueMs = 0, activeMs = 0 } }: ConfiguredTarget): boolean {
     // A report from the future was written while the leader's clock was wrong.
     return settings.state === 'active' && (dueMs <= this.#nowMs() || activeMs > this.#nowMs() + limits.backupRetryMs);
@@ -196,7 +247,8 @@ export class BackupRunner {
   }
 
   async #targets(signal: AbortSignal): Promise<readonly ConfiguredTarget[]> {
-    const { nowMs, targets } = await this.#deps.files.backups.overview(signal);
+    const { nowMs, targets, level = 5 } = await this.#deps.files.backups.overview(signal);
+    this.#level = level;
     this.#leaderOffsetMs = nowMs - this.#deps.clock.wallMs();
     return targets;
   }

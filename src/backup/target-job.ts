@@ -3,12 +3,13 @@
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { BackupAdmin } from '../client/admin/backup-admin.ts';
-import { type BackupSettings, unreadableText } from '../model/backup.ts';
+import { type BackupRisk, type BackupSettings, isBucketUrl, unreadableText } from '../model/backup.ts';
 import type { BackupReportUpdate } from '../protocol/backup-target-api.ts';
 import { type RoundOptions, type RoundResult, runBackupRound } from './round/round.ts';
 import type { KeyMaterial } from './store/keys.ts';
 import { listPointNames } from './store/points.ts';
 import type { Repository } from './store/repository.ts';
+import { extendLocks } from './upkeep/extend-locks.ts';
 import { pruneBackup, type PruneResult, sizeOfPacks } from './upkeep/prune.ts';
 import { surveyPoints } from './upkeep/survey.ts';
 import { damagedPointsOf, verifyBackup, type VerifyResult } from './upkeep/verify.ts';
@@ -18,6 +19,9 @@ export interface TargetJobDeps extends KeyMaterial {
   readonly repository: Repository;
   readonly cluster: BackupAdmin;
   readonly clock: Clock;
+  /** The cluster's format level. */
+  readonly level: number;
+  readonly setRisk: (risk: BackupRisk, state: 'found' | 'gone') => Promise<void>;
   /** The leader's wall time. */
   readonly nowMs: () => number;
   /** Aborts when the lock is lost. */
@@ -35,10 +39,11 @@ export class TargetJob {
 
   /** A busy cluster may collect a chunk before it is copied. A second round is shorter, and no longer needs that chunk. */
   async backUp(onProgress?: RoundOptions['onProgress']): Promise<RoundResult> {
-    const { settings, repository, secret, nowMs, signal } = this.#deps;
+    const { settings, repository, secret, level, nowMs, signal } = this.#deps;
     const options: RoundOptions = {
       ...this.#deps,
       secret: { number: secret.authority.number, secret: secret.reveal() },
+      format: level >= 6 && !isBucketUrl(settings.url) ? 2 : 1,
       onProgress: (progress) => {
         this.missingBytes = Math.max(0, progress.bytesTotal - progress.bytesDone);
         onProgress?.(progress);
@@ -67,14 +72,17 @@ export class TargetJob {
   }
 
   /** If points have lost data, a round follows, which stores again what the cluster still has. */
-  async verify(readShare: number): Promise<VerifyResult> {
-    const { repository, key, secret, nowMs, signal } = this.#deps;
+  async verify(readShare: number, locks: 'all' | 'short' = 'all'): Promise<VerifyResult> {
+    const { repository, key, secret, clock, setRisk, nowMs, signal } = this.#deps;
     let result = await verifyBackup(repository, { key, secret, readShare, mode: 'repair' }, signal);
     if (result.damagedPoints.length > 0) {
       await this.backUp();
       const names = await listPointNames(repository, signal);
       result = { ...result, damagedPoints: damagedPointsOf(names, await surveyPoints(repository, names, signal)) };
     }
+    const extended = await extendLocks(repository, { which: locks, nowMs: clock.wallMs() }, signal);
+    if (extended.kind !== 'not-due') await setRisk('unlocked', extended.kind === 'refused' ? 'found' : 'gone');
+    if (extended.kind === 'refused') result = { ...result, lockProblem: extended.reason };
     await this.report({ verifiedMs: nowMs(), damagedPoints: result.damagedPoints.length });
     return result;
   }

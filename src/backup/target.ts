@@ -18,6 +18,22 @@ export interface BackupTarget {
   list(area: TargetArea, signal: AbortSignal): Promise<ReadonlyMap<string, number>>;
   /** Succeeds if the object does not exist. */
   delete(name: string, signal: AbortSignal): Promise<void>;
+  /** For reading a bucket: the first version of each object, even if it was deleted or overwritten since. */
+  readonly originals?: BackupTarget;
+  readonly locks?: ObjectLocks;
+}
+
+/** Both calls throw `remote-refused` if object lock does not protect the backup, or the key cannot find out. */
+export interface ObjectLocks {
+  /** How the bucket locks new objects. Undefined if it has no object lock. */
+  rule(signal: AbortSignal): Promise<LockRule | undefined>;
+  /** Never shortens a lock. */
+  extend(name: string, lock: { readonly mode: string; readonly untilMs: number }, signal: AbortSignal): Promise<void>;
+}
+
+export interface LockRule {
+  readonly mode: string;
+  readonly periodMs: number;
 }
 
 /** Unless `mode` is `create`, a directory without a backup is unavailable, because its disk may not be mounted. */

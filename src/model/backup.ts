@@ -70,9 +70,27 @@ export interface BackupReport {
   readonly failure?: string;
 }
 
+/** Why a complete backup may not restore when it is needed. The state stores a risk as its position here. */
+export const backupRisks = ['same-disk', 'old-secret', 'unlocked'] as const;
+export type BackupRisk = (typeof backupRisks)[number];
+
+export const riskTexts: Readonly<Record<BackupRisk, string>> = {
+  'same-disk':
+    "The backup is on the same disk as its server's data or system, and would be lost with it. Add it again on another disk.",
+  'old-secret':
+    'The current secret does not open this backup. Keep the old secret until the backup has had another round.',
+  unlocked:
+    'Object lock may not protect this backup. The bucket needs a default retention period, and the key needs s3:GetBucketObjectLockConfiguration, s3:GetObjectRetention and s3:PutObjectRetention. Then run: offshore backup verify',
+};
+
+export const keepOldSecretText =
+  'Keep the old secret: the new one does not open an existing backup, such as a disk in a drawer, until that has had another round.';
+
 export interface ConfiguredTarget {
   readonly settings: BackupSettings;
   readonly report: BackupReport;
+  /** Recorded from format level 6. */
+  readonly risks?: readonly BackupRisk[];
 }
 
 export function mustFindTarget(targets: readonly ConfiguredTarget[], name: string): ConfiguredTarget {
@@ -89,6 +107,7 @@ export interface BackupHealth {
   readonly isOverdue: boolean;
   readonly completeAgeMs?: number;
   readonly verifiedAgeMs?: number;
+  readonly risks?: readonly BackupRisk[];
 }
 
 export function backupHealthOf(target: BackupSettings, report: BackupReport, nowMs: number): BackupHealth {
@@ -109,11 +128,13 @@ export function backupAgeText({ completeAgeMs, verifiedAgeMs }: BackupHealth): s
 }
 
 /** What root should know about a target, besides its age. */
-export function backupNotices({ settings, report }: ConfiguredTarget, nowMs: number): readonly string[] {
+export function backupNotices({ settings, report, risks = [] }: ConfiguredTarget, nowMs: number): readonly string[] {
   const { addedMs, activeMs = addedMs, dueMs = 0, failure, missingBytes = 0, damagedPoints = 0 } = report;
-  if (settings.state === 'paused') return ['Paused: nothing new is backed up.'];
+  const warnings = risks.map((risk) => riskTexts[risk]);
+  if (settings.state === 'paused') return [...warnings, 'Paused: nothing new is backed up.'];
   const isUnattended = !failure && nowMs - Math.max(activeMs, dueMs) > 3 * limits.backupRenewMs;
   return [
+    ...warnings,
     ...(failure
       ? [`The last round failed: ${failure}`]
       : missingBytes > 0

@@ -2,7 +2,7 @@
 
 import * as v from 'valibot';
 import { day, KiB, second } from '../base/limits/measures.ts';
-import type { BackupSettings, KeepPolicy, RemoteCredentials } from '../model/backup.ts';
+import { backupRisks, type BackupSettings, type KeepPolicy, type RemoteCredentials } from '../model/backup.ts';
 import { secretAnswer } from './access-api.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { flag, hex, path, printable, text, whole } from './schema/values.ts';
@@ -56,10 +56,16 @@ export type BackupReportUpdate = TypeOf<typeof reportUpdate>;
 export const backupOverview = v.object({
   nowMs: whole,
   targets: v.array(
-    v.object({ settings: backupSettings, report: v.object({ ...reportUpdate.entries, addedMs: whole }) }),
+    v.object({
+      settings: backupSettings,
+      report: v.object({ ...reportUpdate.entries, addedMs: whole }),
+      risks: optional(v.array(v.picklist(backupRisks))),
+    }),
   ),
   skipped: v.array(v.string()),
   isRestoring: flag,
+  /** The format level. Trackers that know only level 5 omit it. */
+  level: optional(whole),
 });
 export type BackupOverview = TypeOf<typeof backupOverview>;
 
@@ -75,6 +81,13 @@ export const backupChangeRequest = v.variant('kind', [
   v.object({ kind: v.literal('unskip'), path }),
   v.object({ kind: v.literal('report'), name: targetName, report: reportUpdate }),
   v.object({ kind: v.literal('finish-restore') }),
+  /** Requires format level 6. */
+  v.object({
+    kind: v.literal('risk'),
+    name: targetName,
+    risk: v.picklist(backupRisks),
+    state: v.picklist(['found', 'gone']),
+  }),
 ]);
 export type BackupChangeRequest = TypeOf<typeof backupChangeRequest>;
 

@@ -1,7 +1,7 @@
 // The cluster status that trackers report, and the build version that every node reports.
 
 import * as v from 'valibot';
-import type { BackupHealth } from '../model/backup.ts';
+import { type BackupHealth, backupRisks } from '../model/backup.ts';
 import type { Survival } from '../model/survival.ts';
 import { encryptionStatus } from './encryption-api.ts';
 import { storeCondition, upkeepReport } from './heartbeat-api.ts';
@@ -113,6 +113,7 @@ export const clusterStatus = v.object({
         isOverdue: v.boolean(),
         completeAgeMs: v.exactOptional(finite),
         verifiedAgeMs: v.exactOptional(finite),
+        risks: v.exactOptional(v.array(v.picklist(backupRisks))),
       }),
     ),
   ),

@@ -11,8 +11,8 @@ const damages = {
   cut: (bytes: Buffer) => bytes.subarray(0, bytes.length >> 1),
   deleted: () => undefined,
 };
-const chunkPack = /^packs\/\w+$/;
-const kinds = [/^README/, /^keys\//, /^points\//, /^index\//, /^packs\/\w+\.1/, chunkPack];
+const chunkPack = /^packs\/[\w/]+$/;
+const kinds = [/^README/, /^keys\//, /^points\//, /^index\//, /^packs\/.*\.1/, chunkPack];
 
 export async function checkDamage(cluster: LiveCluster, target: TestTarget): Promise<string> {
   const secret = await saveSecret(cluster);

@@ -29,7 +29,7 @@ export function directoryAt(url: string): TestTarget {
     names: async () =>
       readdirSync(url, { recursive: true })
         .map(String)
-        .filter((name) => /README|\//.test(name))
+        .filter((name) => /README|\/[^/]{3,}$/.test(name))
         .sort(),
     read: async (name) => readFileSync(`${url}/${name}`),
     write: async (name, bytes) =>

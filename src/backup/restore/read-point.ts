@@ -19,6 +19,8 @@ export interface SelectedPoint {
   readonly point: Point;
   /** An incomplete point that would otherwise have been selected. */
   readonly newer: Point | undefined;
+  /** The number of the newest point, if it cannot be read. */
+  readonly unreadable: number | undefined;
 }
 
 export async function selectPoint(
@@ -26,20 +28,28 @@ export async function selectPoint(
   choice: PointChoice,
   signal: AbortSignal,
 ): Promise<SelectedPoint> {
-  const names = await listPointNames(repository, signal);
+  const {
+    cipher,
+    target: { url, originals: target = repository.target },
+  } = repository;
+  const names = await listPointNames({ target }, signal);
   await repository.index.refresh(signal);
+  const candidates = names.filter((name) => choice.kind === 'time' || serialOf(name) === choice.number);
   let newer: Point | undefined;
-  for await (const point of readPoints(
-    repository,
-    names.filter((name) => choice.kind === 'time' || serialOf(name) === choice.number),
-    signal,
-  )) {
+  let unreadable = candidates[0] === undefined ? undefined : serialOf(candidates[0]);
+  for await (const point of readPoints({ target, cipher }, candidates, signal)) {
+    if (serialOf(point.name) === unreadable) unreadable = undefined;
     if (choice.kind === 'time' && point.wallMs > choice.wallMs) continue;
-    if (point.missingBytes === 0) return { point, newer };
+    if (point.missingBytes === 0) return { point, newer, unreadable };
     newer ??= point;
   }
-  if (newer !== undefined) return { point: newer, newer: undefined };
-  const { url } = repository.target;
+  if (newer !== undefined) return { point: newer, newer: undefined, unreadable };
+  if (unreadable !== undefined)
+    throw new OffshoreError(
+      'backup-damaged',
+      { hint: listHint(url) },
+      { message: `Point ${unreadable} cannot be read` },
+    );
   if (names.length === 0)
     throw new OffshoreError(
       'not-found',

@@ -12,7 +12,7 @@ import { limits } from '../../base/limits.ts';
 import type { BackupAdmin, PinnedState } from '../../client/admin/backup-admin.ts';
 import { chunkListShape, type ListedChunk } from '../../model/backup.ts';
 import type { SecretAnswer } from '../../protocol/access-api.ts';
-import { nameAfter, serialOf } from '../store/objects.ts';
+import { type BackupFormat, nameAfter, serialOf } from '../store/objects.ts';
 import { PackWriter } from '../store/pack-writer.ts';
 import { type BlockRef, listPointNames, type Point, readBlockRefs, readPoints, writePoint } from '../store/points.ts';
 import type { Repository } from '../store/repository.ts';
@@ -23,6 +23,8 @@ export interface RoundOptions {
   readonly repository: Repository;
   readonly cluster: BackupAdmin;
   readonly secret: SecretAnswer;
+  /** A backup that has a later format keeps it. */
+  readonly format: BackupFormat;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: { readonly bytesDone: number; readonly bytesTotal: number }) => void;
@@ -50,17 +52,19 @@ export async function runBackupRound(options: RoundOptions): Promise<RoundResult
   const { repository, cluster, secret, clock, signal } = options;
   const [startMs, startWallMs] = [clock.monotonicMs(), clock.wallMs()];
   const elapsedMs = (): number => Math.max(clock.monotonicMs() - startMs, clock.wallMs() - startWallMs);
-  await using writer = new PackWriter(repository, signal);
-  const context = { ...options, writer, elapsedMs };
   const names = await listPointNames(repository, signal);
   await repository.index.refresh(signal);
-  const base = await loadBase(context, names);
+  const { value: newest } = await readPoints(repository, names, signal).next();
+  const format = newest?.format === 2 ? 2 : options.format;
+  await using writer = new PackWriter(repository, format, signal);
+  const context = { ...options, writer, elapsedMs };
+  const base = newest === undefined ? undefined : await loadBase(context, newest);
 
   const pinnedMs = elapsedMs();
   const { state, stored } = await cluster.withState(base?.point.index, signal, async (pinned) => ({
     state: pinned,
     stored:
-      base?.isIntact && pinned.changes?.extent === 'bookkeeping'
+      base?.isIntact && base.point.name === names[0] && pinned.changes?.extent === 'bookkeeping'
         ? undefined
         : await storeMetadata(context, pinned, base),
   }));
@@ -78,13 +82,17 @@ export async function runBackupRound(options: RoundOptions): Promise<RoundResult
       {},
       { message: 'The round was suspended for too long, so the next round will finish it' },
     );
-  const name = nameAfter(repository, 'points', names[0]);
+  // Restores also read deleted points, and must find this one newer than those.
+  const { originals } = repository.target;
+  repository.lastPoint ??= originals && (await listPointNames({ target: originals }, signal))[0];
+  const name = nameAfter(repository, 'points', [names[0] ?? '', repository.lastPoint ?? ''].sort()[1]);
   const header = mustExist(fromBase64(state.header), 'trackers send valid base64');
   const pointBytes = await writePoint(
     repository,
-    { ...common, name, header, secret, blockLists, chunkLists: chunks.ids, listedMs, missingBytes },
+    { ...common, name, format, header, secret, blockLists, chunkLists: chunks.ids, listedMs, missingBytes },
     signal,
   );
+  repository.lastPoint = name;
   const outcome =
     missingBytes === 0 ? 'complete' : elapsedMs() > limits.backupRoundMsMax ? 'out-of-time' : 'unreadable';
   return { ...common, outcome, point: serialOf(name), uploadedBytes: writer.uploadedBytes + pointBytes, missingBytes };
@@ -98,10 +106,8 @@ interface Base {
   readonly isIntact: boolean;
 }
 
-async function loadBase(context: RoundContext, names: readonly string[]): Promise<Base | undefined> {
+async function loadBase(context: RoundContext, point: Point): Promise<Base> {
   const { repository, signal } = context;
-  const { value: point } = await readPoints(repository, names, signal).next();
-  if (point === undefined) return undefined;
   const blocks = await readBlockRefs(repository, point, signal);
   const lists = await checkChunkLists(context, point);
   const isStored = (id: string): boolean => repository.index.isStored(id, 'metadata');

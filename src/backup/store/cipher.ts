@@ -8,6 +8,8 @@ import { KiB } from '../../base/limits/measures.ts';
 import type { EncodedBlob } from './compression.ts';
 
 const tagBytes = 16;
+/** The codec and the tag. */
+export const blobOverheadBytes = 1 + tagBytes;
 /** Node.js allocates the output of each call. Small outputs reuse memory, and do not trigger full garbage collections. */
 const stepBytes = 64 * KiB;
 export const saltBytes = 16;

@@ -7,7 +7,7 @@ import { encodeUtf8 } from '../../base/utf8.ts';
 import type { ClusterSecret } from '../../security/cluster-secret.ts';
 import type { BackupTarget } from '../target.ts';
 import { BackupCipher } from './cipher.ts';
-import { type BackupStore, getSealed, listObjects, putSealed, twinsOf } from './objects.ts';
+import { type BackupStore, getSealed, listObjects, putSealed, twinsOf, withSecondRead } from './objects.ts';
 
 export interface KeyMaterial {
   readonly key: Uint8Array;
@@ -21,22 +21,24 @@ export async function unwrapKey(
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
   const cipher = new BackupCipher(secret.lastingKey());
-  const all = [...(await listObjects(target, 'keys', signal)).keys()];
-  if (all.length === 0) return undefined;
-  const names = all.filter((name) => name.includes(`-${cipher.fingerprint}.`));
-  for (const name of names) {
-    const key = await getSealed({ target, cipher }, name, signal);
-    if (key !== undefined) return key;
-  }
-  if (names.length > 0)
+  const ownOf = (listed: ReadonlyMap<string, number>): readonly string[] =>
+    [...listed.keys()].filter((name) => name.includes(`-${cipher.fingerprint}.`));
+  const listed = await listObjects(target, 'keys', signal);
+  for (const view of target.originals === undefined ? [target] : [target, target.originals])
+    for (const name of ownOf(view === target ? listed : await listObjects(view, 'keys', signal))) {
+      const key = await getSealed({ target: view, cipher }, name, signal);
+      if (key !== undefined) return key;
+    }
+  if (listed.size === 0) return undefined;
+  if (ownOf(listed).length > 0)
     throw new OffshoreError('backup-damaged', {}, { message: `Both copies of the key in ${target.url} are damaged` });
+  throw wrongSecretError(target);
+}
+
+export function wrongSecretError({ url }: BackupTarget): OffshoreError {
   const hint =
-    'It belongs to another cluster, or the secret is older than the first `backup add`, or `secret rotate --stolen` ran in between.';
-  throw new OffshoreError(
-    'permission-denied',
-    { hint },
-    { message: `The secret does not open the backup in ${target.url}` },
-  );
+    'If `encrypt` or `secret rotate --stolen` has replaced the secret since the last round on this target, use the old secret. Otherwise, the secret belongs to another cluster, or is older than the first `backup add`.';
+  return new OffshoreError('permission-denied', { hint }, { message: `The secret does not open the backup in ${url}` });
 }
 
 /** Throws unless the target holds the backup with this key. Returns false if a wrapping for this secret is missing. */
@@ -86,8 +88,10 @@ export function wrappingNames({ fingerprint }: BackupCipher, secret: ClusterSecr
   return twinsOf(`keys/${fingerprint}-${new BackupCipher(secret.lastingKey()).fingerprint}`);
 }
 
-async function hasReadme(target: BackupTarget, cipher: BackupCipher, signal: AbortSignal): Promise<boolean> {
-  return equalBytes((await target.get('README', undefined, signal)) ?? emptyBytes, readmeOf(cipher));
+export async function hasReadme(target: BackupTarget, cipher: BackupCipher, signal: AbortSignal): Promise<boolean> {
+  const read = async (): Promise<true | undefined> =>
+    equalBytes((await target.get('README', undefined, signal)) ?? emptyBytes, readmeOf(cipher)) || undefined;
+  return (await withSecondRead(read)) === true;
 }
 
 /** Part of the format. */

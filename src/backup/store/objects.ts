@@ -10,20 +10,27 @@ export interface BackupStore {
   readonly drawSecret: () => string;
 }
 
+/** Format 2 spreads new packs over 256 directories, because one directory of FAT32 holds only 16,000. */
+export type BackupFormat = 1 | 2;
+
 const namePatterns: Readonly<Record<TargetArea, RegExp>> = {
   keys: /^keys\/[0-9a-f]{16}-[0-9a-f]{16}\.[12]$/,
-  packs: /^packs\/[0-9a-f]{32}(?:\.[12])?$/,
+  packs: /^packs\/(?:2\/[0-9a-f]{2}\/)?[0-9a-f]{32}(?:\.[12])?$/,
   index: /^index\/\d{10}-[0-9a-f]{16}$/,
   points: /^points\/\d{10}-[0-9a-f]{16}\.[12]$/,
 };
 
-/** In name order. Foreign files are left out, so they are never deleted. */
+/**
+ * In name order. Foreign files are left out, so they are never deleted. A listing may lack a row, so there are two. That
+ * is too costly for packs, whose absence the index confirms by reading them.
+ */
 export async function listObjects(
   target: BackupTarget,
   area: TargetArea,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, number>> {
-  const own = [...(await target.list(area, signal))].filter(([name]) => namePatterns[area].test(name));
+  const listed = [...(await target.list(area, signal)), ...(area === 'packs' ? [] : await target.list(area, signal))];
+  const own = listed.filter(([name]) => namePatterns[area].test(name));
   return new Map(own.sort(([left], [right]) => (left < right ? -1 : 1)));
 }
 
@@ -54,10 +61,15 @@ export function putSealed(store: BackupStore, name: string, bytes: Uint8Array, s
 }
 
 /** Undefined if the object is missing or damaged. */
-export async function getSealed(
+export function getSealed(
   { target, cipher }: Omit<BackupStore, 'drawSecret'>,
   name: string,
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
-  return cipher.unseal(name, await target.get(name, undefined, signal));
+  return withSecondRead(async () => cipher.unseal(name, await target.get(name, undefined, signal)));
+}
+
+/** One bad answer may come from a proxy or a cable, so an object is missing or damaged only if a second read agrees. */
+export async function withSecondRead<Found>(read: () => Promise<Found | undefined>): Promise<Found | undefined> {
+  return (await read()) ?? read();
 }

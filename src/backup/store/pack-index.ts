@@ -8,7 +8,7 @@ import { blob, count, decodeShape, encodeShape, listOf, maybe, struct, text } fr
 import { inOrder } from '../../client/read/in-order.ts';
 import { type BlobCopy, blobsOf, BlobTable, isActive, type Pack, toPackEntries } from './blob-table.ts';
 import { type BackupStore, getSealed, listObjects, nameAfter, putSealed } from './objects.ts';
-import { readPackEntries } from './pack-format.ts';
+import { findLostBlobs, hasAllEntries, readPackEntries } from './pack-format.ts';
 
 const recordsShape = listOf(struct<Pack>({ name: text, bytes: count(), entries: blob, retiredMs: maybe(count()) }));
 
@@ -86,16 +86,13 @@ export class PackIndex {
     this.set({ retiredMs: this.#nowMs(), ...pack });
   }
 
-  /** Retires the pack, and removes the lost blobs from its record. */
+  /** Retires the pack, and removes the lost blobs from its record. A later refresh reads them again before it is deleted. */
   markDamaged(name: string, isLost: (blob: BlobCopy) => boolean, bytes?: number): void {
     const pack = this.#records.get(name)?.pack;
     if (pack === undefined) return;
     if (pack.retiredMs === undefined) this.damaged.add(name);
-    this.retire({
-      ...pack,
-      bytes: bytes ?? pack.bytes,
-      entries: toPackEntries(blobsOf(pack).filter((blob) => !isLost(blob))),
-    });
+    const entries = toPackEntries(blobsOf(pack).filter((blob) => !isLost(blob)));
+    this.set({ name, bytes: bytes ?? pack.bytes, entries, retiredMs: this.#nowMs() });
   }
 
   async save(signal: AbortSignal): Promise<void> {
@@ -144,19 +141,36 @@ export class PackIndex {
     }
   }
 
+  /** Reads the own list of each pack whose record disagrees with the listing, or has lost blobs. */
   async #reconcile(sizes: ReadonlyMap<string, number>, signal: AbortSignal): Promise<void> {
-    for (const { name, bytes } of this.packs) {
-      const found = sizes.get(name) ?? 0;
-      if (found < bytes) this.markDamaged(name, ({ end }) => end > found, found);
+    const doubtful = [...new Set([...sizes.keys(), ...this.#records.keys()])].filter((name) => {
+      const pack = this.#records.get(name)?.pack ?? { name, bytes: 0, entries: emptyBytes };
+      return (sizes.get(name) ?? 0) !== pack.bytes || (pack.bytes > 0 && !isActive({ pack }) && !hasAllEntries(pack));
+    });
+    const examine = (name: string, inner: AbortSignal) => this.#examine(name, sizes.get(name) ?? 0, inner);
+    await forEachLimit(doubtful, limits.backupRequestsInFlight, examine, signal);
+  }
+
+  async #examine(name: string, listedBytes: number, signal: AbortSignal): Promise<void> {
+    const old = this.#records.get(name)?.pack ?? { name, bytes: 0, entries: emptyBytes };
+    for (const bytes of new Set([listedBytes, old.bytes])) {
+      const entries = await readPackEntries(this.#store, { name, bytes }, signal);
+      if (entries === undefined) continue;
+      if (bytes === old.bytes) return this.#reinstate(old, entries, signal);
+      this.set({ ...old, bytes, entries });
+      this.adoptedPacks += 1;
+      return;
     }
-    const adopt = async ([name, bytes]: readonly [string, number], inner: AbortSignal): Promise<void> => {
-      const entries = await readPackEntries(this.#store, { name, bytes }, inner);
-      const old = this.#records.get(name)?.pack;
-      this.set({ ...old, name, bytes, entries: entries ?? old?.entries ?? emptyBytes });
-      if (entries === undefined) this.markDamaged(name, () => false);
-      else this.adoptedPacks += 1;
-    };
-    const unknown = [...sizes].filter(([name, bytes]) => bytes > (this.#records.get(name)?.pack.bytes ?? 0));
-    await forEachLimit(unknown, limits.backupRequestsInFlight, adopt, signal);
+    if (listedBytes === old.bytes) return;
+    this.set(old);
+    this.markDamaged(name, ({ end }) => end > listedBytes, listedBytes);
+  }
+
+  /** Blobs that only seemed lost, because the target answered wrongly for a while, return to the pack's record. */
+  async #reinstate(old: Pack, entries: Uint8Array, signal: AbortSignal): Promise<void> {
+    const [all, known] = [blobsOf({ ...old, entries }), new Set(blobsOf(old).map(({ id }) => id))];
+    const removed = all.filter(({ id }) => !known.has(id));
+    const lost = await findLostBlobs(this.#store, removed, signal);
+    if (lost.size < removed.length) this.set({ ...old, entries: toPackEntries(all.filter(({ id }) => !lost.has(id))) });
   }
 }

@@ -7,8 +7,8 @@ import { totalBytes } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
 import { type BlobCopy, packEntryBytes, toPackEntries } from './blob-table.ts';
 import { compress } from './compression.ts';
-import { newSalt, twinsOf } from './objects.ts';
-import { packTrailer } from './pack-format.ts';
+import { type BackupFormat, newSalt, twinsOf } from './objects.ts';
+import { packNameOf, packTrailer } from './pack-format.ts';
 import { type BlobKind, copiesWanted } from './pack-index.ts';
 import type { Repository } from './repository.ts';
 
@@ -22,6 +22,7 @@ interface OpenPack {
 export class PackWriter implements AsyncDisposable {
   uploadedBytes = 0;
   readonly #repository: Repository;
+  readonly #format: BackupFormat;
   readonly #signal: AbortSignal;
   readonly #open = new Map<BlobKind, OpenPack>();
   readonly #pending = { chunk: new Set<string>(), metadata: new Set<string>() };
@@ -30,7 +31,8 @@ export class PackWriter implements AsyncDisposable {
   readonly #freeBuffers: Uint8Array[] = [];
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(repository: Repository, signal: AbortSignal) {
+  constructor(repository: Repository, format: BackupFormat, signal: AbortSignal) {
+    this.#format = format;
     this.#repository = repository;
     this.#signal = signal;
   }
@@ -103,12 +105,8 @@ export class PackWriter implements AsyncDisposable {
       index.set({ name, bytes: totalBytes(parts), entries });
       this.uploadedBytes += totalBytes(parts);
     };
-    await forEachLimit(
-      kind === 'chunk' ? [`packs/${salt}`] : twinsOf(`packs/${salt}`),
-      copiesWanted[kind],
-      put,
-      this.#signal,
-    );
+    const name = packNameOf(salt, this.#format);
+    await forEachLimit(kind === 'chunk' ? [name] : twinsOf(name), copiesWanted[kind], put, this.#signal);
     for (const { id } of blobs) this.#pending[kind].delete(id);
     this.#freeBuffers.push(buffer);
   }

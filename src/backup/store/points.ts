@@ -7,7 +7,15 @@ import type { LogIndex } from '../../base/ids.ts';
 import { blob, count, decodeShape, encodeShape, hexOf, listOf, struct, text } from '../../base/shape.ts';
 import type { StateBlock } from '../../model/backup.ts';
 import type { SecretAnswer } from '../../protocol/access-api.ts';
-import { type BackupStore, getSealed, listObjects, putSealed, twinsOf, withoutTwinSuffix } from './objects.ts';
+import {
+  type BackupFormat,
+  type BackupStore,
+  getSealed,
+  listObjects,
+  putSealed,
+  twinsOf,
+  withoutTwinSuffix,
+} from './objects.ts';
 import type { Repository } from './repository.ts';
 
 export interface PointRecord {
@@ -27,13 +35,14 @@ export interface PointRecord {
 
 export interface Point extends PointRecord {
   readonly name: string;
+  /** Programs that cannot find the packs of a format refuse its points, before they change anything. */
+  readonly format: BackupFormat;
 }
 
 export type BlockRef = Omit<StateBlock, 'rows'> & { readonly id: string };
 
 export const blockListShape = listOf(struct<BlockRef>({ id: hexOf(32), lastKey: blob, sum: hexOf(16) }));
 
-const pointFormat = 1;
 const pointShape = struct<PointRecord>({
   index: count(),
   wallMs: count(),
@@ -46,13 +55,16 @@ const pointShape = struct<PointRecord>({
 });
 
 /** Newest first. */
-export async function listPointNames({ target }: BackupStore, signal: AbortSignal): Promise<readonly string[]> {
+export async function listPointNames(
+  { target }: Pick<BackupStore, 'target'>,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
   return [...new Set([...(await listObjects(target, 'points', signal)).keys()].map(withoutTwinSuffix))].reverse();
 }
 
 /** Skips points of which both copies are damaged. */
 export async function* readPoints(
-  store: BackupStore,
+  store: Omit<BackupStore, 'drawSecret'>,
   names: readonly string[],
   signal: AbortSignal,
 ): AsyncGenerator<Point, void, undefined> {
@@ -60,19 +72,20 @@ export async function* readPoints(
     let bytes: Uint8Array | undefined;
     for (const twin of twinsOf(name)) bytes ??= await getSealed(store, twin, signal);
     if (bytes === undefined) continue;
-    if (bytes[0] !== pointFormat)
+    const [format] = bytes;
+    if (format !== 1 && format !== 2)
       throw new OffshoreError(
         'version-unsupported',
         { hint: 'Upgrade OFFSHORE on this machine.' },
         { message: `A newer version has written to ${store.target.url}` },
       );
-    yield { ...decodeShape(pointShape, bytes.subarray(1)), name };
+    yield { ...decodeShape(pointShape, bytes.subarray(1)), name, format };
   }
 }
 
 /** Returns the number of bytes written. */
 export async function writePoint(store: BackupStore, point: Point, signal: AbortSignal): Promise<number> {
-  const bytes = concatBytes([Uint8Array.of(pointFormat), encodeShape(pointShape, point)]);
+  const bytes = concatBytes([Uint8Array.of(point.format), encodeShape(pointShape, point)]);
   await forEachLimit(twinsOf(point.name), 2, (twin, inner) => putSealed(store, twin, bytes, inner), signal);
   return 2 * bytes.length;
 }

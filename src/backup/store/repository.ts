@@ -12,7 +12,7 @@ import type { BackupTarget } from '../target.ts';
 import type { BlobCopy, Pack } from './blob-table.ts';
 import { BackupCipher, type DecryptOwned } from './cipher.ts';
 import { decompress, type EncodedBlob } from './compression.ts';
-import type { BackupStore } from './objects.ts';
+import { type BackupStore, withSecondRead } from './objects.ts';
 import { blobPlaceOf, decryptBlob } from './pack-format.ts';
 import { PackIndex } from './pack-index.ts';
 
@@ -38,6 +38,8 @@ export class Repository implements BackupStore {
   readonly lists = new LruCache<string, Uint8Array>(limits.backupCacheBytes, {
     weightOf: ({ buffer }) => 200 + buffer.byteLength,
   });
+  /** The newest point that a round has seen or written, even if the target no longer lists it. */
+  lastPoint: string | undefined;
 
   readonly #decryptOwned: DecryptOwned | undefined;
 
@@ -55,16 +57,7 @@ export class Repository implements BackupStore {
     signal: AbortSignal,
   ): Promise<Uint8Array | undefined> {
     for (const copy of this.index.copiesOf(id)) {
-      const length = copy.end - copy.start;
-      const into =
-        expectedBytes !== undefined && length >= limits.pooledBytesMin ? chunkBuffers.takeAligned(length) : undefined;
-      const sealed = (await this.target.get(copy.pack.name, { ...copy, into }, signal)) ?? emptyBytes;
-      const encoded =
-        this.#decryptOwned !== undefined && sealed.buffer === into?.buffer
-          ? await this.cipher.decryptOwned(blobPlaceOf(copy), sealed, this.#decryptOwned)
-          : this.cipher.decrypt(blobPlaceOf(copy), sealed);
-      const bytes = encoded && (await decompress(encoded, expectedBytes));
-      if (encoded !== undefined && bytes !== encoded.bytes) chunkBuffers.release(encoded.bytes);
+      const bytes = await withSecondRead(() => this.#readCopy(copy, expectedBytes, signal));
       if (bytes !== undefined) return bytes;
       this.index.markDamaged(copy.pack.name, (blob) => blob.id === id);
     }
@@ -99,6 +92,24 @@ export class Repository implements BackupStore {
       if (bytes !== undefined) this.lists.set(id, bytes);
       yield { id, items: bytes && decodeShape(shape, bytes) };
     }
+  }
+
+  async #readCopy(
+    copy: BlobCopy,
+    expectedBytes: number | undefined,
+    signal: AbortSignal,
+  ): Promise<Uint8Array | undefined> {
+    const length = copy.end - copy.start;
+    const into =
+      expectedBytes !== undefined && length >= limits.pooledBytesMin ? chunkBuffers.takeAligned(length) : undefined;
+    const sealed = (await this.target.get(copy.pack.name, { ...copy, into }, signal)) ?? emptyBytes;
+    const encoded =
+      this.#decryptOwned !== undefined && sealed.buffer === into?.buffer
+        ? await this.cipher.decryptOwned(blobPlaceOf(copy), sealed, this.#decryptOwned)
+        : this.cipher.decrypt(blobPlaceOf(copy), sealed);
+    const bytes = encoded && (await decompress(encoded, expectedBytes));
+    if (encoded !== undefined && bytes !== encoded.bytes) chunkBuffers.release(encoded.bytes);
+    return bytes;
   }
 
   async #readRuns(ids: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, EncodedBlob | undefined>> {

@@ -33,16 +33,19 @@ export async function pruneBackup(
   if (points[0] === undefined || points[0].isDamaged || points[0].name !== names[0])
     return { forgottenPoints: 0, freedBytes: 0, retiredBytes: 0 };
   const kept = keptPoints(points, keep);
-  const forgotten = names.filter((name) => !kept.has(name));
+  // A point that cannot be read today may be readable tomorrow, so it stays until a newer one has become too old.
+  const tooOld = points[points.findLastIndex(({ name }) => kept.has(name)) + 1]?.name ?? '';
+  const readable = new Set(points.map(({ name }) => name));
+  const forgotten = new Set(names.filter((name) => (readable.has(name) ? !kept.has(name) : name < tooOld)));
   await forEachLimit(
-    forgotten.flatMap(twinsOf),
+    [...forgotten].flatMap(twinsOf),
     limits.backupRequestsInFlight,
     (name, inner) => target.delete(name, inner),
     signal,
   );
 
   // Deleting comes before any write, so that it also works in a full target.
-  const keptNames = names.filter((name) => kept.has(name));
+  const keptNames = names.filter((name) => !forgotten.has(name));
   const { usedBytes } = await surveyPoints(repository, keptNames, signal);
   const expired = index.packs.filter(
     ({ name, retiredMs = nowMs }) => nowMs - retiredMs >= limits.backupRetiredMs && !usedBytes.has(name),
@@ -64,7 +67,7 @@ export async function pruneBackup(
   }
   if (expired.length > 0) await index.compact('all', signal);
   return {
-    forgottenPoints: forgotten.length,
+    forgottenPoints: forgotten.size,
     freedBytes: sizeOfPacks(expired),
     retiredBytes: sizeOfPacks(index.packs.filter((pack) => !isActive({ pack }))),
   };

@@ -7,6 +7,7 @@ import type { Shape } from '../../base/shape.ts';
 import { chunkListShape } from '../../model/backup.ts';
 import type { PointSummary } from '../core/forgetting.ts';
 import { isActive, type Pack, packEntryBytes } from '../store/blob-table.ts';
+import type { BackupFormat } from '../store/objects.ts';
 import { type BlobKind, copiesWanted } from '../store/pack-index.ts';
 import { PackWriter } from '../store/pack-writer.ts';
 import { blockListShape, readPoints } from '../store/points.ts';
@@ -15,6 +16,7 @@ import type { Repository } from '../store/repository.ts';
 export interface SurveyedPoint extends PointSummary {
   /** It has lost something since it was written. */
   readonly isDamaged: boolean;
+  readonly format: BackupFormat;
 }
 
 export interface Survey {
@@ -60,18 +62,22 @@ export async function surveyPoints(
     return ids.every((id) => isListWhole.get(id));
   };
   const points: SurveyedPoint[] = [];
-  for await (const { name, wallMs, blockLists, chunkLists, missingBytes } of readPoints(repository, names, signal)) {
+  for await (const { name, format, wallMs, blockLists, chunkLists, missingBytes } of readPoints(
+    repository,
+    names,
+    signal,
+  )) {
     const hasState = await useLists(blockLists, blockListShape, ({ id }) => use(id, 'metadata'));
     const hasChunks = await useLists(chunkLists, chunkListShape, ({ chunk }) => use(chunk, 'chunk'));
     const isDamaged = !hasState || (missingBytes === 0 && !hasChunks);
-    points.push({ name, wallMs, isComplete: missingBytes === 0 && !isDamaged, isDamaged });
+    points.push({ name, format, wallMs, isComplete: missingBytes === 0 && !isDamaged, isDamaged });
   }
   return { points, usedBytes, weak };
 }
 
 /** Copies the weak blobs into new packs. */
-export async function repack(repository: Repository, { weak }: Survey, signal: AbortSignal): Promise<void> {
-  await using writer = new PackWriter(repository, signal);
+export async function repack(repository: Repository, { points, weak }: Survey, signal: AbortSignal): Promise<void> {
+  await using writer = new PackWriter(repository, points[0]?.format ?? 1, signal);
   const idsOf = (kind: BlobKind): readonly string[] => [...weak.keys()].filter((id) => weak.get(id) === kind);
   for await (const { id, bytes } of repository.readMetadata(idsOf('metadata'), signal))
     if (bytes !== undefined) await writer.add(id, 'metadata', bytes);

@@ -1,14 +1,12 @@
 // Verifies a backup, and repairs what the target itself can repair. Lost blobs leave the index, so the next round stores
 // them again if the cluster still has them.
 
-import { hash } from 'node:crypto';
 import { forEachLimit, mapLimit } from '../../async/for-each-limit.ts';
 import { limits } from '../../base/limits.ts';
 import { blobsOf, isActive, type Pack } from '../store/blob-table.ts';
-import { decompress } from '../store/compression.ts';
 import { damagedKeyObjects, type KeyMaterial, writeKeyObjects } from '../store/keys.ts';
 import { type BackupStore, getSealed, putSealed, serialOf, twinsOf } from '../store/objects.ts';
-import { decryptBlob, readPackEntries } from '../store/pack-format.ts';
+import { findLostBlobs, readPackEntries } from '../store/pack-format.ts';
 import { listPointNames } from '../store/points.ts';
 import type { Repository } from '../store/repository.ts';
 import { repack, type Survey, surveyPoints } from './survey.ts';
@@ -29,6 +27,8 @@ export interface VerifyResult {
   readonly unindexedPacks: number;
   /** The numbers of the points that have lost data. */
   readonly damagedPoints: readonly number[];
+  /** Why the bucket's object lock does not protect the backup. */
+  readonly lockProblem?: string;
 }
 
 export async function verifyBackup(
@@ -72,20 +72,9 @@ export function damagedPointsOf(names: readonly string[], { points }: Survey): r
 }
 
 async function readPack(repository: Repository, pack: Pack, signal: AbortSignal): Promise<void> {
-  const { target, cipher, index } = repository;
-  const lost = new Set<string>();
-  let window = { bytes: undefined as Uint8Array | undefined, offset: 0, end: 0 };
-  const blobs = blobsOf(pack);
-  for (const blob of blobs) {
-    if (blob.end > window.end) {
-      const end = Math.max(blob.end, blobs.findLast((each) => each.end <= blob.start + limits.chunkBytesMax)?.end ?? 0);
-      window = { bytes: await target.get(pack.name, { start: blob.start, end }, signal), offset: blob.start, end };
-    }
-    const encoded = decryptBlob(cipher, blob, window);
-    if (encoded === undefined || hash('sha256', await decompress(encoded)) !== blob.id) lost.add(blob.id);
-  }
+  const lost = await findLostBlobs(repository, blobsOf(pack), signal);
   if (lost.size > 0 || (await readPackEntries(repository, pack, signal)) === undefined)
-    index.markDamaged(pack.name, ({ id }) => lost.has(id));
+    repository.index.markDamaged(pack.name, ({ id }) => lost.has(id));
 }
 
 /** Returns the names of the damaged copies. */

@@ -55,6 +55,15 @@ export const backupLimits = {
   backupCacheBytes: 16 * MiB,
   /** Larger blobs are compressed on another thread. */
   backupInlineBytesMax: 64 * KiB,
+  /** Concurrent file system calls on one backup directory. Further calls wait. */
+  backupDiskCallsMax: 4,
+  /**
+   * A directory does not respond if no call finishes for this long, plus the time that the awaited bytes take at this
+   * rate. A call that was cancelled is abandoned sooner.
+   */
+  backupDiskIdleMsMax: 30 * second,
+  backupDiskBytesPerSecondMin: 64 * KiB,
+  backupDiskStopMsMax: 5 * second,
 
   /** A request to another S3 server fails if no byte moves for this long, and is attempted this often. */
   remoteIdleMsMax: 60 * second,

@@ -2,19 +2,22 @@
 // never writes into the bare mount point.
 
 import { randomUUID } from 'node:crypto';
-import { type FileHandle, mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, readdir, rename, rm, stat, unlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { mustNotBeAborted } from '../../async/abort.ts';
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import type { BackupTarget, TargetRange } from '../../backup/target.ts';
+import { totalBytes } from '../../base/bytes.ts';
 import { isOffshoreError, messageOf, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { errnoCodeOf } from '../errno-code.ts';
+import { dataDirectoryAround } from './data-disk.ts';
+import { diskCallsOf } from './disk-calls.ts';
 
 export function directoryTarget(root: string, mode?: 'create'): BackupTarget {
   const mustBeMounted = async (): Promise<void> => {
-    if (mode === 'create') return makeDirectory(root);
-    await stat(`${root}/README`).catch(() => stat(`${root}/keys`));
+    const found = stat(`${root}/README`).catch(() => stat(`${root}/keys`));
+    await (mode === 'create' ? found.catch(() => makeRoot(root)) : found);
   };
   const unless =
     (...codes: readonly string[]) =>
@@ -22,40 +25,64 @@ export function directoryTarget(root: string, mode?: 'create'): BackupTarget {
       if (!codes.includes(errnoCodeOf(error) ?? '')) throw error;
       await mustBeMounted();
     };
-  const run = async <Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result> => {
-    mustNotBeAborted(signal);
-    return work().catch((error: unknown) => Promise.reject(directoryError(root, mode, error)));
+  const run = <Result>(bytes: number, signal: AbortSignal, work: (left: AbortSignal) => Promise<Result>) =>
+    diskCallsOf(root)
+      .run(bytes, signal, work)
+      .catch((error: unknown) => Promise.reject(directoryError(root, mode, error)));
+  const collect = async (directory: string, sizes: Map<string, number>, signal: AbortSignal): Promise<void> => {
+    const names = (await run(0, signal, () => readdir(`${root}/${directory}`).catch(unless('ENOENT')))) ?? [];
+    const measure = async (name: string): Promise<void> => {
+      const found = await stat(`${root}/${name}`).catch(unless('ENOENT'));
+      if (found === undefined) return;
+      const isAbandoned = name.endsWith(partialSuffix) && Date.now() - found.mtimeMs > limits.backupRetiredMs;
+      if (isAbandoned) await rm(`${root}/${name}`).catch(() => undefined);
+      else sizes.set(name, found.size);
+    };
+    await forEachLimit(
+      names.map((name) => `${directory}/${name}`),
+      limits.backupDiskCallsMax,
+      (name) => (packDirectory.test(name) ? collect(name, sizes, signal) : run(0, signal, () => measure(name))),
+      signal,
+    );
   };
   return {
     url: root,
-    put: (name, parts, signal) => run(signal, () => mustBeMounted().then(() => writeDurably(`${root}/${name}`, parts))),
-    // An unreadable sector is damage, which another copy or the next round can make up for.
-    get: (name, range, signal) => run(signal, () => readRange(`${root}/${name}`, range).catch(unless('ENOENT', 'EIO'))),
-    delete: (name, signal) => run(signal, () => rm(`${root}/${name}`, { force: true })),
-    list: (area, signal) =>
-      run(signal, async () => {
-        const sizes = new Map<string, number>();
-        const names = (await readdir(`${root}/${area}`).catch(unless('ENOENT'))) ?? [];
-        const measure = async (name: string): Promise<void> => {
-          const found = await stat(`${root}/${name}`).catch(unless('ENOENT'));
-          if (found === undefined) return;
-          const isAbandoned = name.endsWith(partialSuffix) && Date.now() - found.mtimeMs > limits.backupRetiredMs;
-          if (isAbandoned) await rm(`${root}/${name}`).catch(() => undefined);
-          else sizes.set(name, found.size);
-        };
-        await forEachLimit(names, limits.backupRequestsInFlight, (name) => measure(`${area}/${name}`), signal);
-        return sizes;
+    put: (name, parts, signal) =>
+      run(totalBytes(parts), signal, async (left) => {
+        await mustBeMounted();
+        for (const { index } of name.matchAll(/\//g)) await makeDirectory(`${root}/${name.slice(0, index)}`);
+        await writeDurably(`${root}/${name}`, parts, left);
       }),
+    // An unreadable sector is damage, which another copy or the next round can make up for.
+    get: (name, range, signal) =>
+      run(range === undefined ? 0 : range.end - range.start, signal, () =>
+        readRange(`${root}/${name}`, range).catch(unless('ENOENT', 'EIO')),
+      ),
+    delete: (name, signal) => run(0, signal, () => unlink(`${root}/${name}`).catch(unless('ENOENT'))),
+    async list(area, signal) {
+      const sizes = new Map<string, number>();
+      await collect(area, sizes, signal);
+      return sizes;
+    },
   };
 }
 
+const packDirectory = /^packs\/2(?:\/[0-9a-f]{2})?$/;
 const partialSuffix = '.offshore-partial';
 
-async function writeDurably(path: string, parts: readonly Uint8Array[]): Promise<void> {
-  await makeDirectory(dirname(path));
+async function makeRoot(root: string): Promise<void> {
+  const data = await dataDirectoryAround(root).catch(() => dataDirectoryAround(dirname(root)));
+  if (data === undefined) return makeDirectory(root);
+  const message = `${root} is inside the data directory ${data}, and would be lost with it`;
+  throw new OffshoreError('bad-option', { hint: 'Name a directory on another disk.' }, { message });
+}
+
+async function writeDurably(path: string, parts: readonly Uint8Array[], left: AbortSignal): Promise<void> {
   const partial = `${path}.${randomUUID()}${partialSuffix}`;
   try {
     await withFile(partial, 'wx', (file) => writeFile(file, parts).then(() => file.sync()));
+    // A point that appears long after its round has failed may need packs that were pruned since.
+    mustNotBeAborted(left);
     await rename(partial, path);
   } catch (error) {
     await rm(partial, { force: true });

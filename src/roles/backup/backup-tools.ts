@@ -9,13 +9,17 @@ import {
 } from '../../backup/open-backup.ts';
 import { selectPoint } from '../../backup/restore/read-point.ts';
 import { refillCluster } from '../../backup/restore/refill.ts';
+import { RestoreRepository } from '../../backup/restore/restore-repository.ts';
 import { BackupRunner } from '../../backup/runner.ts';
 import { serialOf } from '../../backup/store/objects.ts';
 import { listPointNames, type Point, readPoints } from '../../backup/store/points.ts';
+import { Repository } from '../../backup/store/repository.ts';
 import { verifyBackup } from '../../backup/upkeep/verify.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
+import { isBucketUrl } from '../../model/backup.ts';
 import { expectBodies } from '../../platform/expect-bodies.ts';
+import { sharesFileSystem } from '../../platform/outbound/data-disk.ts';
 import type { BackupReader, BackupTools, PointInfo } from '../../shell/cluster/backup-tools.ts';
 import { backupDeps } from './targets.ts';
 
@@ -26,21 +30,31 @@ export function backupTools(hasher: ChunkHasher): BackupTools {
   expectBodies();
   const readerOf = ({ repository, ...keys }: OpenedBackup): BackupReader => ({
     async *points(signal) {
-      for await (const point of readPoints(repository, await listPointNames(repository, signal), signal))
-        yield pointInfoOf(point);
+      const {
+        cipher,
+        target: { originals: target = repository.target },
+      } = repository;
+      const current = new Set(await listPointNames(repository, signal));
+      for await (const point of readPoints({ target, cipher }, await listPointNames({ target }, signal), signal))
+        yield { ...pointInfoOf(point), ...(!current.has(point.name) && { isDeleted: true }) };
     },
     async load(choice, signal) {
-      const [{ point, newer }, { loadPoint }] = await Promise.all([
+      const [{ point, newer, unreadable }, { loadPoint }] = await Promise.all([
         selectPoint(repository, choice, signal),
         import('./load-point.ts'),
       ]);
       return {
         ...pointInfoOf(point),
         newer: newer && pointInfoOf(newer),
+        unreadable,
         ...(await loadPoint({ repository, point, hasher }, signal)),
       };
     },
-    verify: (readShare, signal) => verifyBackup(repository, { ...keys, readShare, mode: 'report' }, signal),
+    async verify(readShare, signal) {
+      const { target } = repository;
+      const view = (await listPointNames(repository, signal)).length > 0 ? target : (target.originals ?? target);
+      return verifyBackup(new Repository(view, keys.key, backupDeps), { ...keys, readShare, mode: 'report' }, signal);
+    },
     refill: (files, onProgress, signal) => refillCluster({ files, repository, onProgress }, signal),
   });
   return {
@@ -55,7 +69,11 @@ export function backupTools(hasher: ChunkHasher): BackupTools {
       runners.set(files, runner);
       return runner;
     },
-    openConfigured: (access) => readerOf(openConfigured(access, backupDeps)),
+    openConfigured(access) {
+      const { repository, key, secret } = openConfigured(access, backupDeps);
+      return readerOf({ key, secret, repository: new RestoreRepository(repository.target, key, backupDeps) });
+    },
+    isOnSystemDisk: async (url, signal) => !isBucketUrl(url) && (await sharesFileSystem(url, ['/'], signal)) === true,
     openWithSecret: async (address, askSecret, signal) =>
       readerOf(await openWithSecret(address, askSecret, backupDeps, signal)),
     installService: async (...call) => (await import('./backup-service.ts')).installBackupService(...call),

@@ -24,7 +24,7 @@ export async function loadPoint(
     hasher,
   }: { readonly repository: Repository; readonly point: Point; readonly hasher: ChunkHasher },
   signal: AbortSignal,
-): Promise<Omit<LoadedPoint, keyof PointInfo | 'newer'>> {
+): Promise<Omit<LoadedPoint, keyof PointInfo | 'newer' | 'unreadable'>> {
   const state = await downloadState(readPointState(repository, point, signal));
   const deps = { clock: nodeClock, rng: nodeRng(), sha256: sha256Of, hasher };
   const machine = await MetaMachine.open({ group: 1, cacheBytes: MiB }, { ...deps, kv: blockKv(state) });

@@ -4,8 +4,10 @@ import { sleep } from '../../async/sleep.ts';
 import { BackupRunner, type RunnerEvent } from '../../backup/runner.ts';
 import { ignoreOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { riskTexts } from '../../model/backup.ts';
 import type { Logger } from '../../observe/log.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
+import { sharesFileSystem } from '../../platform/outbound/data-disk.ts';
 import { backupDeps } from '../backup/targets.ts';
 import { withRootClient } from './cluster-connection.ts';
 import type { Machine } from './prepare-machine.ts';
@@ -14,14 +16,19 @@ export async function runMachineBackups(machine: Machine, log: Logger, signal: A
   const onEvent = (event: RunnerEvent): void => {
     const { target } = event;
     if (event.type === 'backup-failed') log.warn('backup.failed', { target, reason: event.message });
+    if (event.type === 'backup-same-disk') log.warn('backup.at-risk', { target, reason: riskTexts['same-disk'] });
+    if (event.type === 'backup-verified' && event.lockProblem !== undefined)
+      log.warn('backup.at-risk', { target, reason: `${event.lockProblem}. ${riskTexts.unlocked}` });
     if (event.type === 'backup-verified' && event.damagedObjects.length + event.damagedPoints.length > 0)
       log.warn('backup.damaged', { target, objects: event.damagedObjects.length, points: event.damagedPoints.length });
   };
+  const ownDirectories = ['/', machine.home, ...machine.disks.map(({ directory }) => directory)];
+  const isOnOwnDisk = (url: string, inner: AbortSignal) => sharesFileSystem(url, ownDirectories, inner);
   while (!signal.aborted && machine.tracker !== 'none') {
     // A rotation of the secret revokes the key, so the runner ends and starts again with the new key.
-    await withRootClient(machine, (files) => new BackupRunner({ ...backupDeps, files }).run(onEvent, signal)).catch(
-      ignoreOffshoreError,
-    );
+    await withRootClient(machine, (files) =>
+      new BackupRunner({ ...backupDeps, files, isOnOwnDisk }).run(onEvent, signal),
+    ).catch(ignoreOffshoreError);
     await sleep(limits.backupPollMs, nodeClock, signal).catch(ignoreOffshoreError);
   }
 }

@@ -85,9 +85,10 @@ export function parsePointChoice(typed: string | undefined, { deps }: ShellSessi
 export function pointNotes(point: LoadedPoint, { deps }: ShellSession): readonly string[] {
   const label = ({ number, wallMs }: PointInfo): string =>
     `point ${number} of ${formatTime(wallMs, { style: 'long-iso', zone: deps.zone, nowMs: deps.clock.wallMs() })}`;
-  const { newer, missingBytes } = point;
+  const { newer, unreadable, missingBytes } = point;
   return [
     `Reading ${label(point)}${missingBytes === 0 ? '' : `, which is incomplete: ${sizeText(missingBytes)} of data is missing`}`,
+    ...(unreadable === undefined ? [] : [`The newer point ${unreadable} cannot be read`]),
     ...(newer === undefined
       ? []
       : [

@@ -3,7 +3,7 @@
 import type { RunnerEvent } from '../../backup/runner.ts';
 import { unreachable } from '../../base/assert.ts';
 import { countText, listText, sizeText } from '../../base/human-format.ts';
-import { unreadableText } from '../../model/backup.ts';
+import { riskTexts, unreadableText } from '../../model/backup.ts';
 
 export function runnerEventLines(event: RunnerEvent): readonly string[] {
   return describeEvent(event).map((text) => `${event.target}: ${text}`);
@@ -20,11 +20,12 @@ function describeEvent(event: RunnerEvent): readonly string[] {
       ];
     }
     case 'backup-verified': {
-      const { points, packs, readBytes, damagedObjects, unindexedPacks, damagedPoints } = event;
+      const { points, packs, readBytes, damagedObjects, unindexedPacks, damagedPoints, lockProblem } = event;
       const lost = `data is missing from ${damagedPoints.length === 1 ? 'point' : 'points'} ${listText(damagedPoints.map(String))}`;
       return [
         ...damagedObjects.map((name) => `found ${name} missing or damaged`),
         ...(unindexedPacks === 0 ? [] : [`found ${countText(unindexedPacks, 'pack')} missing from the index`]),
+        ...(lockProblem === undefined ? [] : [`${lockProblem}. ${riskTexts.unlocked}`]),
         `verified ${countText(points, 'point')} in ${countText(packs, 'pack')}${readBytes === 0 ? '' : `, ${sizeText(readBytes)} read`}: ${damagedPoints.length > 0 ? lost : 'no data is lost'}`,
       ];
     }
@@ -32,6 +33,8 @@ function describeEvent(event: RunnerEvent): readonly string[] {
       const later = event.retiredBytes === 0 ? '' : `. Another ${sizeText(event.retiredBytes)} can be freed in a day`;
       return [`removed ${countText(event.forgottenPoints, 'point')}, freed ${sizeText(event.freedBytes)}${later}`];
     }
+    case 'backup-same-disk':
+      return [riskTexts['same-disk']];
     case 'backup-failed':
       return [event.message];
     default:

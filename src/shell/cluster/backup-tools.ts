@@ -15,11 +15,15 @@ export interface PointInfo {
   readonly index: LogIndex;
   readonly wallMs: number;
   readonly missingBytes: number;
+  /** The bucket still has it, behind a delete marker. */
+  readonly isDeleted?: true;
 }
 
 export interface LoadedPoint extends PointInfo {
   /** A later point that is incomplete. */
   readonly newer: PointInfo | undefined;
+  /** The number of a later point that cannot be read. */
+  readonly unreadable: number | undefined;
   /** Read-only. Closing it releases the point. */
   readonly files: RemoteFiles;
   /** Its history is complete from this index on. */
@@ -51,6 +55,7 @@ export interface BackupTools {
     askCredentials: () => Promise<TargetAddress>,
     signal: AbortSignal,
   ): Promise<'created' | 'continued'>;
+  isOnSystemDisk(url: string, signal: AbortSignal): Promise<boolean>;
   runner(files: RemoteFiles): BackupRunner;
   openConfigured(access: BackupAccess): BackupReader;
   openWithSecret(address: TargetAddress, askSecret: () => Promise<string>, signal: AbortSignal): Promise<BackupReader>;

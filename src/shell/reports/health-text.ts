@@ -3,7 +3,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { second } from '../../base/limits.ts';
-import { backupAgeText } from '../../model/backup.ts';
+import { backupAgeText, riskTexts } from '../../model/backup.ts';
 import { parseStorageClass } from '../../model/storage-class.ts';
 import { lossesPromised, type Survival } from '../../model/survival.ts';
 import type { ClassHealth, ClusterStatus, RepairQueue } from '../../protocol/status-api.ts';
@@ -78,9 +78,10 @@ export function classLines(health: ClassHealth): readonly string[] {
 
 export function backupLines({ backups }: ClusterStatus): readonly string[] {
   if (backups?.length === 0) return ['NO BACKUP: a fire or theft would take all copies (offshore backup --help)'];
-  return (backups ?? []).map((each) => {
+  return (backups ?? []).flatMap((each) => {
     const state = { ok: '', paused: '; paused', failing: '; the last round failed' }[each.state];
-    return `${each.isOverdue ? 'BACKUP OVERDUE' : 'backup'} ${each.name}: ${backupAgeText(each)}${state}${each.isOverdue || state !== '' ? ' (offshore backup ls)' : ''}`;
+    const line = `${each.isOverdue ? 'BACKUP OVERDUE' : 'backup'} ${each.name}: ${backupAgeText(each)}${state}${each.isOverdue || state !== '' ? ' (offshore backup ls)' : ''}`;
+    return [line, ...(each.risks ?? []).map((risk) => `BACKUP AT RISK ${each.name}: ${riskTexts[risk]}`)];
   });
 }
 

@@ -18,7 +18,7 @@ import { linksToSweep } from '../../../storage/meta/access/lists.ts';
 import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/change.ts';
 import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
 import type { VaultName } from '../../../storage/meta/core/accounts/records.ts';
-import { backupsFact } from '../../../storage/meta/core/backup/records.ts';
+import { backupsFact, backupsOf } from '../../../storage/meta/core/backup/records.ts';
 import { encryptionFact } from '../../../storage/meta/core/encryption/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { retireLastingKey } from '../../access/lasting-keys.ts';
@@ -252,9 +252,13 @@ export class SecretManager implements Duty {
     const along = isRetired
       ? [{ kind: 'encryption', change: { kind: 'retire-key', key: retireLastingKey({ old, next }) } } as const]
       : [];
+    const outdated = isRetired && metaMachine(this.#deps.raft).level() >= 6 ? backupsOf(this.#rows()).targets : [];
+    const risks = outdated.map(
+      ({ name }) => ({ kind: 'backup', change: { kind: 'risk', name, risk: 'old-secret', state: 'found' } }) as const,
+    );
     await proposeAccessChanges(
       proposer,
-      { by, along, changes: resealedKey === undefined ? [change] : [change, resealedKey] },
+      { by, along: [...along, ...risks], changes: resealedKey === undefined ? [change] : [change, resealedKey] },
       signal,
     );
   }

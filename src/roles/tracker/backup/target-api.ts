@@ -39,13 +39,14 @@ export function mountBackupTargetApi(app: Hono, deps: AccountApiDeps & Pick<Admi
       targets: targetsOf(rows),
       skipped: backupsOf(rows).skipped,
       isRestoring: rows.get(restoringFact, 'only') !== undefined,
+      level: metaMachine(deps.raft).level(),
     } satisfies BackupOverview);
   });
 
   mount(app, 'changeBackups', async (c, signal) => {
     const change = await readJson(c, backupChangeRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    if (change.kind !== 'report')
+    if (change.kind !== 'report' && change.kind !== 'risk')
       await auditCommand(c, deps, await readRows(deps, signal, (rows) => validate(rows, change)), signal);
     await deps.proposer.one({ kind: 'backup', change }, signal, 'frees');
     if (change.kind === 'set-target' && change.secrets !== undefined) {
@@ -76,7 +77,10 @@ export function mountBackupTargetApi(app: Hono, deps: AccountApiDeps & Pick<Admi
 }
 
 export function backupStatusOf(rows: Rows, nowMs: number): Pick<ClusterStatus, 'backups' | 'restoring'> {
-  const backups = targetsOf(rows).map(({ settings, report }) => backupHealthOf(settings, report, nowMs));
+  const backups = targetsOf(rows).map(({ settings, report, risks }) => ({
+    ...backupHealthOf(settings, report, nowMs),
+    ...(risks && { risks }),
+  }));
   const isPossible =
     rows.get(accessFact, 'only')?.access === 'closed' && (rows.get(foundedFact, 'only')?.level ?? 0) >= 5;
   return {
@@ -94,7 +98,7 @@ export function measureBackups(rows: Rows, { metrics, clock }: Pick<RoleDeps, 'm
 }
 
 /** Returns the text of the audit record. */
-function validate(rows: Rows, change: Exclude<BackupChangeRequest, { readonly kind: 'report' }>): string {
+function validate(rows: Rows, change: Exclude<BackupChangeRequest, { readonly kind: 'report' | 'risk' }>): string {
   switch (change.kind) {
     case 'set-target': {
       const { name, url, state } = change.settings;

@@ -3,6 +3,7 @@
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { secretString } from '../../../model/access-strings.ts';
+import { keepOldSecretText } from '../../../model/backup.ts';
 import { type EncryptionPhase, encryptionScopeText, encryptionText } from '../../../model/encryption.ts';
 import type { EncryptRequest } from '../../../protocol/encryption-api.ts';
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
@@ -91,6 +92,7 @@ After a power cut, any two trackers unlock each other. A single tracker needs --
     const notes = needsSavedSecret(status)
       ? [
           'The secret has changed. To continue, save the output of `offshore secret show`, then run `offshore secret check`',
+          keepOldSecretText,
         ]
       : (encryption?.notes ?? []);
     for (const note of notes) await this.line(this.safe(`  ${note}`));

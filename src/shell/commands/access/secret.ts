@@ -93,6 +93,7 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
       await this.session.close();
     }
     if (!this.json) await this.note(`This is secret number ${next.number}. Save it, then run: secret check`);
+    if (this.stolen && !this.json) await this.note('Keep the old secret: the new one does not open existing backups.');
     return exitStatus.ok;
   }
 }

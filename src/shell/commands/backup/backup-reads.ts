@@ -37,11 +37,16 @@ export abstract class BackupReads extends AccessCommand {
   protected async listPoints(target: string | undefined): Promise<void> {
     const points: PointInfo[] = [];
     for await (const point of (await this.openBackup(target)).points(this.signal)) points.push(point);
-    await this.table('point', points.reverse(), ['POINT', 'TIME', 'STATE'], ({ number, wallMs, missingBytes }) => [
-      String(number),
-      this.timeText(wallMs),
-      missingBytes === 0 ? 'complete' : `incomplete, ${sizeText(missingBytes)} missing`,
-    ]);
+    await this.table(
+      'point',
+      points.reverse(),
+      ['POINT', 'TIME', 'STATE'],
+      ({ number, wallMs, missingBytes, isDeleted }) => [
+        String(number),
+        this.timeText(wallMs),
+        `${missingBytes === 0 ? 'complete' : `incomplete, ${sizeText(missingBytes)} missing`}${isDeleted ? ', behind a delete marker' : ''}`,
+      ],
+    );
   }
 
   protected async restoreTree(target: string, path: string, destination = path): Promise<number> {

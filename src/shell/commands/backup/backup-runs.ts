@@ -52,7 +52,7 @@ export abstract class BackupRuns extends BackupReads {
       await this.#show({ type: 'backup-verified', target, ...result });
       return result.damagedPoints.length > 0
         ? exitStatus.damaged
-        : result.damagedObjects.length > 0
+        : result.damagedObjects.length > 0 || result.lockProblem !== undefined
           ? exitStatus.failed
           : exitStatus.ok;
     };

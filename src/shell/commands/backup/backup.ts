@@ -96,7 +96,7 @@ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a prompt. To change it, add the 
     const { targets, skipped, nowMs } = await this.#overview();
     if (targets.length === 0 && !this.json)
       await this.note('There are no backup targets. To add one: backup add NAME LOCATION');
-    for (const { settings, report } of targets) {
+    for (const { settings, report, risks = [] } of targets) {
       const health = backupHealthOf(settings, report, nowMs);
       const { name, url, everyMs, overdueMs, keep } = settings;
       const kept =
@@ -104,9 +104,9 @@ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a prompt. To change it, add the 
       const lines = [
         `${health.isOverdue ? 'OVERDUE: ' : ''}${backupAgeText(health)}; ${sizeText(report.storedBytes ?? 0)} stored`,
         `every ${exactMillis(everyMs)}, overdue after ${exactMillis(overdueMs)}, keeps ${kept} points`,
-        ...backupNotices({ settings, report }, nowMs),
+        ...backupNotices({ settings, report, risks }, nowMs),
       ];
-      if (this.json) await this.jsonLine({ type: 'backup-target', ...settings, ...report, ...health });
+      if (this.json) await this.jsonLine({ type: 'backup-target', ...settings, ...report, ...health, risks });
       else
         for (const line of [`${name}  ${url}`, ...lines.map((each) => `  ${each}`)]) await this.line(this.safe(line));
     }
@@ -135,6 +135,10 @@ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a prompt. To change it, add the 
       { type: 'backup-added', name, url, how },
       `Added ${name}, ${how === 'created' ? 'a new' : 'the existing'} backup in ${url}`,
     );
+    if (await tools.isOnSystemDisk(url, signal))
+      await this.warn(
+        `${url} is on the same disk as this machine's system, and would be lost with it. Is the backup disk mounted?`,
+      );
     if (!this.json)
       await this.note(
         '`offshore serve` starts the first round in a moment. Other clusters need a runner: offshore backup run',

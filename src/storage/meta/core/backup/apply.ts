@@ -2,12 +2,19 @@
 
 import { unreachable } from '../../../../base/assert.ts';
 import { limits } from '../../../../base/limits.ts';
-import type { BackupSettings } from '../../../../model/backup.ts';
+import type { BackupRisk, BackupSettings } from '../../../../model/backup.ts';
 import { leaderTimeOf } from '../access/fact.ts';
 import { vaultTable } from '../accounts/records.ts';
 import { type Context, refusal } from '../context.ts';
 import { closeUploads, discardVersion, loseSeeders } from './lost-seeders.ts';
-import { type BackupChange, backupReportTable, backupsFact, backupsOf, restoringFact } from './records.ts';
+import {
+  type BackupChange,
+  backupReportTable,
+  backupRisksFact,
+  backupsFact,
+  backupsOf,
+  restoringFact,
+} from './records.ts';
 
 export function applyBackupChange(context: Context, change: BackupChange): void {
   const { draft } = context;
@@ -20,6 +27,7 @@ export function applyBackupChange(context: Context, change: BackupChange): void 
       draft.put(backupsFact, 'only', { skipped, targets: targets.filter(({ name }) => name !== change.name) });
       draft.remove(backupReportTable, change.name);
       draft.remove(vaultTable, `backup ${change.name}`);
+      removeRisks(context, change.name);
       return;
     case 'skip':
       if (skipped.length >= limits.backupSkippedMax)
@@ -33,6 +41,13 @@ export function applyBackupChange(context: Context, change: BackupChange): void 
       if (draft.get(backupReportTable, change.name) !== undefined)
         draft.update(backupReportTable, change.name, (report) => ({ ...report, ...change.report }));
       return;
+    case 'risk': {
+      const { name, risk } = change;
+      removeRisks(context, name, risk);
+      if (change.state === 'found' && targets.some((each) => each.name === name))
+        draft.put(backupRisksFact, 'only', [...(draft.get(backupRisksFact, 'only') ?? []), { name, risk }]);
+      return;
+    }
     case 'finish-restore':
       draft.remove(restoringFact, 'only');
       return;
@@ -61,6 +76,16 @@ function setTarget(context: Context, settings: BackupSettings): void {
   const next = old === undefined ? [...targets, settings] : targets.map((each) => (each === old ? settings : each));
   draft.put(backupsFact, 'only', { skipped, targets: next });
   const report = old?.url === settings.url ? draft.get(backupReportTable, settings.name) : undefined;
+  if (report === undefined) removeRisks(context, settings.name);
   const { wallMs } = leaderTimeOf(context);
   draft.put(backupReportTable, settings.name, { addedMs: wallMs, ...report, dueMs: wallMs });
+}
+
+/** Without `risk`, all of the target's. Below level 6 there are none, so nothing is written. */
+function removeRisks({ draft }: Context, name: string, risk?: BackupRisk): void {
+  const rest = draft
+    .get(backupRisksFact, 'only')
+    ?.filter((each) => each.name !== name || each.risk !== (risk ?? each.risk));
+  if (rest?.length === 0) draft.remove(backupRisksFact, 'only');
+  else if (rest !== undefined) draft.put(backupRisksFact, 'only', rest);
 }

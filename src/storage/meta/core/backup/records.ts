@@ -3,7 +3,14 @@
 import { mustExist } from '../../../../base/assert.ts';
 import type { Ino, LogIndex } from '../../../../base/ids.ts';
 import { count, hexOf, kinds, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
-import type { BackupReport, BackupSettings, ConfiguredTarget, KeepPolicy } from '../../../../model/backup.ts';
+import {
+  type BackupReport,
+  type BackupRisk,
+  backupRisks,
+  type BackupSettings,
+  type ConfiguredTarget,
+  type KeepPolicy,
+} from '../../../../model/backup.ts';
 import { fact, table } from '../access/records.ts';
 import { utf8 } from '../records/key.ts';
 import type { Since } from '../records/record-parts.ts';
@@ -30,6 +37,8 @@ export type BackupChange =
   /** Absent fields are unchanged. */
   | { readonly kind: 'report'; readonly name: string; readonly report: Omit<BackupReport, 'addedMs'> }
   | { readonly kind: 'finish-restore' }
+  /** Requires format level 6. */
+  | { readonly kind: 'risk'; readonly name: string; readonly risk: BackupRisk; readonly state: 'found' | 'gone' }
   /** This and the following changes are never proposed: trackers apply them while they load a backup. */
   | { readonly kind: 'lose-seeders'; readonly discardedJournals: readonly Ino[] }
   | { readonly kind: 'close-uploads'; readonly uploads: readonly string[] }
@@ -71,6 +80,7 @@ export const backupChangeShape = kinds<BackupChange>({
       struct<FileVersionName>({ ino: count(), until: maybe(struct<Since>({ index: count(), position: count() })) }),
     ),
   },
+  risk: { name: text, risk: oneOf(backupRisks), state: oneOf(['found', 'gone']) },
 });
 
 /** Once it exists, rotation keeps the lasting key. */
@@ -78,6 +88,12 @@ export const backupsFact = fact(23, struct<BackupsFact>({ targets: listOf(settin
 
 /** The entry that removed the lost seeders. It exists until `backup refill` has finished. */
 export const restoringFact = fact(24, count<LogIndex>());
+
+/** Absent while there are none. */
+export const backupRisksFact = fact(
+  30,
+  listOf(struct<{ readonly name: string; readonly risk: BackupRisk }>({ name: text, risk: oneOf(backupRisks) })),
+);
 
 /** By the name of the target. */
 export const backupReportTable = table<string, BackupReport>(
@@ -91,10 +107,13 @@ export function backupsOf(rows: Rows): BackupsFact {
 }
 
 export function targetsOf(rows: Rows): readonly ConfiguredTarget[] {
-  return backupsOf(rows).targets.map((settings) => ({
-    settings,
-    report: mustExist(rows.get(backupReportTable, settings.name), 'a target has a report'),
-  }));
+  return backupsOf(rows).targets.map((settings) => {
+    const risks = rows
+      .get(backupRisksFact, 'only')
+      ?.flatMap(({ name, risk }) => (name === settings.name ? [risk] : []));
+    const report = mustExist(rows.get(backupReportTable, settings.name), 'a target has a report');
+    return { settings, report, ...(risks?.length ? { risks } : {}) };
+  });
 }
 
 export function versionNamed(rows: Rows, { ino, until }: FileVersionName): Inode | undefined {
