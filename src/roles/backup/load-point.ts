@@ -10,8 +10,10 @@ import { nodeClock } from '../../platform/node-clock.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { tuneCompiler } from '../../platform/tune-compiler.ts';
+import { ClusterSecret } from '../../security/cluster-secret.ts';
 import type { LoadedPoint, PointInfo } from '../../shell/cluster/backup-tools.ts';
 import { blockKv } from '../../storage/kv/kv-blocks.ts';
+import { encryptionFact } from '../../storage/meta/core/encryption/records.ts';
 import { MetaMachine } from '../../storage/meta/machine.ts';
 import { saveFetchedSecret } from '../access/secret-store.ts';
 import { downloadState, toBackupFile } from './point-state.ts';
@@ -34,11 +36,13 @@ export async function loadPoint(
   );
   tuneCompiler('late');
   const closeClient = files.close.bind(files);
+  const { number, secret } = point.secret;
+  const backupSecret = machine.rows.get(encryptionFact, 'only') && ClusterSecret.parse(number, secret);
   return {
     files: Object.assign(files, { close: () => closeClient().finally(state.close) }),
     historyHorizon: await machine.queries.historyHorizon(),
     classes: (await machine.queries.totals()).classes,
-    backupFile: () => toBackupFile(point.header, state),
+    backupFile: () => toBackupFile(point.header, state, backupSecret),
     saveSecret: (path) => saveFetchedSecret(path, point.secret),
   };
 }

@@ -110,7 +110,9 @@ export abstract class BackupReads extends AccessCommand {
           missingBytes,
           classes,
         });
-      await this.line(this.safe(`Wrote ${file} and ${file}.secret. They are not encrypted, so keep them private.`));
+      await this.line(
+        this.safe(`Wrote ${file} and ${file}.secret. The second is the cluster secret, so keep both private.`),
+      );
       for (const { storageClass, bytes, diskBytes, seeders, seedersMin } of classes)
         await this.line(
           `${storageClass}: ${sizeText(bytes)} of data needs ${sizeText(diskBytes)} on ${countText(seeders, 'disk')}${seedersMin < seeders ? '; one disk is enough to begin' : ''}`,
