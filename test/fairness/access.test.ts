@@ -7,11 +7,12 @@ import { mustExist } from '../../src/base/assert.ts';
 import { day, limits } from '../../src/base/limits.ts';
 import { type Requester, timeAfter } from '../../src/model/access.ts';
 import { TrackerGate } from '../../src/roles/tracker/access/tracker-gate.ts';
+import { provisionUser } from '../../src/roles/tracker/accounts/provision-user.ts';
 import { hashOfSecret } from '../../src/security/key-pair.ts';
 import { generateLinkToken, parseLinkToken } from '../../src/security/link-token.ts';
 import type { AccessChange } from '../../src/storage/meta/core/access/change.ts';
 import { auditTable } from '../../src/storage/meta/core/access/records.ts';
-import { AccessWorld, ann, ben, randomHex, generateKey, root } from '../meta/access/access-world.ts';
+import { AccessWorld, ann, ben, cy, randomHex, generateKey, root } from '../meta/access/access-world.ts';
 import { TrackerWorld } from '../support/tracker-world.ts';
 
 /** Submits `count` changes, and returns how many were accepted. */
@@ -105,6 +106,20 @@ test('audit records: a new user does not evict the records of a removed user of 
   await flood(world, ann, limits.auditRecordsPerUserMax, (at) => ({ kind: 'deed', what: `command ${at}` }));
   const records = await world.state.machine.queries.pinned((view) => view.scan(auditTable, {}, limits.auditRecordsMax));
   assert.ok(records.some(({ row }) => row.what === 'before the removal'));
+});
+
+test('groups: those of an OpenID provider leave room for users, and a login beyond that keeps its existing groups', async () => {
+  const world = await AccessWorld.create();
+  const identity = { issuer: 'https://example.org', subject: '1' };
+  await world.mustChange(root, { kind: 'set-identity', name: 'cy', identity, groups: [] });
+  const groups = Array.from({ length: limits.usersAndGroupsMax / 2 }, (_, at) => `g${at}`);
+  await world.mustChange(root, { kind: 'change-user', name: 'ben', groups });
+  const login = {
+    claims: { iss: identity.issuer, sub: '1', groups: ['new', 'staff'] },
+    settings: { groupsClaim: 'groups' },
+  };
+  await provisionUser(login as never, new TrackerWorld(world.state) as never, new AbortController().signal);
+  assert.equal(world.actor(cy).groups.slice(1), [world.staff]);
 });
 
 test("last-use updates: one user's links can fill only their share of the queue", async () => {

@@ -60,18 +60,20 @@ test("a removed user's name is refused until the home is moved, and then gets no
   assert.match(await alex.script('touch /home/alex/new; log --json /home/alex/new; undo --yes'), '"user":"alex"');
 });
 
-test('a returning user gets the files back, also from the trash, and whatever the uid was', async () => {
-  await (await ShellUser.add(cluster, 'cleo', '--uid', '1001')).script('echo private | put - /home/cleo/letter');
-  await remove('cleo', '--files', 'trash');
-  await root.must(['trash', 'restore', '/home/cleo']);
-
+test("a returning user gets the uid back, and another user gets a removed user's uid only on request", async () => {
+  const cleo = await ShellUser.add(cluster, 'cleo', '--uid', '21001');
+  await cleo.script('echo private | put - /home/cleo/letter');
+  await remove('cleo', '--files', 'keep');
   assert.is(await (await ShellUser.add(cluster, 'cleo', '--returning')).script('cat /home/cleo/letter'), 'private\n');
 
   await remove('cleo', '--files', 'keep');
-  assert.match(
-    (await root.must(['user', 'add', 'cleo', '--uid', '1001'])).stderr,
-    'already exist, and now belong to cleo',
-  );
+  await root.must(['mv', '/home/cleo', '/home/chloe']);
+  const noteOf = async (...args: readonly string[]) => (await root.must(['user', 'add', ...args])).stderr;
+  assert.match(await noteOf('chloe'), 'chloe has no home directory');
+  assert.match(await noteOf('cleo', '--returning'), 'cleo now owns all existing files with the uid 21001');
+
+  await remove('cleo', '--files', 'keep');
+  assert.match(await noteOf('cleo', '--uid', '21001'), 'cleo now owns all existing files with the uid 21001');
 });
 
 test("a removed user's name is refused while a bucket policy could apply to it", async () => {

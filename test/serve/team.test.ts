@@ -282,6 +282,27 @@ function declareBrowserTests(): void {
     }
     for (const tab of [anna, ben, clara, dan]) await tab.close();
   });
+
+  test("root's first page says who can open its files, and a removed person's name is given back only on request", async () => {
+    const tab = await open();
+    await openLoginLink(tab, (await cluster.must(['console'])).stdout.trim());
+    await tab.waitForText('only root can open what you add here');
+    await rootOf(cluster).script('mkdir /home/dan/Club; grant view /home/dan/Club ben');
+    await tab.page.getByRole('link', { name: 'People' }).click();
+    await tab.choose('More actions for dan', 'Remove');
+    await tab.page.getByLabel('Their own folder').selectOption('trash');
+    await tab.button('Remove').click();
+    await tab.waitForText('Kept 1 shared folder: /home/dan/Club');
+    await tab.button('Invite a person').click();
+    await tab.fill({ 'Full name': 'Dan' });
+    await tab.button('Invite').click();
+    await tab.waitForText('still belongs to a removed user');
+    await tab.page.getByLabel('This is the removed dan').check();
+    await tab.button('Invite').click();
+    await tab.waitForText('Login link for dan');
+    assert.is(await rootOf(cluster).script('stat -c %U /home/dan/Club'), 'dan\n');
+    await tab.close();
+  });
 }
 
 skipGroupIf(missingBrowser, declareBrowserTests);

@@ -180,7 +180,7 @@ export const fileCalls = {
         } catch (error) {
           // The earlier copies remain, so the page must report them and offer Undo.
           if (done === 0 || !isOffshoreError(error)) throw error;
-          return { operation: operationId, done, problem: `${baseName(to)}: ${error.message}` };
+          return { operation: operationId, done, problem: problemText(error, to) };
         }
         done += 1;
       }
@@ -351,6 +351,6 @@ async function runAndCollectFailures(
   return outcomes.flatMap((outcome) => (outcome.ok ? [] : [new OffshoreError(outcome.code, outcome.details)]));
 }
 
-function problemText({ details, message }: OffshoreError): string {
-  return `${baseName(String(details['path'] ?? ''))}: ${message}`;
+function problemText({ details, message }: OffshoreError, path = String(details['path'] ?? '')): string {
+  return `${baseName(path)}: ${message}${typeof details['hint'] === 'string' ? `. ${details['hint']}` : ''}`;
 }

@@ -2,6 +2,7 @@
 // and snapshots keep their data.
 
 import type { ClusterAge } from '../../base/ids.ts';
+import { authorOf } from './core/accounts/lookup.ts';
 import { u64 } from './core/records/key.ts';
 import { type Since, sinceIn } from './core/records/record-parts.ts';
 import { changeTable } from './core/records/records-change.ts';
@@ -43,7 +44,7 @@ export async function reclaimableHistory(
     .filter(({ change, row }) => !isAskedFor(view, change, row, policy))
     .map(({ change, row }) => ({
       change,
-      user: row.user,
+      user: authorOf(view, row.user, change.index),
       bytes: displacedBy(view, change, row).reduce((sum, { bytes }) => sum + bytes, 0),
     }));
   const last = rows.at(-1)?.body;

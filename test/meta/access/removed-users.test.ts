@@ -10,8 +10,9 @@ import {
 } from '../../../src/roles/tracker/accounts/removed-users.ts';
 import { vaultTable } from '../../../src/storage/meta/core/accounts/records.ts';
 import { supportedLevel } from '../../../src/storage/meta/core/levels.ts';
+import { reclaimableHistory } from '../../../src/storage/meta/query-reclaimable.ts';
 import { TrackerWorld } from '../../support/tracker-world.ts';
-import { AccessWorld, ann, ben, mkdir, mv, put, root } from './access-world.ts';
+import { AccessWorld, ann, ben, generateKey, mkdir, mv, put, root } from './access-world.ts';
 
 const { signal } = new AbortController();
 
@@ -56,5 +57,50 @@ for (const level of [5, supportedLevel]) {
     assert.is.not(await world.read(replaced, '/home/cy/ann/replaced/file'), 'ok');
   });
 }
+
+test("a mount with as=caller refuses a removed user's uid, until the user returns", async () => {
+  const world = await AccessWorld.create();
+  const { uid } = world.actor(ann);
+  await world.must(ann, put('/home/ann/letter'));
+  const read = () => world.read({ kind: 'key', id: 'root', as: uid }, '/home/ann/letter');
+
+  await world.mustChange(root, { kind: 'remove-user', name: 'ann' });
+  assert.is(await read(), 'key-refused');
+  await world.mustChange(root, { kind: 'add-user', name: 'ann', uid, groups: [] });
+  assert.is(await read(), 'ok');
+});
+
+test('a new user cannot take back a change of a removed user of the same name', async () => {
+  const world = await AccessWorld.create();
+  await world.mustChange(root, { kind: 'set-grant', path: '/team', name: 'staff', level: 'edit' });
+  await world.must(ben, put('/team/file', { mode: 0o666 }));
+  const change = { index: await world.must(ann, mv('/team/file', '/team/renamed')), position: 0 };
+  await world.mustChange(root, { kind: 'remove-user', name: 'ann' });
+  await world.mustChange(root, { kind: 'add-user', name: 'ann', groups: ['staff'] });
+  await world.mustChange(root, {
+    kind: 'add-key',
+    key: generateKey('ann'),
+    user: 'ann',
+    name: 'new',
+    use: 'files',
+    scopes: [],
+  });
+
+  const undo = { kind: 'take-back', change, conflicts: 'refuse' } as const;
+  assert.equal([await world.code(ann, undo), await world.code(root, undo)], ['permission-denied', 'ok']);
+});
+
+test("a removed user's history does not count against the share of a new user of the same name", async () => {
+  const world = await AccessWorld.create();
+  await world.must(ann, put('/tmp/file'));
+  await world.mustChange(root, { kind: 'remove-user', name: 'ann' });
+  await world.mustChange(root, { kind: 'add-user', name: 'ann', groups: [] });
+
+  const { changes } = await world.state.machine.queries.pinned((view) =>
+    reclaimableHistory(view, undefined, { limit: 100 }),
+  );
+
+  assert.is(changes.at(-1)?.user, 'ann (removed)');
+});
 
 test.run();

@@ -8,7 +8,7 @@ import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { useSelection } from '../parts/use-selection.tsx';
 import { call, generateId, type Item, toApiError } from '../state/api.ts';
-import { notice, runChange } from '../state/notice.ts';
+import { failureText, notice, runChange } from '../state/notice.ts';
 import { displayNameOf, folderTitle, personNamed } from '../state/people.ts';
 import { childPath, nameOf, parentOf } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
@@ -94,7 +94,7 @@ function restoreFromTrash(entries: readonly Item<'trash'>[]): Promise<boolean> {
         done += 1;
       } catch (error) {
         if (entries.length === 1) throw error;
-        problem ??= `${name}: ${toApiError(error).message}`;
+        problem ??= `${name}: ${failureText(toApiError(error))}`;
       }
     }
     return { operation, done, problem };
@@ -108,8 +108,17 @@ function restoreFromTrash(entries: readonly Item<'trash'>[]): Promise<boolean> {
 
 function confirmPurge(entries: readonly Item<'trash'>[]): Promise<void> {
   const run = async (): Promise<void> => {
-    for (const { ino } of entries) await call('purge', { ino });
-    notice.value = { text: `Permanently deleted ${describe(entries)}.` };
+    const deleted: Item<'trash'>[] = [];
+    let problem: string | undefined;
+    for (const entry of entries)
+      await call('purge', { ino: entry.ino }).then(
+        () => deleted.push(entry),
+        (error: unknown) => {
+          problem ??= `Could not delete ${describe([entry])}. ${failureText(toApiError(error))}`;
+        },
+      );
+    const summary = deleted.length > 0 && `Permanently deleted ${describe(deleted)}.`;
+    notice.value = { text: [summary, problem].filter(Boolean).join(' '), isError: problem !== undefined };
   };
   return showConfirmation({
     title: `Delete ${describe(entries)} forever?`,

@@ -7,6 +7,8 @@ import type { GroupedOperation, OperationId } from '../../../model/operation.ts'
 import type { UserChangeAnswer, UserChangeRequest } from '../../../protocol/access-api.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { accountsFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import { isRemovedUid } from '../../../storage/meta/core/accounts/lookup.ts';
+import { removedUsersFact } from '../../../storage/meta/core/accounts/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
@@ -41,45 +43,52 @@ export async function addUser(
   const path = `${homesPath}/${user.name}`;
   const owners = await deps.owners.ids();
   const { adopted, free, canReserve } = await readRows(deps, signal, async (view) => {
-    const owner = orphanedOwner(view, path, returning || user.uid !== undefined ? 1 : firstUid);
+    const owner = orphanedOwner(view, path);
     if (!returning && (owner === undefined || owner !== user.uid)) await mustInheritNothing(view, user.name);
+    const isRestored = owner !== undefined && owner >= firstUid && !isRemovedUid(view, owner);
     return {
-      adopted: user.uid === undefined ? owner : undefined,
+      adopted: returning ? (owner ?? formerUid(view, user.name)) : isRestored ? owner : undefined,
       free: freeIds(view, owners),
       canReserve: (view.get(foundedFact, 'only')?.level ?? 0) >= 5,
     };
   });
-  const hadFiles = user.uid !== undefined && owners.has(user.uid);
   const propose = (change: AccessChange) =>
     deps.proposer.one({ kind: 'access', change, ...(creator.by && { by: creator.by }) }, signal, 'frees');
   if (free !== undefined && canReserve) await propose({ kind: 'reserve-ids', freeFrom: free.from });
   const uid = user.uid ?? adopted ?? (canReserve ? undefined : free?.first);
+  const hadFiles = uid !== undefined && (uid === adopted || owners.has(uid));
   await propose({ ...user, kind: 'add-user', ...(uid === undefined ? {} : { uid }) });
   const assignedUid = await readRows(deps, signal, (view) => view.get(userTable, user.name)?.uid ?? 0);
   await createHome(creator, { path, uid: assignedUid }, deps, signal);
-  if (adopted !== undefined)
+  if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid !== assignedUid))
+    return {
+      warning: `${user.name} has no home directory: ${path} cannot be created, or is not a directory owned by ${user.name}. Inspect it, then move it aside or run: chown -R ${user.name} ${path}`,
+    };
+  if (user.uid === undefined && adopted !== undefined && !returning)
     return {
       note: `${path} already exists. ${user.name} was given its owner's uid, ${adopted}, and now owns all files with that uid.`,
     };
-  if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid === assignedUid)) {
-    if (hadFiles)
-      return { note: `Files with the uid or gid ${assignedUid} already exist, and now belong to ${user.name}.` };
-    return returning
-      ? { note: `${path} did not exist, so ${user.name} got the uid ${assignedUid} and an empty home.` }
-      : {};
-  }
-  return {
-    warning: `${user.name} has no home directory: ${path} cannot be created, or is not a directory owned by ${user.name}. Inspect it, then move it aside or run: chown -R ${user.name} ${path}`,
-  };
+  if (hadFiles) return { note: `${user.name} now owns all existing files with the uid ${uid}.` };
+  return returning
+    ? {
+        note: `No earlier uid of ${user.name} is known, so ${user.name} got ${assignedUid}, and owns no existing files.`,
+      }
+    : {};
 }
 
-/**
- * The uid that owns the home directory, if it is at least `uidMin`, belongs to no user or group, and only root can
- * have created the directory.
- */
-function orphanedOwner(rows: Rows, path: string, uidMin: number): number | undefined {
-  const [parent, uid] = [directoryAt(rows, homesPath), directoryAt(rows, path)?.uid];
-  if (parent?.uid !== 0 || (parent.mode & 0o022) !== 0 || uid === undefined || uid < uidMin) return undefined;
+/** The uid that owns the home directory, if it belongs to no user or group, and only root can have created the directory. */
+function orphanedOwner(rows: Rows, path: string): number | undefined {
+  const parent = directoryAt(rows, homesPath);
+  return parent?.uid !== 0 || (parent.mode & 0o022) !== 0
+    ? undefined
+    : ifUnassigned(rows, directoryAt(rows, path)?.uid);
+}
+
+function formerUid(rows: Rows, name: string): number | undefined {
+  return ifUnassigned(rows, rows.get(removedUsersFact, 'only')?.findLast((user) => user.name === name)?.id);
+}
+
+function ifUnassigned(rows: Rows, uid: number | undefined): number | undefined {
   return rows.get(accountsFact, 'only')?.groups.some(({ id }) => id === uid) === true ? undefined : uid;
 }
 

@@ -25,11 +25,18 @@ import { countedUser } from '../../../storage/meta/core/accounts/owned-bytes.ts'
 import { vaultTable } from '../../../storage/meta/core/accounts/records.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import type { AddUserDeps } from '../access/add-user.ts';
-import { mustHaveFullKey, proposeAccessChange, queriesForCaller, readRows } from '../access/route-helpers.ts';
+import {
+  mustActorOf,
+  mustHaveFullKey,
+  proposeAccessChange,
+  queriesForCaller,
+  readRows,
+} from '../access/route-helpers.ts';
 import type { SecretManager } from '../access/secret-manager.ts';
 import type { Vault } from '../access/vault.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Proposer } from '../proposer.ts';
+import { mustOwnPurgedTree } from '../sharing/purge-check.ts';
 import { metaMachine, readState } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import type { PasswordChecker } from './password-checker.ts';
@@ -75,7 +82,10 @@ export function mountAccountApi(app: Hono, deps: AccountApiDeps): void {
     if (request.kind === 'disconnect') await rememberAccount({ user, by: frameOf(c).caller.by }, deps, signal);
     return accountChange(user, request, deps, signal);
   });
-  mountChange('purge', purgeRequest, async ({ ino }) => ({ kind: 'purge', ino }));
+  mountChange('purge', purgeRequest, async ({ ino }, c, signal) => {
+    await readRows(deps, signal, (view) => mustOwnPurgedTree(view, ino, mustActorOf(c)));
+    return { kind: 'purge', ino };
+  });
   mountChange('countUsage', empty, async () => {
     const { rows } = metaMachine(deps.raft);
     const isStarted = rows

@@ -15,6 +15,7 @@ import { accountsFact, userTable } from '../../../storage/meta/core/access/recor
 import { userWithIdentity } from '../../../storage/meta/core/accounts/lookup.ts';
 import { type ExternalIdentity, profileTable, vaultTable } from '../../../storage/meta/core/accounts/records.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
+import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { addUser } from '../access/add-user.ts';
 import { nowOf, proposeAccessChanges, readRows } from '../access/route-helpers.ts';
 import type { AccountApiDeps } from './account-api.ts';
@@ -54,7 +55,8 @@ export async function provisionUser(
     });
   const user = known ?? (await createUser(claims, deps, signal));
   const claimed = settings.groupsClaim === undefined ? [] : [claims[settings.groupsClaim]].flat();
-  const changes: AccessChange[] = [{ kind: 'set-identity', name: user, identity, groups: groupNamesOf(claimed) }];
+  const groups = await readRows(deps, signal, (view) => withinShare(view, groupNamesOf(claimed)));
+  const changes: AccessChange[] = [{ kind: 'set-identity', name: user, identity, groups }];
   if (known === undefined && v.is(displayName, claims['name']))
     changes.push({ kind: 'set-profile', name: user, displayName: claims['name'] });
   await proposeAccessChanges(deps.proposer, { by: undefined, changes }, signal);
@@ -69,6 +71,13 @@ function groupNamesOf(claimed: readonly unknown[]): readonly string[] {
     )
     .filter((name) => userNamePattern.test(name))
     .slice(0, limits.groupsPerUserMax);
+}
+
+/** At some providers anyone can create groups. They must leave room for users, because groups are never deleted. */
+function withinShare(rows: Rows, names: readonly string[]): readonly string[] {
+  const { users = [], groups = [] } = rows.get(accountsFact, 'only') ?? {};
+  if (groups.length - users.length < limits.usersAndGroupsMax / 2) return names;
+  return names.filter((name) => groups.some((group) => group.name === name));
 }
 
 /** A name that is or was in use gets a number, so that the new user inherits no home and no bucket policy. */

@@ -39,7 +39,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
   uid = Option.String('--uid', { description: 'add: numeric user ID (default: an unused ID, 20000 or above)' });
 
   returning = Option.Boolean('--returning', false, {
-    description: 'add: this is the removed user of that name, who gets the uid of /home/NAME back',
+    description: 'add: this is the removed user of that name, who gets the same uid and files back',
   });
   displayName = Option.String('--display-name', { description: 'set: the name that the console shows' });
   quota = Option.String('--quota', { description: 'set: the most space that all files of the user may take, or none' });

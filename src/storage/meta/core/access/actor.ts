@@ -10,7 +10,7 @@ import {
   type Scope,
 } from '../../../../model/access.ts';
 import { isUnrestrictedRoot } from '../../../../model/permission.ts';
-import { userNameOf, wasRemovedSince } from '../accounts/lookup.ts';
+import { isRemovedUid, userNameOf, wasRemovedSince } from '../accounts/lookup.ts';
 import { refusal } from '../context.ts';
 import type { Rows } from '../records/tables.ts';
 import { boundScope, emptyScope, scopeAtPath } from './link-target.ts';
@@ -46,6 +46,7 @@ export function mustActor(rows: Rows, requester: Requester, now: LeaderTime, lev
   if (requester.as === undefined) return actor;
   if (!isUnrestrictedRoot(actor))
     throw refusal('permission-denied', { reason: 'acting as another user requires an unrestricted root key' });
+  if (isRemovedUid(rows, requester.as)) throw refusal('key-refused', { uid: requester.as });
   return actorWithUid(rows, requester.as === 0 ? nobody.uid : requester.as);
 }
 

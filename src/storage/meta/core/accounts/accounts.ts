@@ -12,7 +12,7 @@ import { leasesOf, recallLeases } from '../leases/tree-leases.ts';
 import { revokeGrantsTo } from '../sharing/grants.ts';
 import { userWithIdentity } from './lookup.ts';
 import { startCounting } from './owned-bytes.ts';
-import { type Profile, profileTable, vaultTable } from './records.ts';
+import { type Profile, profileTable, removedUsersFact, vaultTable } from './records.ts';
 
 export function setProfile(context: Context, { name, displayName, quotaBytes, purge }: ChangeOf<'set-profile'>): void {
   const { uid } = mustPerson(context, name);
@@ -58,6 +58,10 @@ export function removeUser(context: Context, { name }: ChangeOf<'remove-user'>):
   draft.remove(revocationTable, name);
   draft.remove(vaultTable, `password ${name}`);
   draft.put(profileTable, name, { removedAt: index });
+  if (context.level >= 6) {
+    const earlier = draft.get(removedUsersFact, 'only') ?? [];
+    draft.put(removedUsersFact, 'only', [...earlier, { name, id: uid }].slice(-limits.usersAndGroupsMax));
+  }
   draft.update(accountsFact, 'only', ({ users, groups, freeFrom = firstUid }) => ({
     users: users.filter(({ id }) => id !== uid),
     groups: groups.filter(({ id }) => id !== uid),

@@ -4,10 +4,15 @@
 import type { LogIndex } from '../../../../base/ids.ts';
 import { accountsFact, userTable } from '../access/records.ts';
 import type { Rows } from '../records/tables.ts';
-import { type ExternalIdentity, profileTable } from './records.ts';
+import { type ExternalIdentity, profileTable, removedUsersFact } from './records.ts';
 
 export function userNameOf(rows: Rows, uid: number): string | undefined {
   return rows.get(accountsFact, 'only')?.users.find(({ id }) => id === uid)?.name;
+}
+
+/** Whether the uid is of a removed user, and of no current one. Removals below format level 6 left no record of it. */
+export function isRemovedUid(rows: Rows, uid: number): boolean {
+  return (rows.get(removedUsersFact, 'only') ?? []).some(({ id }) => id === uid) && userNameOf(rows, uid) === undefined;
 }
 
 /** Whether the user who had this name at `index` was removed, even if a new user has the name. */

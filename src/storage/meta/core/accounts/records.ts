@@ -2,7 +2,7 @@
 
 import type { Ino, LogIndex } from '../../../../base/ids.ts';
 import { count, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
-import { fact, table } from '../access/records.ts';
+import { fact, type NamedId, table } from '../access/records.ts';
 import { u64, utf8 } from '../records/key.ts';
 import { tableNumbers } from '../records/tables.ts';
 
@@ -70,6 +70,9 @@ export const countedUsersFact = fact(21, listOf(struct<CountedUser>({ uid: count
 
 /** The entry that last purged something from the trash. */
 export const purgedFact = fact(22, count<LogIndex>());
+
+/** The names and uids of the users that were removed last, oldest first. Level 6. */
+export const removedUsersFact = fact(32, listOf(struct<NamedId>({ name: text, id: count() })));
 
 export type VaultName =
   'alarms' | 'openid' | `${'password' | 'former account' | 'link' | 'backup' | 'webhook'} ${string}`;
