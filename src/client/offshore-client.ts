@@ -9,7 +9,7 @@ import { Semaphore } from '../async/semaphore.ts';
 import { sleep } from '../async/sleep.ts';
 import { assert } from '../base/assert.ts';
 import { OffshoreError } from '../base/errors.ts';
-import type { ContentId } from '../base/ids.ts';
+import type { ContentId, Ino } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
 import type { DirectoryEntry, NodeInfo } from '../model/node-info.ts';
@@ -63,6 +63,7 @@ import { uploadTree } from './write/pack-upload.ts';
 import { UploadBufferPool } from './write/upload-buffer-pool.ts';
 import { pagesAhead } from './read/pages-ahead.ts';
 import { randomId } from '../base/random-id.ts';
+import { Inodes } from './read/inodes.ts';
 import { readMany } from './read/read-many.ts';
 import type {
   ChunkPlace, DraftStart, FileDraft, FileEdit, FileSource, KnownManifests, ListedFile, NodePing, Receipt, RemoteFile, RemoteFiles, TreeFile, TreeOutcome, UploadOptions, UploadSource, UploadTarget,
@@ -104,6 +105,7 @@ class OffshoreClient implements ServingFiles {
   readonly trees: ClusterTrees;
   readonly contents: ContentStore;
   readonly manifests: KnownManifests;
+  readonly inodes: Inodes;
   readonly shares: Shares;
   readonly access: AccessAdmin;
   readonly accounts: AccountAdmin;
@@ -173,6 +175,7 @@ class OffshoreClient implements ServingFiles {
     this.#bundles = new BundleReader({ layouts: this.#layouts, seeders: this.#seeders, reader: this.#reader, doubts: this.#doubts, hasher, sha256, clock });
     this.#bandwidth = new Bandwidth({ clock });
     this.#downloads = { trackers: this.#trackers, reader: this.#reader, hasher, bandwidth: this.#bandwidth, bundles: this.#bundles };
+    this.inodes = new Inodes(this.#downloads);
     const uploads: EditContext = {
       bandwidth: this.#bandwidth,
       writer: new ChunkWriter({ patienceMs: patience.writeMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, clock, rng }),
@@ -195,10 +198,10 @@ class OffshoreClient implements ServingFiles {
     this.contents = { storeSmall, idOf: (bytes) => contents.idOf(bytes), maybeIdAtOnce: (bytes) => contents.maybeIdAtOnce(bytes) };
   }
 
-  async stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo> {
+  async stat(path: string, follow: Follow, signal: AbortSignal, directory?: Ino): Promise<NodeInfo> {
     return this.#while(signal, async (inner) => {
       await this.#mustFollow(follow, inner);
-      return (await this.#reads?.read({ route: 'node', path, follow }, inner) ?? await this.#trackers.read('node', { path, follow }, nodeAnswer, inner)).node;
+      return (await this.#reads?.read({ route: 'node', path, follow }, inner) ?? await this.#trackers.read('node', { path, follow, directory }, nodeAnswer, inner)).node;
     });
   }
 
@@ -392,5 +395,4 @@ class OffshoreClient implements ServingFiles {
       joined.off();
     }
   }
-
 }

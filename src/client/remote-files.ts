@@ -29,6 +29,7 @@ import type { SettingsAdmin } from './admin/settings-admin.ts';
 import type { Shares } from './shares.ts';
 import type { TrackerAdmin } from './admin/tracker-admin.ts';
 import type { BlockCache } from './read/block-cache.ts';
+import type { Inodes } from './read/inodes.ts';
 import type { WatchOptions } from './watch.ts';
 import type { AccessAdmin } from './admin/access-admin.ts';
 
@@ -179,7 +180,8 @@ export interface KnownManifests {
 export interface DraftStart {
   readonly ino: Ino;
   readonly from:
-    | { readonly kind: 'present' }
+    /** `removed`: the file has no name now, and is read by its inode number. */
+    | { readonly kind: 'present'; readonly removed?: true }
     | { readonly kind: 'nothing'; readonly version: LogIndex }
     /** The caller knows the present version, so the trackers are not asked. */
     | { readonly kind: 'known'; readonly version: LogIndex; readonly manifest: CachedManifest };
@@ -242,8 +244,8 @@ export interface ChunkPlace {
 }
 
 export interface RemoteFiles {
-  /** `none`, here and below: a path that leads through a symbolic link is refused (`symlink-in-path`); `stat` still shows a link itself. Format level 2. */
-  stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo>;
+  /** `none`, here and below: a path that leads through a symbolic link is refused (`symlink-in-path`); `stat` still shows a link itself. Format level 2. `directory`: `changed` if the path leads into another one. */
+  stat(path: string, follow: Follow, signal: AbortSignal, directory?: Ino): Promise<NodeInfo>;
   /** Pages are fetched as the iteration goes; nothing is held but one page. With a prefix only names that begin so, which costs nothing for the others; with `behind` only names behind that one. */
   list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none', behind?: string): AsyncIterable<DirectoryEntry>;
   /** What passes the tests at and below a path, parents first and in the order of names. Trackers look; only matches travel. Links are not followed. */
@@ -302,6 +304,7 @@ export interface RemoteFiles {
   readonly trees: TreeLeases;
   readonly contents: ContentStore;
   readonly manifests?: KnownManifests;
+  readonly inodes?: Pick<Inodes, 'locate' | 'open'>;
   /** Links for people without this program. */
   readonly shares: Shares;
   /** Users, keys, invitations and the secret. */

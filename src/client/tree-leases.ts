@@ -59,6 +59,8 @@ export interface TreeLeaseHandle {
   ): Promise<LogIndex>;
   /** False below format level 5. */
   readonly hasJournal: boolean;
+  /** The trackers record the time of a rename (`NodeInfo.movedMs`). False below format level 6. */
+  readonly datesMoves: boolean;
   /** Creates a journal stream, for the next group or for one file. Nothing is sent yet. */
   journalStream(): JournalWriter;
   /**

@@ -3,10 +3,11 @@
 
 import { fromBase64, toBase64 } from '../base/base64.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
-import type { WallMillis } from '../base/ids.ts';
+import type { LogIndex, WallMillis } from '../base/ids.ts';
+import { limits } from '../base/limits.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import type { AttributeChange, Operation } from '../model/operation.ts';
+import type { AttributeChange, ExtendedChange } from '../model/operation.ts';
 import type { Sight } from './core/answer.ts';
 import type { KernelNode } from './core/node-table.ts';
 import { posixMetadataAfter, storedPosixMetadata, withPosixMetadata } from './core/posix-metadata.ts';
@@ -14,7 +15,12 @@ import { xattrFlags } from './core/protocol.ts';
 import type { AttributeWish } from './core/request.ts';
 import { withoutSetIds } from '../model/permission.ts';
 import type { FileCalls } from './file-calls.ts';
+import { ignoreNameless, ignoreRemoved } from './locator.ts';
 import type { MountContext } from './mount-context.ts';
+
+type InodeChange =
+  | { readonly kind: 'set-attributes'; readonly change: AttributeChange }
+  | ({ readonly kind: 'set-extended' } & ExtendedChange);
 
 export class AttributeCalls {
   readonly #context: MountContext;
@@ -72,34 +78,62 @@ export class AttributeCalls {
     const exists = flags === 0 || (await this.#extendedOf(node, signal)).some((each) => each.name === name);
     if ((flags & xattrFlags.create) !== 0 && exists) throw new OffshoreError('exists', { name });
     if ((flags & xattrFlags.replace) !== 0 && !exists) throw new OffshoreError('no-attribute', { name });
-    const path = this.#context.pathOf(node);
     const valueField = value === undefined ? {} : { value: toBase64(value) };
-    await this.#context.run({ kind: 'set-extended', path, name, follow: 'never', ...valueField });
+    const version = (await this.#change(node, { kind: 'set-extended', name, ...valueField })) ?? node.info.version;
+    const others = (node.info.extended ?? []).filter((each) => each.name !== name);
+    node.info = {
+      ...node.info,
+      version,
+      extended: value === undefined ? others : [...others, { name, value: toBase64(value) }],
+    };
   }
 
   async #extendedOf(node: KernelNode, signal: AbortSignal): Promise<NonNullable<NodeInfo['extended']>> {
-    return (await this.#context.deps.remote.stat(this.#context.pathOf(node), 'never', signal)).extended ?? [];
+    const { locator } = this.#context;
+    const info = await locator.at(node, (path) => locator.statAt(node, path, signal), signal).catch(ignoreNameless);
+    return (info ?? node.info).extended ?? [];
   }
 
-  /** Returns the new version. Stores nothing for an unlinked node, which only its open handles can see. */
+  /** Returns the new version. */
   async #store(
     node: KernelNode,
     change: AttributeChange,
     extended: NodeInfo['extended'],
-  ): Promise<NodeInfo['version'] | undefined> {
-    const path = this.#context.table.pathOf(node);
-    if (path === undefined) return undefined;
-    const plain: Operation[] =
-      Object.keys(change).length === 0 ? [] : [{ kind: 'set-attributes', path, change, follow: 'never' }];
-    const posixMetadata: Operation[] =
-      extended === undefined ? [] : [{ kind: 'set-extended', path, follow: 'never', ...storedPosixMetadata(extended) }];
+  ): Promise<LogIndex | undefined> {
+    const version =
+      Object.keys(change).length === 0 ? undefined : await this.#change(node, { kind: 'set-attributes', change });
+    if (extended === undefined) return version;
     try {
-      return (await this.#context.run(...plain, ...posixMetadata)).version;
+      return await this.#change(node, { kind: 'set-extended', ...storedPosixMetadata(extended) }, version);
     } catch (error) {
       // The user's own attributes use all the space, so times fall back to millisecond precision.
       if (!isOffshoreError(error, 'attributes-full')) throw error;
-      return undefined;
+      return version;
     }
+  }
+
+  /**
+   * Returns the new version. Stores nothing for a removed node, which only its descriptors can see.
+   * The trackers compare the inode number only together with a version.
+   */
+  async #change(node: KernelNode, change: InodeChange, version = node.info.version): Promise<LogIndex | undefined> {
+    const { locator, table } = this.#context;
+    const changeAt = async (path: string): Promise<LogIndex | undefined> => {
+      for (let conflicts = 0, expected = version; ; conflicts += 1) {
+        const expect = { kind: 'version', version: expected, ino: node.ino } as const;
+        try {
+          return (await this.#context.run({ ...change, path, follow: 'never', expect })).version;
+        } catch (error) {
+          if (!isOffshoreError(error, 'precondition-failed') || conflicts >= limits.editConflictsMax) throw error;
+        }
+        expected = (await locator.statAt(node, path)).version;
+      }
+    };
+    // ESTALE makes the kernel apply a call that came by name to the file that has the name now.
+    const mayBeByName = this.#files.of(node) === undefined && table.pathOf(node) !== undefined;
+    return locator
+      .at(node, changeAt)
+      .catch((error: unknown) => (mayBeByName ? Promise.reject(error) : ignoreRemoved(error)));
   }
 
   /** Omits values that are unchanged: programs that copy files set every attribute they know. */

@@ -42,16 +42,27 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   for (const place of isNamed ? places : []) if (place?.parent.children.has(place.name) === true) void context.forgetName(place);
   // Not only the directory of the name: those above it may be new too, and are entries of the last one that is known.
   for (const path of paths) void context.attributes.invalidate(table.nearest(path));
-  // Who stands in a directory, or has a file open, goes along with it.
-  if (what === 'rename' && from !== undefined && to !== undefined) {
-    if (exchanged === true) table.swap(from, to);
-    else if (moved?.ino === ino) table.move(from, to);
-  }
-  if (what === 'remove' && moved?.ino === ino) forgetNamesBelow(moved, context);
-  // Its other names lead to it still.
-  if (what === 'remove' && from !== undefined && moved?.ino === ino && moved.places.length > 1) table.leave(from);
   const node = table.ofIno(ino);
-  if (node !== undefined) void context.attributes.invalidate(node);
+  if (node !== undefined) {
+    node.isOutdated = true;
+    void context.attributes.invalidate(node);
+  }
+  // Who stands in a directory, or has a file open, goes along with it.
+  if (what === 'rename' && from !== undefined && to !== undefined && moved?.ino === ino) return exchanged === true ? table.swap(from, to) : table.move(from, to);
+  if (!isNamed) return;
+  // Otherwise `Locator` finds them when they are used. A call on a file checks its path; a call in a directory cannot.
+  for (const place of places) {
+    const known = place?.parent.children.get(place.name);
+    const stays = known?.ino === ino ? what !== 'remove' && (what !== 'rename' || place === to) && what !== 'take-back' : known?.info.kind !== 'directory';
+    if (place === undefined || known === undefined || stays) continue;
+    forgetNamesBelow(known, context);
+    if (known.places.length > 1) table.leave(place);
+    else table.displace(known);
+  }
+  if (node === undefined) return;
+  if (what === 'rename' && table.pathOf(node) === undefined) node.lastPath = paths[1];
+  // It was removed here, and has a name again.
+  if (node.info.links === 0 && (what === 'link' || what === 'attach' || what === 'take-back')) node.info = { ...node.info, links: 1 };
 }
 
 /** A tree goes in one change, and programs may stand anywhere in it. */

@@ -10,7 +10,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import { AttributeCalls, isUserAttribute } from './attribute-calls.ts';
 import { followChanges } from './change-follower.ts';
 import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, type Sight, sightAnswer, spaceAnswer } from './core/answer.ts';
-import { errnoOfCode } from './core/errno.ts';
+import { type Errno, errnoOfCode } from './core/errno.ts';
 import { type KernelNode, NodeTable } from './core/node-table.ts';
 import { allocateKeepsSize, version } from './core/protocol.ts';
 import { type AttributeWish, parseRequest, type KernelCall, type KernelRequest } from './core/request.ts';
@@ -31,6 +31,8 @@ type Parts = readonly Uint8Array[];
 
 /** Calls that change nothing: a program that is being killed need not wait for their answers. */
 const interruptible: ReadonlySet<KernelCall['kind']> = new Set(['lookup', 'get-attributes', 'open', 'read', 'space', 'get-extended', 'list-extended']);
+
+const inDirectory: ReadonlySet<KernelCall['kind']> = new Set(['lookup', 'make-symlink', 'make-directory', 'make-node', 'remove', 'rename', 'link', 'create', 'read-directory']);
 
 export class ClusterMount {
   readonly #context: MountContext;
@@ -63,6 +65,7 @@ export class ClusterMount {
     await this.#serveAll();
     await this.save();
     await this.#locks.close();
+    for (const file of this.#files.all) file.close();
     this.#ending.abort(new OffshoreError('aborted', { reason: 'unmounted' }));
     await following;
   }
@@ -115,7 +118,7 @@ export class ClusterMount {
 
   #refuse(request: KernelRequest, error: unknown): void {
     const { device, warn } = this.#context.deps;
-    device.answer([refusal(request.id, error instanceof ErrnoError ? error.errno : isOffshoreError(error) ? errnoOfCode(error.code) : 'EIO')]);
+    device.answer([refusal(request.id, errnoOfError(error))]);
     // A bug ends the mount before it damages data.
     if (error instanceof AssertionError) throw error;
     if (!isOffshoreError(error) && !(error instanceof ErrnoError)) warn(`${request.call.kind} failed: ${messageOf(error)}`);
@@ -185,14 +188,22 @@ export class ClusterMount {
         return [];
       case 'sync-directory': await this.#context.held?.sync(this.#context.nodeOf(request.node).ino); return [];
       case 'release-directory': await names.closeDirectory(call.handle); return [];
-      default: return await this.#callNode(this.#context.nodeOf(request.node), call, this.#context.asUser(request), signal);
+      default: return await this.#callLocated(this.#context.nodeOf(request.node), call, this.#context.asUser(request), signal);
     }
+  }
+
+  /** A call about the names in a directory follows that directory. Such a call has changed nothing if it fails. */
+  #callLocated(node: KernelNode, call: NodeCall, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {
+    const { locator } = this.#context;
+    const work = (): Promise<Parts> => this.#callNode(node, call, caller, signal);
+    if (!inDirectory.has(call.kind)) return work();
+    return locator.at(node, call.kind === 'rename' ? () => locator.at(this.#context.nodeOf(call.newParent), work) : work, signal);
   }
 
   async #callNode(node: KernelNode, call: NodeCall, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {
     const names = this.#names;
     switch (call.kind) {
-      case 'lookup': return [this.#sightAnswer(await names.lookup(node, call.name, signal))];
+      case 'lookup': return [this.#sightAnswer(await names.lookup(node, call.name, signal).catch(refuseIfAbsent))];
       case 'get-attributes': return [this.#attributesAnswer(await names.attributes(node, signal))];
       case 'set-attributes': return [this.#attributesAnswer(await this.#attributes.set(node, this.#allowed(node, call.change), caller))];
       case 'read-link': return [names.readLink(node)];
@@ -205,7 +216,7 @@ export class ClusterMount {
       case 'remove': await names.remove({ parent: node, name: call.name }, call.what, caller); return [];
       case 'rename': await names.rename({ parent: node, name: call.name }, { parent: this.#context.nodeOf(call.newParent), name: call.newName }, call.flags, caller); return [];
       case 'link': return [this.#sightAnswer(await names.link(this.#context.nodeOf(call.target), { parent: node, name: call.name }))];
-      case 'open': return [await this.#open(node, call, signal)];
+      case 'open': return [await this.#open(node, call, caller, signal)];
       case 'create': return this.#create(node, call, caller, signal);
       case 'open-directory': return [openAnswer({ handle: names.openDirectory(node), flags: 0 })];
       case 'read-directory': return [await names.list(node, call)];
@@ -242,14 +253,14 @@ export class ClusterMount {
       const sight = await this.#names.lookup(parent, call.name, signal);
       // Only files are opened here: the kernel looks again, and does what belongs to the others.
       if (programKindOf(sight.info) !== 'file') throw new ErrnoError('ESTALE');
-      return [this.#sightAnswer(sight), await this.#open(this.#context.nodeOf(sight.node), call, signal)];
+      return [this.#sightAnswer(sight), await this.#open(this.#context.nodeOf(sight.node), call, caller, signal)];
     }
   }
 
-  async #open(node: KernelNode, { open, privileges }: Pick<Extract<KernelCall, { kind: 'open' }>, 'open' | 'privileges'>, signal: AbortSignal): Promise<Uint8Array> {
+  async #open(node: KernelNode, { open, privileges }: Pick<Extract<KernelCall, { kind: 'open' }>, 'open' | 'privileges'>, { thread }: KernelRequest, signal: AbortSignal): Promise<Uint8Array> {
     const user = this.#context.own?.user;
     if (user !== undefined && open.access === 'write' && !permits(user, this.#attributes.infoOf(node), 'w')) throw new ErrnoError('EACCES');
-    const opened = await this.#files.open(node, open, signal);
+    const opened = await this.#files.open(node, open, signal, thread);
     if (privileges === 'killed') await this.#files.of(node)?.killPrivileges();
     return openAnswer(opened);
   }
@@ -277,6 +288,17 @@ export class ClusterMount {
 }
 
 type NodeCall = Exclude<KernelCall, { kind: 'init' | 'forget' | 'interrupt' | 'destroy' | 'bad-name' | 'unknown' | 'space' | 'read' | 'write' | 'flush' | 'sync' | 'release' | 'test-lock' | 'set-lock' | 'unlock' | 'allocate' | 'sync-directory' | 'release-directory' }>;
+
+function errnoOfError(error: unknown): Errno {
+  if (!isOffshoreError(error)) return error instanceof ErrnoError ? error.errno : 'EIO';
+  // Programs then copy, as between two file systems.
+  return error.code === 'permission-denied' && error.details['reason'] === 'boundary' ? 'EXDEV' : errnoOfCode(error.code);
+}
+
+/** The lookup has checked the directory, so `Locator` need not search for it. */
+function refuseIfAbsent(error: unknown): never {
+  throw isOffshoreError(error, 'not-found') ? new ErrnoError('ENOENT') : error;
+}
 
 /** With a size of 0 only the length is asked for. */
 function sized(value: Uint8Array, bytes: number): Uint8Array {

@@ -28,7 +28,7 @@ export class DirectoryListing {
     if (!this.#held.every(visit)) return;
     for (;;) {
       const pulled = rest.next();
-      const next = 'then' in pulled ? await pulled : pulled;
+      const next = 'then' in pulled ? await pulled.catch((error: unknown) => this.#fail(error)) : pulled;
       if (next.done === true) return;
       if (this.#first < number) {
         this.#first += 1;
@@ -42,6 +42,12 @@ export class DirectoryListing {
   async close(): Promise<void> {
     await this.#rest?.return?.();
     this.#rest = undefined;
+  }
+
+  /** An iterator that has thrown would report the end of the directory to the next request. */
+  #fail(error: unknown): never {
+    this.#rest = undefined;
+    throw error;
   }
 
   async #restart(): Promise<Rest> {

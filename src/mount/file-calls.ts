@@ -2,12 +2,13 @@
 // If that one is replaced while it reads, it stays with it, and later programs get a node of their own; a version that only grew is read on.
 
 import { unreachable } from '../base/assert.ts';
-import { messageOf, OffshoreError } from '../base/errors.ts';
+import { ignoreOffshoreError, OffshoreError } from '../base/errors.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import { invalidateInode, programKindOf } from './core/answer.ts';
 import type { KernelNode } from './core/node-table.ts';
 import { directIo, keepCache } from './core/protocol.ts';
 import type { KernelCall, OpenWish } from './core/request.ts';
+import { isRemoved } from './locator.ts';
 import type { MountContext } from './mount-context.ts';
 import { OpenFile } from './open-file.ts';
 import type { ReadBlocks } from './read-blocks.ts';
@@ -54,18 +55,23 @@ export class FileCalls {
     return this.#files.values();
   }
 
-  async open(node: KernelNode, wish: OpenWish, signal: AbortSignal): Promise<Opened> {
-    const { deps, table } = this.#context;
-    // Without a name it can still be reached through /proc by those who have it open.
-    if (table.pathOf(node) === undefined && this.#files.has(node)) {
+  open(node: KernelNode, wish: OpenWish, signal: AbortSignal, thread = 0): Promise<Opened> {
+    const { locator } = this.#context;
+    const openAt = (path: string): Promise<Opened> => this.#openAt(node, path, wish, signal);
+    return locator.atName(node, thread, openAt, () => locator.at(node, openAt, signal).catch((error: unknown) => {
+      // Without a name it can still be reached through /proc.
+      if (!isRemoved(error)) throw error;
+      const flags = this.#files.has(node) ? keepCache : 0;
       return this.#entered(node, wish, async (file) => {
         if (wish.content === 'dropped') await file.resize(0);
-        return keepCache;
+        return flags;
       });
-    }
-    const path = this.#context.pathOf(node);
+    }));
+  }
+
+  async #openAt(node: KernelNode, path: string, wish: OpenWish, signal: AbortSignal): Promise<Opened> {
     if (wish.content === 'dropped') {
-      const info = await deps.remote.stat(path, 'never', signal);
+      const info = await this.#context.locator.statAt(node, path, signal);
       await this.#meetAtOpen(node, info, signal);
       return this.#entered(node, wish, async (file) => {
         await file.empty();
@@ -73,7 +79,7 @@ export class FileCalls {
         return 0;
       });
     }
-    const newest = await deps.remote.open(path, signal);
+    const newest = await this.#context.openAt(node, path, signal);
     // The kernel looks again when it hears that the node is not what the name leads to.
     if (!await this.#meetAtOpen(node, newest.node, signal)) throw new OffshoreError('changed', { path });
     return this.#entered(node, wish, async (file) => {
@@ -86,7 +92,7 @@ export class FileCalls {
   maybeOpenAtOnce(node: KernelNode, wish: OpenWish): Opened | undefined {
     const { held, table } = this.#context;
     const path = table.pathOf(node);
-    if (path === undefined || wish.content === 'dropped' || this.#files.get(node)?.isBusy === true) return undefined;
+    if (path === undefined || node.foundAt !== undefined || wish.content === 'dropped' || this.#files.get(node)?.isBusy === true) return undefined;
     const newest = held?.maybeOpenAtOnce(path);
     if (newest === undefined || !this.isCurrent(node, newest.node)) return undefined;
     const handle = this.#enter(node, wish, 'cached');
@@ -117,6 +123,7 @@ export class FileCalls {
     if (info.ino !== node.ino || this.#context.table.hasSuccessor(node)) return false;
     const file = this.#files.get(node);
     const old = node.info;
+    if (file?.isAhead === true && info.version >= old.version) node.info = withAccessOf(info, old);
     if (file?.isAhead === true || info.version < old.version) return true;
     // For the kernel a node has one type for good: it answers EIO ever after when a pipe became a file.
     if (programKindOf(info) !== programKindOf(old)) {
@@ -124,7 +131,7 @@ export class FileCalls {
       return false;
     }
     const isReplaced = info.kind === 'file' && info.contentId !== old.contentId;
-    if (isReplaced && file !== undefined && file.readers > 0 && file.writers === 0) {
+    if (isReplaced && file !== undefined && file.readers > 0 && file.writers === 0 && file.shown !== undefined) {
       if (!await this.#readsOn(file, signal)) {
         this.#succeed(node);
         return false;
@@ -163,6 +170,9 @@ export class FileCalls {
   }
 
   async resize(node: KernelNode, bytes: number): Promise<void> {
+    const { locator } = this.#context;
+    // truncate(2) came by a name, which may belong to another file by now.
+    if (!this.#files.has(node)) await locator.at(node, (path) => locator.statAt(node, path));
     // As a writer of its own: after truncate(2) nobody closes the file, and whoever has it open may be closing it just now.
     const { handle } = await this.#entered(node, { access: 'write', writes: 'placed', content: 'kept', existing: 'taken' }, async (file) => {
       await file.resize(bytes);
@@ -218,7 +228,7 @@ export class FileCalls {
   /** Publishes everything that is open; what cannot be is told. */
   async save(): Promise<void> {
     for (const file of this.#files.values()) {
-      await file.publish().catch((error: unknown) => this.#context.deps.warn(`could not save ${this.#context.table.pathOf(file.node) ?? 'a file'}: ${messageOf(error)}`));
+      await file.save().catch(ignoreOffshoreError);
     }
   }
 
@@ -239,8 +249,8 @@ export class FileCalls {
 
   async #readsOn(file: OpenFile, signal: AbortSignal): Promise<boolean> {
     const older = file.shown;
-    const newer = await this.#context.deps.remote.open(this.#context.pathOf(file.node), signal);
-    if (older === undefined || newer.node.ino !== file.node.ino || !await hasSameBeginning(older, newer, this.#blocks, signal)) return false;
+    const newer = await this.#context.open(file.node, signal);
+    if (older === undefined || !await hasSameBeginning(older, newer, this.#blocks, signal)) return false;
     await file.show(newer);
     file.node.cached = newer.node.contentId;
     return true;
@@ -279,6 +289,11 @@ export class FileCalls {
     if (found === undefined) throw new OffshoreError('bad-request', { handle });
     return found;
   }
+}
+
+/** A version that programs here hold on to, with the names and permissions that its inode has now. */
+export function withAccessOf({ links, mode, uid, gid }: NodeInfo, held: NodeInfo): NodeInfo {
+  return { ...held, links, mode, uid, gid };
 }
 
 function placeOf({ origin, offset }: Write, { writes }: OpenWish): number | 'end' {

@@ -33,6 +33,8 @@ export class ImmediateCalls {
   maybeHandle(request: KernelRequest): KernelResponse | undefined {
     const { node, thread, call } = request;
     const { context, files, names } = this.#deps;
+    const isInDirectory = call.kind === 'lookup' || call.kind === 'create' || call.kind === 'remove';
+    if (isInDirectory && context.table.pathOf(context.nodeOf(node)) === undefined) return undefined;
     switch (call.kind) {
       // `ls` requests security labels and ACLs, and stops doing so for other files after this error.
       case 'get-extended':

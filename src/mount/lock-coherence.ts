@@ -2,10 +2,11 @@
 // was released, and writes made under the lock are published before another machine acquires it.
 
 import { sleep } from '../async/sleep.ts';
-import { isOffshoreError, OffshoreError } from '../base/errors.ts';
+import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { KernelNode } from './core/node-table.ts';
 import type { FileCalls } from './file-calls.ts';
+import { ignoreNameless } from './locator.ts';
 import type { MountContext } from './mount-context.ts';
 
 export class LockCoherence {
@@ -32,16 +33,12 @@ export class LockCoherence {
 
   /** Switches the node's readers to the newest version. */
   async refresh(node: KernelNode, signal: AbortSignal): Promise<void> {
-    const { table, deps } = this.#context;
     const file = this.#files.of(node);
     if (file === undefined) return;
     // Writes made without a lock are applied on top of other clients' writes.
-    if (file.isAhead) await file.publish();
-    const path = table.pathOf(node);
-    if (path === undefined) return;
-    const newest = await deps.remote.open(path, signal);
-    const old = node.info.contentId;
-    if (newest.node.ino !== node.ino || newest.node.contentId === old) return;
+    if (file.isAhead) await file.publish().catch(ignoreNameless);
+    const newest = await this.#context.open(node, signal).catch(ignoreNameless);
+    if (newest === undefined || newest.node.contentId === node.info.contentId) return;
     await file.show(newest);
     node.cached = undefined;
     void this.#context.forgetPages(node, 0);
@@ -50,19 +47,16 @@ export class LockCoherence {
   /** Publishes the locked file, and every other file that these processes wrote. */
   async publish(locked: ReadonlySet<KernelNode>, processes: ReadonlySet<number>): Promise<void> {
     for (const file of [...this.#files.all]) {
-      if (locked.has(file.node)) await file.publish();
-      for (const process of processes) await file.flush(process);
+      if (locked.has(file.node)) await file.publish().catch(ignoreNameless);
+      for (const process of processes) await file.flush(process).catch(ignoreNameless);
     }
     // Other clients see the changes only once they are committed.
     await this.#context.held?.flush();
   }
 
   async #triggerReplay(node: KernelNode, signal: AbortSignal): Promise<void> {
-    const path = this.#context.table.pathOf(node);
-    if (path === undefined) return;
-    await this.#context.deps.remote.stat(path, 'never', signal).catch((error: unknown) => {
-      if (!isOffshoreError(error, 'not-found')) throw error;
-    });
+    const { locator } = this.#context;
+    await locator.at(node, (path) => locator.statAt(node, path, signal), signal).catch(ignoreNameless);
   }
 
   /** Waits until the kernel has been notified of every change committed so far. */

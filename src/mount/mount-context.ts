@@ -1,12 +1,12 @@
 // What the parts of one mount share, and the little that all of them decide alike.
 
 import type { Clock } from '../base/clock.ts';
-import { OffshoreError } from '../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { Rng } from '../base/rng.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
-import type { RemoteFiles } from '../client/remote-files.ts';
+import type { RemoteFile, RemoteFiles } from '../client/remote-files.ts';
 import type { Operation, Outcome } from '../model/operation.ts';
 import { AttributeCache } from './attribute-cache.ts';
 import { invalidateInode, invalidateName } from './core/answer.ts';
@@ -16,6 +16,7 @@ import type { KernelDevice } from './device.ts';
 import type { OperationOfKind } from './leased/core/validation.ts';
 import { LeasedFiles, type MountFiles } from './leased/leased-files.ts';
 import type { CommittedChange } from './leased/leased-tree-deps.ts';
+import { isRemoved, Locator, type LocatorDeps } from './locator.ts';
 import { ProgramRuns } from './program-runs.ts';
 import { type MountUser, toLocalIds } from './core/id-mapping.ts';
 import type { NodeInfo } from '../model/node-info.ts';
@@ -60,7 +61,10 @@ export class MountContext {
   readonly forever = new AbortController().signal;
   readonly table: NodeTable;
   readonly attributes: AttributeCache;
+  readonly locator: Locator;
   readonly deps: Omit<MountDeps, 'remote'> & { readonly remote: MountFiles };
+  /** Bypasses the leases, for files that are in no tree. */
+  readonly direct: RemoteFiles;
   /** Absent: the trackers know every change. */
   readonly held: LeasedFiles | undefined;
   readonly #options: MountOptions;
@@ -81,6 +85,13 @@ export class MountContext {
     this.attributes = new AttributeCache(deps.device);
     this.held = options.writes === 'synced' ? undefined : this.#hold(deps);
     this.deps = this.held === undefined ? deps : { ...deps, remote: this.held };
+    this.direct = deps.remote;
+    const locate: LocatorDeps['locate'] = async (ino, signal) => {
+      // The trackers must know this mount's own moves first.
+      await this.held?.flushGroups();
+      return await deps.remote.inodes?.locate(ino, table.rootPath, signal) ?? {};
+    };
+    this.locator = new Locator({ table, remote: this.deps.remote, locate, signal: this.forever, forgetName: (place) => void this.forgetName(place) });
     this.#runs = new ProgramRuns(deps);
   }
 
@@ -122,11 +133,32 @@ export class MountContext {
     return node;
   }
 
-  /** Throws `changed` for a node that has no name any more. */
+  /** For a directory within `Locator.at`. Throws `changed` if it has lost its path meanwhile. */
   pathOf(node: KernelNode): string {
     const path = this.table.pathOf(node);
     if (path === undefined) throw new OffshoreError('changed', { ino: node.ino });
     return path;
+  }
+
+  /** The newest version of a file, wherever it is. */
+  open(node: KernelNode, signal: AbortSignal): Promise<RemoteFile> {
+    return this.locator.at(node, (path) => this.openAt(node, path, signal), signal).catch((error: unknown) => (isRemoved(error) ? this.openInode(node, undefined, signal) : Promise.reject(error)));
+  }
+
+  /** Needs no name. Throws `changed` if the trackers cannot give the version. */
+  async openInode(node: KernelNode, version: LogIndex | undefined, signal: AbortSignal): Promise<RemoteFile> {
+    const { ino } = node;
+    await this.held?.flushGroups();
+    const file = await this.direct.inodes?.open({ path: this.table.lastPathOf(node), ino, version }, signal).catch((error: unknown) => (isOffshoreError(error, 'not-found') ? undefined : Promise.reject(error)));
+    if (file === undefined) throw new OffshoreError('changed', { ino });
+    return file;
+  }
+
+  /** Throws `changed` if the path leads to another file. */
+  async openAt(node: KernelNode, path: string, signal: AbortSignal): Promise<RemoteFile> {
+    const file = await this.deps.remote.open(path, signal);
+    if (file.node.ino !== node.ino) throw new OffshoreError('changed', { path });
+    return file;
   }
 
   /** Runs operations that must all work; answers the last outcome. They are never interrupted: whether they took effect would not be known. */
@@ -194,11 +226,12 @@ export class MountContext {
 
   #hold({ remote, clock, warn }: MountDeps): LeasedFiles {
     const { trees: leases, contents } = remote;
-    const pathOf = (ino: Ino): string | undefined => {
+    const at = async <T>(ino: Ino, work: (path: string) => Promise<T>): Promise<T> => {
       const node = this.table.ofIno(ino);
-      return node === undefined ? undefined : this.table.pathOf(node);
+      if (node === undefined) throw new OffshoreError('changed', { ino });
+      return this.locator.at(node, work);
     };
-    return new LeasedFiles({ user: this.own?.user, remote, leases, contents, clock, warn, pathOf, onCommitted: (changes, index) => this.#told(changes, index), onLost: (paths, inos) => this.#lose(paths, inos) });
+    return new LeasedFiles({ user: this.own?.user, remote, leases, contents, clock, warn, at, onCommitted: (changes, index) => this.#told(changes, index), onLost: (paths, inos) => this.#lose(paths, inos) });
   }
 
   #told(changes: readonly CommittedChange[], index: LogIndex): void {

@@ -19,8 +19,10 @@ import { renameFlags, version } from './core/protocol.ts';
 import { setGidBit } from './core/set-ids.ts';
 import { spaceOf } from './core/space.ts';
 import { DirectoryListing } from './directory-listing.ts';
+import { isWithin } from './leased/core/paths.ts';
 import type { Entries } from './leased/leased-files.ts';
-import type { FileCalls } from './file-calls.ts';
+import { type FileCalls, withAccessOf } from './file-calls.ts';
+import { ignoreNameless } from './locator.ts';
 import type { MountContext } from './mount-context.ts';
 import type { OpenFile } from './open-file.ts';
 import { ErrnoError } from './errno-error.ts';
@@ -55,7 +57,7 @@ export class NameCalls {
     const place = { parent, name };
     const { epoch } = this.#context.attributes;
     try {
-      const info = await this.#remote.stat(this.#pathIn(place), 'never', signal);
+      const info = await this.#remote.stat(this.#pathIn(place), 'never', signal, parent === this.#context.table.root ? undefined : parent.ino);
       const known = this.#context.table.ofIno(info.ino);
       if (known !== undefined && await this.#files.meet(known, info, signal)) return this.#seen(place, known.info, epoch);
       return this.#seen(place, info, epoch);
@@ -81,8 +83,8 @@ export class NameCalls {
   /** A shortcut of `attributes` for a file that is being written, or that a lease shows to be unchanged. */
   maybeAttributesAtOnce(node: KernelNode): Pick<Sight, 'info' | 'attributesMs'> | undefined {
     const open = this.#files.of(node);
-    if (open?.isAhead === true) return this.#attributesOfWritten(open);
     const path = this.#context.table.pathOf(node);
+    if (open?.isAhead === true) return node.isOutdated || path === undefined ? undefined : this.#attributesOfWritten(open);
     const info = path === undefined ? undefined : this.#context.held?.maybeStatAtOnce(path);
     if (info === undefined || !this.#files.isCurrent(node, info)) return undefined;
     node.info = info;
@@ -90,18 +92,20 @@ export class NameCalls {
   }
 
   async attributes(node: KernelNode, signal: AbortSignal): Promise<Pick<Sight, 'info' | 'attributesMs'>> {
-    const path = this.#context.table.pathOf(node);
+    const { table, locator, attributes: { epoch } } = this.#context;
     const open = this.#files.of(node);
-    // Programs may stand in a directory that was removed.
-    if (path === undefined && node.info.links === 0 && open === undefined) return { info: node.info, attributesMs: 0 };
-    if (open !== undefined && path === undefined) return { info: open.info, attributesMs: 0 };
-    if (open?.isAhead === true) return this.#attributesOfWritten(open);
-    const { epoch } = this.#context.attributes;
-    const info = await this.#remote.stat(this.#context.pathOf(node), 'never', signal);
-    if (await this.#files.meet(node, info, signal)) return { info: this.#attributes.infoOf(node), attributesMs: this.#context.attributesMs(node, epoch) };
+    const hadName = table.pathOf(node) !== undefined;
+    if (open?.isAhead === true && hadName && !node.isOutdated) return this.#attributesOfWritten(open);
+    node.isOutdated = false;
+    const info = await locator.at(node, (path) => locator.statAt(node, path, signal), signal).catch(ignoreNameless);
+    // Programs may stand in a directory that was removed. If that is news, the kernel may have come by the name, and must look again.
+    if (info === undefined && (open !== undefined || !hadName)) return { info: { ...this.#attributes.infoOf(node), links: 0 }, attributesMs: 0 };
+    if (info !== undefined && await this.#files.meet(node, info, signal)) {
+      return open?.isAhead === true ? this.#attributesOfWritten(open) : { info: this.#attributes.infoOf(node), attributesMs: this.#context.attributesMs(node, epoch) };
+    }
     // Whoever has it open keeps what was opened.
-    if (open === undefined) throw new OffshoreError('changed', { ino: node.ino });
-    return { info: open.info, attributesMs: 0 };
+    if (open === undefined || info === undefined) throw new OffshoreError('changed', { ino: node.ino });
+    return { info: withAccessOf(info, open.info), attributesMs: 0 };
   }
 
   async makeDirectory(parent: KernelNode, { name, mode }: { readonly name: string; readonly mode: number }, caller: Caller): Promise<Sight> {
@@ -136,9 +140,10 @@ export class NameCalls {
   async remove(place: Place, what: 'file' | 'empty-directory', caller: Caller): Promise<void> {
     const path = this.#pathIn(place);
     const node = place.parent.children.get(place.name);
-    if (node !== undefined && node.info.links <= 1) await this.#files.of(node)?.keepWithoutName();
-    await this.#context.runFor(caller, { kind: 'remove', path, what }, ...this.#othersChanged(node, place));
-    this.#gone(this.#context.table.leave(place));
+    const links = await this.#beforeUnlink(node, path);
+    await this.#runOn(place, caller, { kind: 'remove', path, what }, ...this.#othersChanged(node, place));
+    this.#context.table.leave(place);
+    this.#gone(node, links);
   }
 
   /** A shortcut of `remove`, for a node that is closed and has one name. False: nothing was changed. */
@@ -156,24 +161,36 @@ export class NameCalls {
     const paths = { from: this.#pathIn(from), to: this.#pathIn(to) };
     const replaced = to.parent.children.get(to.name);
     const moved = from.parent.children.get(from.name);
-    if (replaced !== undefined && replaced !== moved && replaced.info.links <= 1) await this.#files.of(replaced)?.keepWithoutName();
+    const links = replaced === moved ? undefined : await this.#beforeUnlink(replaced, paths.to);
     // What takes the place of another file must be there: the old one is gone afterwards.
     if (replaced !== undefined && moved !== undefined) await this.#files.of(moved)?.publish();
     const operation = { kind: 'rename', ...paths, replace: (flags & renameFlags.never) === 0 ? 'allowed' : 'never' } as const;
-    await this.#context.runFor(caller, operation, ...(replaced === moved ? [] : this.#othersChanged(replaced, to)));
+    if (from.parent !== to.parent) await this.#publishBelow(paths.from);
+    const { ino } = await this.#runOn(from, caller, operation, ...(replaced === moved ? [] : this.#othersChanged(replaced, to)));
     // Two names of one file stay two (rename(2)).
     if (replaced !== undefined && replaced === moved) return;
-    // The change may have been heard of before it was answered: then the node is there already.
-    if (moved !== undefined && to.parent.children.get(to.name) === moved) return this.#gone(replaced);
-    this.#gone(this.#context.table.leave(to));
-    this.#context.table.move(from, to);
+    const { table } = this.#context;
+    if (moved !== undefined) this.#files.of(moved)?.noteRenamed();
+    if (moved !== undefined && ino !== undefined && ino !== moved.ino) {
+      // It was copied and removed, as between two file systems.
+      table.displace(moved);
+      table.leave(to);
+      void this.#context.forgetName(to);
+    // The change may have been heard of before it was answered: then the node has left already.
+    } else if (from.parent.children.get(from.name) === moved) table.move(from, to);
+    else if (moved !== undefined && !table.hasSuccessor(moved)) table.enter(to, moved.info);
+    this.#gone(replaced, links);
   }
 
   async link(node: KernelNode, place: Place): Promise<Sight> {
     // What the other name shows must be there.
     await this.#files.of(node)?.publish();
     const path = this.#pathIn(place);
-    const { version } = await this.#context.run({ kind: 'link', from: this.#context.pathOf(node), to: path, replace: 'never' }, changeOf(path));
+    const { locator } = this.#context;
+    const { version } = await locator.at(node, async (from) => {
+      await locator.statAt(node, from);
+      return this.#context.run({ kind: 'link', from, to: path, replace: 'never' }, changeOf(path));
+    });
     return this.#seen(place, { ...node.info, links: node.info.links + 1, version: version ?? node.info.version });
   }
 
@@ -314,12 +331,43 @@ export class NameCalls {
   #othersChanged(node: KernelNode | undefined, gone: Place): readonly Operation[] {
     if (node === undefined || node.info.links <= 1) return [];
     const other = node.places.find((place) => place.parent !== gone.parent || place.name !== gone.name);
-    if (other === undefined) return [];
+    if (other === undefined || this.#context.table.pathOf(other.parent) === undefined) return [];
     return [{ ...changeOf(this.#pathIn(other)), expect: { kind: 'version', version: node.info.version, ino: node.ino } }];
   }
 
-  #gone(node: KernelNode | undefined): void {
-    if (node !== undefined) node.info = { ...node.info, links: Math.max(0, node.info.links - 1) };
+  /** The kernel may have the name from its cache, while another directory has taken the path. Meeting the known node there rules that out at no cost. */
+  async #runOn({ parent, name }: Place, caller: Caller, operation: Extract<Operation, { kind: 'remove' | 'rename' }>, ...others: readonly Operation[]): ReturnType<MountContext['runFor']> {
+    const info = parent === this.#context.table.root ? undefined : parent.children.get(name)?.info;
+    try {
+      return await this.#context.runFor(caller, info === undefined || others.length > 0 ? operation : { ...operation, expect: { kind: 'version', version: info.version, ino: info.ino } }, ...others);
+    } catch (error) {
+      if (!isOffshoreError(error, 'precondition-failed')) throw error;
+      await this.#context.locator.statAt(parent, this.#context.pathOf(parent));
+      return this.#context.runFor(caller, operation);
+    }
+  }
+
+  /** A user's move across a boundary makes a copy (docs/sharing.md), which must have what was written until then. */
+  async #publishBelow(path: string): Promise<void> {
+    const { table, own, namesOwners } = this.#context;
+    if (own === undefined && namesOwners) return;
+    const below = [...this.#files.all].filter(({ isAhead, node }) => isAhead && isWithin(table.pathOf(node) ?? '', path));
+    await Promise.all(below.map((file) => file.publish().catch(ignoreOffshoreError)));
+  }
+
+  /** Returns the number of its names. Writes to a file without one are discarded, so for an open file that is not taken from a cache. */
+  async #beforeUnlink(node: KernelNode | undefined, path: string): Promise<number | undefined> {
+    const file = node && this.#files.of(node);
+    if (file === undefined) return node?.info.links;
+    const { links } = await this.#context.locator.statAt(file.node, path);
+    if (links <= 1) await file.keepWithoutName();
+    return links;
+  }
+
+  #gone(node: KernelNode | undefined, links = node?.info.links ?? 0): void {
+    if (node === undefined) return;
+    node.info = { ...node.info, links: Math.max(0, links - 1) };
+    if (links <= 1 && node.places.length > 0) this.#context.table.displace(node);
   }
 
   /** The kernel holds one answer more about what it sees. It may cache the attributes only if the `epoch` at which they were read is given. */

@@ -1,8 +1,8 @@
 // What all handles of one node share: the version that is read, and the draft that is written. Readers here see what was written here at once;
-// everybody else sees it when it is published, which closing the file does. After fsync(2) it is published before another client can look.
+// everybody else sees it when it is published, which closing the file does, and `WriteBack`. After fsync(2) it is published before another client can look.
 
 import { Mutex } from '../async/mutex.ts';
-import { isOffshoreError, OffshoreError } from '../base/errors.ts';
+import { isOffshoreError } from '../base/errors.ts';
 import type { WallMillis } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { DraftStart, Receipt, RemoteFile } from '../client/remote-files.ts';
@@ -11,9 +11,12 @@ import type { AttributeChange } from '../model/operation.ts';
 import type { KernelNode } from './core/node-table.ts';
 import { storedPosixMetadata } from './core/posix-metadata.ts';
 import { withoutSetIds } from '../model/permission.ts';
+import { FileWriters } from './file-writers.ts';
 import type { DraftOwner, MountDraft } from './leased/mount-draft.ts';
+import { ignoreRemoved, isRemoved } from './locator.ts';
 import type { MountContext } from './mount-context.ts';
 import type { ReadBlocks } from './read-blocks.ts';
+import { WriteBack } from './write-back.ts';
 
 /** `extended`: all of them, of which those of the system are published. */
 export type HeldChange = AttributeChange & Pick<NodeInfo, 'extended'>;
@@ -25,6 +28,7 @@ export class OpenFile implements DraftOwner {
   readonly node: KernelNode;
   readonly #context: MountContext;
   readonly #blocks: ReadBlocks;
+  readonly #writeBack: WriteBack;
   /** Most files never need one. */
   #turns: Mutex | undefined;
   #shown: RemoteFile | undefined;
@@ -35,8 +39,7 @@ export class OpenFile implements DraftOwner {
   #touchedMs = 0 as WallMillis;
   /** Attributes that are published together with the bytes. */
   #held: HeldChange = {};
-  /** Who wrote last. */
-  #writer: { readonly thread: number; readonly process: number } | undefined;
+  readonly #writers: FileWriters;
   /** Since the last publish. */
   #isResized = false;
   readers = 0;
@@ -50,6 +53,8 @@ export class OpenFile implements DraftOwner {
     this.node = node;
     this.#context = context;
     this.#blocks = blocks;
+    this.#writers = new FileWriters(context.deps.device);
+    this.#writeBack = new WriteBack(this, context);
   }
 
   get shown(): RemoteFile | undefined {
@@ -72,12 +77,12 @@ export class OpenFile implements DraftOwner {
 
   /** True while a thread has unpublished writes in a file that it did not make or cut. */
   isEditedBy(thread: number): boolean {
-    return this.#standing === 'written' && this.#writer?.thread === thread && this.node.info.bytes > 0 && !this.#isResized;
+    return this.#standing === 'written' && this.#writers.last?.thread === thread && this.node.info.bytes > 0 && !this.#isResized;
   }
 
   /** The process that wrote last. */
   get writer(): number | undefined {
-    return this.#writer?.process;
+    return this.#writers.last?.process;
   }
 
   /** What there is to see of it from here. */
@@ -121,7 +126,8 @@ export class OpenFile implements DraftOwner {
   /** Answers where the bytes went. */
   async write(at: number | 'end', data: Uint8Array, writer: number): Promise<number> {
     return this.#turn(async () => {
-      this.#noteWriter(writer);
+      if (this.#writeBack.isRefused) await this.#publish();
+      this.#writers.add(writer);
       const draft = this.#draft ?? await this.#writable({ kind: 'present' });
       const start = at === 'end' ? draft.bytes : at;
       if (draft.reserve?.(start + data.length) === false) await this.#publish();
@@ -133,14 +139,14 @@ export class OpenFile implements DraftOwner {
 
   /** A shortcut of `write` for bytes that go where the kernel expects them. False: nothing was written. */
   writeAtOnce(at: number | 'end', offset: number, data: Uint8Array, writer: number): boolean {
-    if (this.isBusy) return false;
+    if (this.isBusy || this.#writeBack.isRefused) return false;
     if (this.#draft === undefined) {
       const path = this.#context.table.pathOf(this.node);
       if (path !== undefined) this.#draft = this.#context.held?.maybeDraftAtOnce(path, this.node.ino);
     }
     const draft = this.#draft;
     if ((at === 'end' && draft?.bytes !== offset) || draft?.writeAtOnce?.(at, data) !== true) return false;
-    this.#noteWriter(writer);
+    this.#writers.add(writer);
     this.#note('written');
     return true;
   }
@@ -171,7 +177,8 @@ export class OpenFile implements DraftOwner {
     await this.#turn(async () => {
       await this.#publishSynced();
       this.#dropDraft();
-      await this.#writable({ kind: 'nothing', version: this.node.info.version });
+      const draft = await this.#writable({ kind: 'nothing', version: this.node.info.version });
+      if (draft.bytes > 0) await draft.resize(0);
       this.#note('emptied');
       this.#isResized = true;
     });
@@ -179,11 +186,10 @@ export class OpenFile implements DraftOwner {
 
   /** Its last name is about to go: what is open stays usable, and is nobody else's. */
   async keepWithoutName(): Promise<void> {
-    const { signal } = new AbortController();
     // For the trash. Removing must work without it, on full disks for example.
     await this.publishSynced().catch(() => undefined);
     if (this.writers > 0) await this.#turn(async () => void await this.#writable({ kind: 'present' }));
-    else if (this.#shown === undefined) await this.#reopen(signal);
+    else this.#shown ??= await this.#context.open(this.node, this.#context.forever);
   }
 
   /**
@@ -191,10 +197,15 @@ export class OpenFile implements DraftOwner {
    * asks, who cannot wait for that.
    */
   hold(change: HeldChange, caller: number): boolean {
-    if (!this.isAhead || !this.#isWriter(caller)) return false;
+    if (!this.isAhead || !this.#writers.has(caller)) return false;
     this.#held = { ...this.#held, ...change };
     this.#touchedMs = this.#context.nowMs;
     return true;
+  }
+
+  /** The version that is published next must not have an earlier ctime than the rename. */
+  noteRenamed(): void {
+    this.#touchedMs = this.#context.nowMs;
   }
 
   /** Set-id bits go when a program writes that may not keep them. The kernel leaves that to us, and believes the old mode until it is told. */
@@ -214,7 +225,7 @@ export class OpenFile implements DraftOwner {
    * file published that was only emptied: shells close one descriptor before they write to another.
    */
   isFlushedBy(caller: number): boolean {
-    return this.#standing === 'written' && this.#isWriter(caller);
+    return this.#standing === 'written' && this.#writers.has(caller);
   }
 
   async flush(caller: number): Promise<void> {
@@ -264,14 +275,12 @@ export class OpenFile implements DraftOwner {
    * somebody has it open.
    */
   async endWriting(): Promise<void> {
-    await this.#turn(async () => {
-      try {
-        await this.#publish();
-        if (this.isAhead) await this.#publish();
-      } finally {
-        this.endDraft();
-      }
-    });
+    await this.#turn(() => this.#save().finally(() => this.endDraft()));
+  }
+
+  /** The last chance for what was written. */
+  async save(): Promise<void> {
+    await this.#turn(() => this.#save());
   }
 
   /** All that `endWriting` does to a file that is neither ahead nor busy. */
@@ -289,9 +298,15 @@ export class OpenFile implements DraftOwner {
     this.#dropDraft();
   }
 
-  /** What has no writer was only resized, by whoever closes it now. */
-  #isWriter(thread: number): boolean {
-    return this.#writer === undefined || this.#writer.thread === thread || this.#writer.process === this.#context.deps.device.processOf(thread);
+  async #save(): Promise<void> {
+    try {
+      await this.#publish();
+      if (this.isAhead) await this.#publish();
+      if (this.isAhead && this.#draft !== undefined) await this.#writeBack.maybeSalvage(this.#draft, this.info);
+    } catch (error) {
+      this.#writeBack.warn(error, 'its last writes are lost');
+      throw error;
+    }
   }
 
   async #publishSynced(): Promise<void> {
@@ -300,18 +315,15 @@ export class OpenFile implements DraftOwner {
 
   async #publish(): Promise<void> {
     const draft = this.#draft;
-    const path = this.#context.table.pathOf(this.node);
-    if (draft === undefined || !this.isAhead) return;
-    if (path === undefined) {
-      if (this.node.info.links > 0) throw new OffshoreError('changed', { ino: this.node.ino });
-      return;
-    }
+    if (draft === undefined || !this.isAhead || this.isRemoved) return;
     const { merges } = draft;
     const before = this.info;
     const taken = this.#held;
     const { extended: held, ...attributes } = { mtimeMs: this.#changedMs, ...this.#held };
     const { name, value } = storedPosixMetadata(held);
-    const receipt = await draft.publish(path, { signal: this.#context.forever, doneMs: this.#touchedMs, links: before.links, attributes, ...(value === undefined ? {} : { extended: [{ name, value }] }) });
+    const options = { signal: this.#context.forever, doneMs: this.#touchedMs, links: before.links, attributes, ...(value === undefined ? {} : { extended: [{ name, value }] }) };
+    const receipt = await this.#context.locator.at(this.node, (path) => draft.publish(path, options)).catch(ignoreRemoved);
+    if (receipt === undefined) return;
     this.#notePublished(before, receipt);
     if (draft.merges !== merges) {
       this.node.cached = undefined;
@@ -323,7 +335,7 @@ export class OpenFile implements DraftOwner {
 
   #notePublished(before: NodeInfo, { index, contentId, bytes }: Receipt): void {
     this.#context.noteOwn(index, this.node.ino);
-    this.node.info = { ...before, bytes, contentId, version: index };
+    this.node.info = { ...before, links: this.node.info.links, bytes, contentId, version: index };
     this.node.cached = contentId;
     this.#shown = undefined;
   }
@@ -332,44 +344,40 @@ export class OpenFile implements DraftOwner {
     this.#standing = 'published';
     this.#isResized = false;
     this.#held = {};
+    this.#writeBack.reset();
+    this.#writers.onPublished();
   }
 
   async #readShown(range: { readonly start: number; readonly end: number }, signal: AbortSignal): Promise<readonly Uint8Array[]> {
-    const file = this.#shown ?? await this.#reopen(signal);
+    const file = (this.#shown ??= await this.#context.open(this.node, signal));
     try {
       return await this.#blocks.read(file, range, signal);
     } catch (error) {
       // Its pages were asked for by a path that it does not have any more.
       if (!isOffshoreError(error, 'changed')) throw error;
-      const again = await this.#reopen(signal);
-      if (again.node.contentId !== file.node.contentId) throw error;
+      const { version, contentId } = file.node;
+      const again = await this.#context.openInode(this.node, version, signal).catch(() => this.#context.open(this.node, signal));
+      if (again.node.contentId !== contentId) throw error;
+      if (this.#shown === file) this.#shown = again;
       return this.#blocks.read(again, range, signal);
     }
   }
 
-  async #reopen(signal: AbortSignal): Promise<RemoteFile> {
-    const file = await this.#context.deps.remote.open(this.#context.pathOf(this.node), signal);
-    if (file.node.ino !== this.node.ino) throw new OffshoreError('changed', { ino: this.node.ino });
-    return (this.#shown = file);
-  }
-
   async #writable(from: DraftStart['from']): Promise<MountDraft> {
     if (this.#draft !== undefined) return this.#draft;
-    const { deps, forever } = this.#context;
-    const begin = (start: DraftStart['from']): Promise<MountDraft> => deps.remote.draft(this.#context.pathOf(this.node), { ino: this.node.ino, from: start }, forever);
+    const { deps, locator, table, forever } = this.#context;
+    const begin = (start: DraftStart['from']): Promise<MountDraft> => locator.at(this.node, (path) => deps.remote.draft(path, { ino: this.node.ino, from: start }, forever));
     return (this.#draft = await begin(from).catch((error: unknown) => {
+      if (isRemoved(error)) return deps.remote.draft(table.lastPathOf(this.node), { ino: this.node.ino, from: { kind: 'present', removed: true } }, forever);
       // A user who may write but not read can still fill an empty file.
       if (!isOffshoreError(error, 'permission-denied') || this.node.info.bytes > 0) throw error;
       return begin({ kind: 'nothing', version: this.node.info.version });
     }));
   }
 
-  #noteWriter(thread: number): void {
-    if (this.#writer?.thread !== thread) this.#writer = { thread, process: this.#context.deps.device.processOf(thread) };
-  }
-
   #note(standing: 'emptied' | 'written'): void {
     this.#standing = standing;
+    this.#writeBack.schedule();
     this.#changedMs = this.#context.nowMs;
     this.#touchedMs = this.#changedMs;
     if (this.#held.mtimeMs === undefined) return;

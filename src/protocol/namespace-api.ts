@@ -21,6 +21,8 @@ export const nodeQuery = v.object({
   path: queryPath,
   at,
   follow: v.optional(v.picklist(['final-symlink', 'never', 'none']), 'final-symlink'),
+  /** Fails with `changed` unless the last name is looked up in the directory with this inode number. */
+  directory: v.optional(queryNumber),
 });
 
 export const nodeAnswer = v.object({
@@ -33,6 +35,16 @@ export const nodeAnswer = v.object({
   newFileClass: v.exactOptional(v.string()),
 });
 export type NodeAnswer = TypeOf<typeof nodeAnswer>;
+
+export const inoPathQuery = v.object({ ino: queryNumber, near: v.optional(queryPath, '/') });
+
+/** Both fields are absent if the inode has no name that the caller may know. */
+export const inoPathAnswer = v.object({
+  index: logIndex,
+  path: v.exactOptional(v.string()),
+  removed: v.exactOptional(v.literal(true)),
+});
+export type InoPathAnswer = TypeOf<typeof inoPathAnswer>;
 
 export const listQuery = v.object({
   path: queryPath,
@@ -56,6 +68,8 @@ export const manifestQuery = v.object({
   path: queryPath,
   at,
   ...links,
+  /** Reads this inode instead of the path, even if it was removed. Not with `at`. */
+  ino: v.optional(queryNumber),
   version: v.optional(queryIndex),
   page: v.optional(queryNumber),
   pages: v.optional(queryNumber),

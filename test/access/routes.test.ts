@@ -290,6 +290,7 @@ test('seeders, gateways and S3 roles cannot call routes that read or change the 
       'find',
       'manifest',
       'manifests',
+      'path',
       'log',
       'versions',
       'removed',

@@ -27,6 +27,7 @@ export async function setUpMount(largeBytes = 3 * chunkBytes, directory = 'd', s
     mount,
     content,
     files: machine.files,
+    clock: machine.process,
     play: <T>(work: () => Promise<T>) => script.play(work()),
     kill: () => machine.process.die(),
     read: async (name: string) => Buffer.from(await script.play(readAll(script.client(), `${path}/${name}`))),

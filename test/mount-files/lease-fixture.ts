@@ -1,6 +1,7 @@
 // A mount's write-back layer over an in-memory cluster, for tests of changes made under a lease.
 
 import * as assert from 'uvu/assert';
+import { OffshoreError } from '../../src/base/errors.ts';
 import type { Ino } from '../../src/base/ids.ts';
 import { encodeUtf8 } from '../../src/base/utf8.ts';
 import type { DirectoryEntry, NodeInfo } from '../../src/model/node-info.ts';
@@ -52,7 +53,11 @@ export async function createLeaseFixture(): Promise<LeaseFixture> {
     contents: remote.contents,
     clock,
     warn: (text) => void warnings.push(text),
-    pathOf: (ino) => paths.get(ino),
+    at: async (ino, work) => {
+      const path = paths.get(ino);
+      if (path === undefined) throw new OffshoreError('changed', { ino });
+      return work(path);
+    },
     onCommitted: (changes) => flushListeners.get(files)?.(changes.map(({ ino }) => ino)),
     onLost: (names) => void lost.push(...names),
   });

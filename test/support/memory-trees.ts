@@ -46,6 +46,7 @@ export class MemoryTree implements TreeLeaseHandle {
   readonly top: Ino;
   /** Journals are tested against real trackers, in test/journal. */
   readonly hasJournal = false;
+  readonly datesMoves = false;
   keptMs = 0;
   readonly #deps: MemoryTreesDeps;
   readonly #onDropped: () => void;

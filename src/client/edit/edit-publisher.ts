@@ -98,7 +98,7 @@ export class EditPublisher {
     const fresh = new Map(pages.flatMap((page, number) => (base.holds(page, number) ? [] : [[named[number], page] as const])));
     if (fresh.size > 0) {
       // The stamp is older than this look. So whatever chunks of the old version the pages name were there under it, and are refused if they went since.
-      if (!await base.isCurrent(signal)) return 'overtaken';
+      if (!await base.isCurrent(this.#path, signal)) return 'overtaken';
       const upload = (this.#upload ??= randomId(rng));
       const { storageClass, stamp } = chunks.grant;
       const stages = [...fresh.values()].map((page): Operation => ({ kind: 'stage', upload, storageClass, entries: page, stamp }));

@@ -41,10 +41,10 @@ type BaseBody =
   | { readonly kind: 'chunked'; readonly entries: readonly ManifestEntry[] }
   | { readonly kind: 'rechunked'; readonly from: RechunkSource };
 
-/** Undefined when the file changed while its manifest was read. */
-export async function openBase(path: string, context: EditContext, signal: AbortSignal): Promise<FileBase | undefined> {
+/** Undefined when the file changed while its manifest was read. `ino` takes precedence over the path. */
+export async function openBase(path: string, context: EditContext, signal: AbortSignal, ino?: Ino): Promise<FileBase | undefined> {
   const { trackers } = context;
-  const first = await trackers.read('manifest', { path, page: 0, pages: limits.manifestPagesMax, bundled: 'too' }, manifestAnswer, signal).catch((error: unknown) => {
+  const first = await trackers.read('manifest', { path, ino, page: 0, pages: limits.manifestPagesMax, bundled: 'too' }, manifestAnswer, signal).catch((error: unknown) => {
     if (isOffshoreError(error, 'not-found')) return undefined;
     throw error;
   });
@@ -61,7 +61,7 @@ export async function openBase(path: string, context: EditContext, signal: Abort
     return new FileBase({ expect, bytes: bytes.length, chunkBytes: context.chunkBytes, storageClass, body: { kind: 'inline', bytes } }, path, context);
   }
   const { node, content } = first;
-  const entries = await allEntries(path, { node, content }, context, signal);
+  const entries = await allEntries(path, { node, content, ino }, context, signal);
   if (entries === undefined) return undefined;
   const expect: Expect = { kind: 'version', version: node.version, ino: node.ino };
   return new FileBase({ expect, bytes: node.bytes, chunkBytes: content.chunkBytes, storageClass: content.storageClass, body: { kind: 'chunked', entries } }, path, context);
@@ -69,11 +69,11 @@ export async function openBase(path: string, context: EditContext, signal: Abort
 
 /** Of all pages, asked for a few at a time: those of a large file are many. */
 async function allEntries(
-  path: string, { node, content }: { readonly node: ManifestAnswer['node']; readonly content: ChunkedManifestContent }, { trackers }: EditContext, signal: AbortSignal,
+  path: string, { node, content, ino }: { readonly node: ManifestAnswer['node']; readonly content: ChunkedManifestContent; readonly ino: Ino | undefined }, { trackers }: EditContext, signal: AbortSignal,
 ): Promise<readonly ManifestEntry[] | undefined> {
   const starts = Array.from({ length: Math.ceil((content.pageCount - content.pages.length) / limits.manifestPagesMax) }, (_, i) => content.pages.length + i * limits.manifestPagesMax);
   const rest = await mapLimit(starts, limits.manifestsInFlight, async (page, inner) => {
-    const answer = await maybePages(trackers.read('manifest', { path, version: node.version, page, pages: limits.manifestPagesMax }, manifestAnswer, inner));
+    const answer = await maybePages(trackers.read('manifest', { path, ino, version: node.version, page, pages: limits.manifestPagesMax }, manifestAnswer, inner));
     const isSame = answer?.content.kind === 'chunked' && answer.node.ino === node.ino && answer.node.version === node.version;
     return isSame && answer.content.kind === 'chunked' ? answer.content.pages : undefined;
   }, signal);
@@ -224,9 +224,9 @@ export class FileBase {
   }
 
   /** Whether the path still leads to this version. */
-  async isCurrent(signal: AbortSignal): Promise<boolean> {
+  async isCurrent(path: string, signal: AbortSignal): Promise<boolean> {
     const { expect } = this;
-    const node = await this.#nodeAt(this.#path, signal);
+    const node = await this.#nodeAt(path, signal);
     return expect.kind === 'absent' ? node === undefined : node?.version === expect.version && node.ino === expect.ino;
   }
 

@@ -1,6 +1,7 @@
 // A draft of a file on the cluster. It records the writes since the last publish, so that they can be replayed on top
 // of a concurrent writer's version. `DraftBody` holds its bytes, and `EditPublisher` commits them.
 
+import { mustNotBeAborted } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
@@ -143,6 +144,8 @@ export class ClusterDraft implements FileDraft {
         path,
         async (conflicts) => {
           if (conflicts > 0) await this.#rebaseOnLatest(path, options.signal);
+          // A draft that was dropped meanwhile, with a lost lock for example, must not reach another writer's version.
+          mustNotBeAborted(this.#lifetime.signal);
           await this.store();
           return this.#publish(publisher, this.#body);
         },
@@ -214,7 +217,7 @@ export class ClusterDraft implements FileDraft {
 
   /** Replays the uncommitted changes on the newest version. */
   async #rebaseOnLatest(path: string, signal: AbortSignal): Promise<void> {
-    const base = await mustOpenInode(path, this.#ino, this.#deps.context, signal);
+    const base = await mustOpenInode(path, { ino: this.#ino }, this.#deps.context, signal);
     const { truncatedTo, mode, spans } = this.#pending;
     const old = this.#body;
     if (truncatedTo === 0) return old.retarget(base.expect);
@@ -268,7 +271,7 @@ async function baseOf(
   context: EditContext,
   signal: AbortSignal,
 ): Promise<FileBase> {
-  if (from.kind === 'present') return mustOpenInode(path, ino, context, signal);
+  if (from.kind === 'present') return mustOpenInode(path, { ino, ...from }, context, signal);
   const version = { ino, version: from.version };
   return from.kind === 'known'
     ? knownBase(path, version, from.manifest, context)
@@ -276,9 +279,14 @@ async function baseOf(
 }
 
 /** Throws `changed` if the path no longer refers to this inode. */
-async function mustOpenInode(path: string, ino: Ino, context: EditContext, signal: AbortSignal): Promise<FileBase> {
+async function mustOpenInode(
+  path: string,
+  { ino, removed }: { readonly ino: Ino; readonly removed?: true },
+  context: EditContext,
+  signal: AbortSignal,
+): Promise<FileBase> {
   for (let conflicts = 0; conflicts < limits.editConflictsMax; conflicts += 1) {
-    const base = await openBase(path, context, signal);
+    const base = await openBase(path, context, signal, removed && ino);
     if (base === undefined) continue;
     if (base.expect.kind === 'absent' || base.expect.ino !== ino) break;
     return base;

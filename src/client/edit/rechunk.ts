@@ -15,6 +15,9 @@ export function rechunkForChange(
 ): FileBase {
   // An entirely new file counts as written sequentially.
   if (base.bytes === 0 || spans.length === 0) return base;
+  // So does a download that is published as it grows, while each step adds more than the last chunk that it rewrites.
+  const [{ start, end } = { start: 0, end: 0 }] = spans;
+  if (start === base.bytes && end === fileBytes && end - start >= start % base.chunkBytes) return base;
   const change = { spans, fileBytes, dataBytes: base.dataBytes, chunkBytes: base.chunkBytes };
   const probability = rechunkProbability(change, chunkBytes);
   return probability > 0 && rng() < probability ? base.cutAnew(chunkBytesAfter(change, chunkBytes)) : base;

@@ -7,6 +7,7 @@ import { forEachLimit } from '../../async/for-each-limit.ts';
 import { fromBase64 } from '../../base/base64.ts';
 import { equalBytes, isZero } from '../../base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
@@ -34,6 +35,8 @@ export interface DownloadDeps {
 export interface FileName {
   readonly path: string;
   readonly follow?: 'none' | undefined;
+  /** Takes precedence over the path. */
+  readonly ino?: Ino | undefined;
 }
 
 /** The dependencies for reading an open file. */
@@ -50,13 +53,13 @@ export async function openFile(name: FileName, deps: DownloadDeps, signal: Abort
 
 /** The version whose first manifest page a tracker has sent. */
 export function fileOf(
-  { path, follow }: FileName,
+  { path, follow, ino }: FileName,
   { node, content }: Omit<ManifestAnswer, 'index'>,
   deps: DownloadDeps,
 ): RemoteFile {
   if (content.kind === 'inline') return new InlineFile(path, node, mustDecode(path, content.base64, node));
   if (content.kind === 'chunked')
-    return new ChunkedFile(path, node, new ManifestPages({ path, follow, node, content }, deps), deps);
+    return new ChunkedFile(path, node, new ManifestPages({ path, follow, ino, node, content }, deps), deps);
   return new BundledRemoteFile(node, bundledLocationOf(path, node, content), {
     bundles: deps.bundles,
     hasher: deps.hasher,
@@ -65,7 +68,7 @@ export function fileOf(
       const current = await deps.trackers
         .read(
           'manifest',
-          { path, follow, version: node.version, page: 0, pages: 1, bundled: 'too' },
+          { path, follow, ino, version: node.version, page: 0, pages: 1, bundled: 'too' },
           manifestAnswer,
           inner,
         )

@@ -6,6 +6,7 @@ import { Coalesce } from '../../async/coalesce.ts';
 import { mustExist } from '../../base/assert.ts';
 import type { ErrorCodeName } from '../../base/error-codes.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
+import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { LruCache } from '../../base/lru-cache.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
@@ -38,6 +39,7 @@ export class ManifestPages {
   readonly copiesCode: ClassCode | undefined;
   readonly #path: string;
   readonly #follow: 'none' | undefined;
+  readonly #ino: Ino | undefined;
   readonly #node: NodeInfo;
   readonly #content: Omit<ChunkedManifestContent, 'pages' | 'firstPage'>;
   readonly #trackers: TrackerClient;
@@ -48,6 +50,7 @@ export class ManifestPages {
     options: {
       readonly path: string;
       readonly follow?: 'none' | undefined;
+      readonly ino?: Ino | undefined;
       readonly node: NodeInfo;
       readonly content: ChunkedManifestContent;
     },
@@ -55,6 +58,7 @@ export class ManifestPages {
   ) {
     this.#path = options.path;
     this.#follow = options.follow;
+    this.#ino = options.ino;
     this.#node = options.node;
     this.#content = options.content;
     this.#trackers = deps.trackers;
@@ -127,7 +131,7 @@ export class ManifestPages {
     signal: AbortSignal,
   ): Promise<ManifestAnswer> {
     try {
-      return await this.#trackers.read('manifest', query, manifestAnswer, signal);
+      return await this.#trackers.read('manifest', { ...query, ino: this.#ino }, manifestAnswer, signal);
     } catch (error) {
       throw isGone(error, this.#trackers)
         ? new OffshoreError('changed', { path: this.#path }, { cause: error })

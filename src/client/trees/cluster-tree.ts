@@ -39,6 +39,7 @@ export interface TreeGrant {
   readonly version: LogIndex;
   readonly firstIno: Ino;
   readonly hasJournal: boolean;
+  readonly datesMoves: boolean;
   /** The time just before the request was sent. */
   readonly sent: ClockReading;
 }
@@ -93,6 +94,10 @@ export class ClusterTree implements TreeLeaseHandle {
   /** Settles when no more requests will be sent for this lease. */
   get closed(): Promise<void> {
     return this.#closed;
+  }
+
+  get datesMoves(): boolean {
+    return this.#grant.datesMoves;
   }
 
   get hasJournal(): boolean {

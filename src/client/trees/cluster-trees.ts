@@ -86,6 +86,7 @@ export class ClusterTrees implements TreeLeases {
   async #requestLease(path: string, signal: AbortSignal, quota?: 'enforced'): Promise<ClusterTree | undefined> {
     const { trackers, level, clock, rng } = this.#deps;
     const isLevel5 = await level.reaches(5, signal);
+    const datesMoves = isLevel5 && (await level.reaches(6, signal));
     if (this.#holder === undefined) {
       this.#holder = randomId(rng);
       trackers.holdAs(this.#holder);
@@ -98,7 +99,7 @@ export class ClusterTrees implements TreeLeases {
     if (version === undefined || firstIno === undefined) throw new OffshoreError('bad-answer', { path });
     // No other client can replace the directory while the lease lasts. If this read fails, the lease is never renewed.
     const { node } = await trackers.read('node', { path, follow: 'never' }, nodeAnswer, signal);
-    const grant = { path, top: node.ino, version, firstIno, hasJournal: isLevel5, sent };
+    const grant = { path, top: node.ino, version, firstIno, hasJournal: isLevel5, datesMoves, sent };
     return ClusterTree.hold(grant, { ...this.#deps, witnesses: this.#witnesses });
   }
 

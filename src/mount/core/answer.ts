@@ -220,7 +220,8 @@ function writeAttributes(out: Out, at: number, info: NodeInfo): void {
   const { special, accessed, modified } = posixMetadataOf(info);
   const mtime = modified ?? { ms: info.mtimeMs, ns: 0 };
   // A new name in a directory moves both of its times, and the state has only the first. A time that a program set is told by the facts.
-  const ctimeMs = info.kind === 'directory' && modified === undefined ? Math.max(info.mtimeMs, info.ctimeMs) : info.ctimeMs;
+  const changedMs = Math.max(info.ctimeMs, info.movedMs ?? info.ctimeMs);
+  const ctimeMs = info.kind === 'directory' && modified === undefined ? Math.max(info.mtimeMs, changedMs) : changedMs;
   writeTime(out, at, 0, accessed ?? mtime);
   writeTime(out, at, 1, mtime);
   writeTime(out, at, 2, { ms: ctimeMs, ns: 0 });

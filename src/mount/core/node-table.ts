@@ -23,6 +23,12 @@ export interface KernelNode {
   /** These two belong to `NodeTable.pathOf`. */
   path: string | undefined;
   pathEpoch: number;
+  /** The path of a file that was found where the kernel has no name for it. It takes precedence over `places`. */
+  foundAt: string | undefined;
+  /** Where to look first for a node that has no path. */
+  lastPath: string | undefined;
+  /** Another client has changed it since `info` was read. Only a file with unpublished writes needs to know. */
+  isOutdated: boolean;
   readonly places: Place[];
   readonly children: Map<string, KernelNode>;
 }
@@ -65,8 +71,10 @@ export class NodeTable {
     node.info = info;
     this.#byId.set(node.id, node);
     this.#byIno.set(info.ino, node);
+    if (node.foundAt !== undefined) this.foundAt(node, undefined);
     if (place.parent.children.get(place.name) !== node) {
       this.leave(place);
+      if (known !== undefined && info.kind === 'directory') this.displace(known);
       addPlace(node, place);
       if (known !== undefined) this.#epoch += 1;
     } else if (node.places.length > 1) {
@@ -82,12 +90,26 @@ export class NodeTable {
     const node = parent.children.get(name);
     if (node === undefined) return undefined;
     parent.children.delete(name);
+    node.lastPath = node.foundAt ?? node.path ?? node.lastPath;
+    node.foundAt = undefined;
     const at = placeAmong(node, { parent, name });
     if (at >= 0) node.places.splice(at, 1);
     // No other path leads through a file.
     if (node.info.kind === 'directory') this.#epoch += 1;
     else node.pathEpoch = 0;
     return node;
+  }
+
+  /** None of its names is known to lead to it any more. */
+  displace(node: KernelNode): void {
+    node.lastPath = this.pathOf(node) ?? node.lastPath;
+    for (const place of node.places.splice(0)) if (place.parent.children.get(place.name) === node) this.leave(place);
+    this.foundAt(node, undefined);
+  }
+
+  foundAt(file: KernelNode, path: string | undefined): void {
+    file.foundAt = path;
+    file.pathEpoch = 0;
   }
 
   move(from: Place, to: Place): void {
@@ -117,18 +139,25 @@ export class NodeTable {
     const node = this.#byId.get(id);
     if (node === undefined || node === this.root) return;
     node.lookups -= lookups;
-    if (node.lookups > 0) return;
+    // After a move by another client, the kernel may hold a node but not its new directory.
+    if (node.lookups > 0 || node.children.size > 0) return;
     this.succeed(node);
     this.#byId.delete(id);
+    for (const { parent } of node.places) this.forget(parent.id, 0);
   }
 
-  /** Undefined for what was removed, or whose directory was. */
+  /** Where it was last seen. Undefined if it, or a directory above it, was removed or has to be searched for. */
   pathOf(node: KernelNode): string | undefined {
     if (node.pathEpoch !== this.#epoch) {
-      node.path = this.#walkUp(node);
+      node.path = node.foundAt ?? this.#walkUp(node);
       node.pathEpoch = this.#epoch;
     }
     return node.path;
+  }
+
+  /** For messages, and for requests that need a path though they name the inode. */
+  lastPathOf(node: KernelNode): string {
+    return this.pathOf(node) ?? node.lastPath ?? joinPath(this.rootPath, 'removed-file');
   }
 
   /** Where a path would be, if the kernel knows its directory. */
@@ -179,5 +208,5 @@ function placeAmong({ places }: KernelNode, { parent, name }: Place): number {
 }
 
 function newNode(id: number, info: NodeInfo): KernelNode {
-  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, places: [], children: new Map() };
+  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, foundAt: undefined, lastPath: undefined, isOutdated: false, places: [], children: new Map() };
 }

@@ -16,15 +16,17 @@ export interface DraftBackend {
   publish(path: string, content: PendingContent, options: DraftPublishOptions): Promise<Receipt | 'remote'>;
   /** The fast path of `contentIdOf` and `publish`. Undefined means that nothing was changed. */
   maybePublishAtOnce(draft: BufferedDraftStart, options: PlainPublishOptions): Receipt | undefined;
-  /**
-   * Starts a draft at the cluster. It has the file's current content, or is empty if the file is unlinked or its
-   * content is being replaced.
-   */
-  begin(
-    ino: DraftStart['ino'],
-    baseContentId: ContentId | undefined,
-    lastPath: string,
-  ): Promise<{ readonly draft: MountDraft; readonly has: 'same' | 'other' | 'nothing' }>;
+  /** Starts a draft at the cluster, with the file's current content unless that is being replaced. */
+  begin(origin: DraftOrigin): Promise<BegunDraft>;
+  /** The same, wherever the file is now. The draft is empty if the file has no name. */
+  beginAnywhere(origin: DraftOrigin): Promise<BegunDraft>;
+}
+
+export type DraftOrigin = Omit<BufferedDraftStart, 'bytes'>;
+
+export interface BegunDraft {
+  readonly draft: MountDraft;
+  readonly has: 'same' | 'other' | 'nothing';
 }
 
 export interface BufferedDraftStart {
@@ -88,7 +90,7 @@ export class BufferedDraft implements MountDraft {
 
   async write(at: number | 'end', bytes: Uint8Array): Promise<void> {
     if (this.#cluster !== undefined) return this.#cluster.write(at, bytes);
-    if (!this.writeAtOnce(at, bytes)) await (await this.#moveToCluster()).write(at, bytes);
+    if (!this.writeAtOnce(at, bytes)) await (await this.#moveToCluster('beginAnywhere')).write(at, bytes);
   }
 
   writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
@@ -105,7 +107,7 @@ export class BufferedDraft implements MountDraft {
   }
 
   async resize(bytes: number): Promise<void> {
-    const cluster = this.#cluster ?? (this.#fits(bytes) ? undefined : await this.#moveToCluster());
+    const cluster = this.#cluster ?? (this.#fits(bytes) ? undefined : await this.#moveToCluster('beginAnywhere'));
     if (cluster !== undefined) return cluster.resize(bytes);
     this.#ensureWritable(bytes);
     // Bytes beyond the end must read as zeros if the file grows again.
@@ -129,7 +131,7 @@ export class BufferedDraft implements MountDraft {
       doneMs,
     };
     const receipt = await this.#backend.publish(path, content, plain);
-    if (receipt === 'remote') return this.#publishToCluster(await this.#moveToCluster(), path, options);
+    if (receipt === 'remote') return this.#publishToCluster(await this.#moveToCluster('begin'), path, options);
     this.#baseContentId = contentId;
     this.#dirty = noDirtyRanges;
     return receipt;
@@ -186,8 +188,12 @@ export class BufferedDraft implements MountDraft {
     this.#ownership = 'shared';
   }
 
-  async #moveToCluster(): Promise<MountDraft> {
-    const { draft, has } = await this.#backend.begin(this.#ino, this.#baseContentId, this.#path);
+  async #moveToCluster(begin: 'begin' | 'beginAnywhere'): Promise<MountDraft> {
+    const { draft, has } = await this.#backend[begin]({
+      ino: this.#ino,
+      path: this.#path,
+      baseContentId: this.#baseContentId,
+    });
     try {
       if (has === 'nothing') {
         await draft.write(0, this.#buffer.subarray(0, this.#length));

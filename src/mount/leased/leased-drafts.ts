@@ -2,8 +2,8 @@
 // a publish becomes a change of the leased tree.
 
 import { concatBytes, emptyBytes } from '../../base/bytes.ts';
-import { OffshoreError } from '../../base/errors.ts';
-import type { ContentId, Ino, LogIndex } from '../../base/ids.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore } from '../../client/tree-leases.ts';
 import type { DraftPublishOptions, DraftStart, Receipt, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
@@ -13,7 +13,13 @@ import { type CachedNode, toError } from './core/tree-cache.ts';
 import type { ProvisionalVersions } from './core/provisional-versions.ts';
 import type { RewriteBudget } from './core/rewrite-budget.ts';
 import { contentOf, type PendingContent } from './core/write-nodes.ts';
-import { type DraftBackend, BufferedDraft, type BufferedDraftStart } from './buffered-draft.ts';
+import {
+  type BegunDraft,
+  type DraftBackend,
+  BufferedDraft,
+  type BufferedDraftStart,
+  type DraftOrigin,
+} from './buffered-draft.ts';
 import { JournaledDraft, type JournaledDraftDeps } from './journal/journaled-draft.ts';
 import type { LeasedTree } from './leased-tree.ts';
 import type { MountDraft, PlainPublishOptions } from './mount-draft.ts';
@@ -32,7 +38,8 @@ export interface LeasedDraftsDeps {
   readonly versions: ProvisionalVersions;
   readonly rewriteBudget: RewriteBudget;
   readonly recent: RecentFiles;
-  readonly pathOf: (ino: Ino) => string | undefined;
+  /** Runs `work` with the file's current path. Throws `changed` if it has none. */
+  readonly at: <T>(ino: Ino, work: (path: string) => Promise<T>) => Promise<T>;
   /** Called when writes to the file were lost with a lease. */
   readonly onLost: (ino: Ino) => void;
 }
@@ -53,11 +60,13 @@ export class LeasedDrafts {
       contentIdOf: (bytes) => deps.contents.idOf(bytes),
       publish: (path, content, options) => this.#publish(path, content, options),
       maybePublishAtOnce: (draft, options) => this.#maybePublishAtOnce(draft, options),
-      begin: (ino, baseContentId, lastPath) => this.#begin(ino, baseContentId, lastPath),
+      begin: (origin) => this.#begin(origin),
+      beginAnywhere: (origin) => this.#beginAnywhere(origin),
     };
   }
 
   async start(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft> {
+    if ('removed' in start.from) return this.#clusterDraft(path, start, signal);
     for (;;) {
       const tree = await this.#deps.trees.acquireFor([path]);
       const draft = tree === undefined ? 'remote' : await this.#bufferedDraft(tree, path, start, signal);
@@ -168,22 +177,26 @@ export class LeasedDrafts {
     return { path, bytes: bytes.length, contentId, index: outcome.index, ...noReach };
   }
 
-  async #begin(ino: Ino, baseContentId: ContentId | undefined, lastPath: string): ReturnType<DraftBackend['begin']> {
-    const path = this.#deps.pathOf(ino);
-    const info = path === undefined ? undefined : await this.#deps.files.stat(path, 'never', this.#neverAborted);
-    if (path === undefined || info === undefined || baseContentId === undefined) {
-      const version = info?.version ?? (0 as LogIndex);
-      return {
-        draft: await this.#clusterDraft(
-          path ?? lastPath,
-          { ino, from: { kind: 'nothing', version } },
-          this.#neverAborted,
-        ),
-        has: 'nothing',
-      };
-    }
+  async #begin({ ino, path, baseContentId }: DraftOrigin): Promise<BegunDraft> {
+    const info = await this.#deps.files.stat(path, 'never', this.#neverAborted);
+    if (info.ino !== ino) throw new OffshoreError('changed', { path });
+    if (baseContentId === undefined) return this.#beginEmpty({ ino, path }, info.version);
     const draft = await this.#clusterDraft(path, { ino, from: { kind: 'present' } }, this.#neverAborted);
     return { draft, has: info.contentId === baseContentId ? 'same' : 'other' };
+  }
+
+  async #beginAnywhere(origin: DraftOrigin): Promise<BegunDraft> {
+    try {
+      return await this.#deps.at(origin.ino, (path) => this.#begin({ ...origin, path }));
+    } catch (error) {
+      if (!isOffshoreError(error, 'changed')) throw error;
+      return this.#beginEmpty(origin, 0 as LogIndex);
+    }
+  }
+
+  async #beginEmpty({ ino, path }: DraftOrigin, version: LogIndex): Promise<BegunDraft> {
+    const draft = await this.#clusterDraft(path, { ino, from: { kind: 'nothing', version } }, this.#neverAborted);
+    return { draft, has: 'nothing' };
   }
 
   async #clusterDraft(path: string, { ino, from }: DraftStart, signal: AbortSignal): Promise<MountDraft> {

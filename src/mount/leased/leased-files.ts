@@ -18,7 +18,7 @@ import type { CachedNode } from './core/tree-cache.ts';
 import { isWithin, mayGrow, parentOf, pathsOf } from './core/paths.ts';
 import { ProvisionalVersions } from './core/provisional-versions.ts';
 import { RewriteBudget } from './core/rewrite-budget.ts';
-import { LeasedDrafts } from './leased-drafts.ts';
+import { LeasedDrafts, type LeasedDraftsDeps } from './leased-drafts.ts';
 import type { CommittedChange } from './leased-tree-deps.ts';
 import type { LeasedTree } from './leased-tree.ts';
 import { memoryFile, withInfo } from './memory-file.ts';
@@ -32,7 +32,7 @@ import type { User } from '../../model/permission.ts';
 export interface MountFiles
   extends Pick<RemoteFiles, 'run' | 'open' | 'watch' | 'status' | 'quotas' | 'locks' | 'history'> {
   draft(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft>;
-  stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo>;
+  stat(path: string, follow: 'never', signal: AbortSignal, directory?: Ino): Promise<NodeInfo>;
   list(path: string, signal: AbortSignal): AsyncIterable<DirectoryEntry>;
 }
 
@@ -46,8 +46,7 @@ export interface LeasedFilesDeps {
   readonly warn: (text: string) => void;
   /** The user of the mount's key; absent for root, and in an open cluster. */
   readonly user?: User | undefined;
-  /** The current path of a file, as programs see it. */
-  readonly pathOf: (ino: Ino) => string | undefined;
+  readonly at: LeasedDraftsDeps['at'];
   /** Called when changes to these nodes have been committed in this log entry. */
   readonly onCommitted: (changes: readonly CommittedChange[], index: LogIndex) => void;
   /** Called when changes were lost: the kernel's cache of these paths and nodes must be invalidated. */
@@ -109,14 +108,14 @@ export class LeasedFiles implements MountFiles {
     return this.#deps.remote.quotas(path, signal);
   }
 
-  async stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo> {
+  async stat(path: string, follow: 'never', signal: AbortSignal, directory?: Ino): Promise<NodeInfo> {
     for (;;) {
       const tree = this.#trees.covering(path);
       const node = tree === undefined ? 'remote' : await tree.lookup(path, signal);
       if (node === 'closed') continue;
       if (tree !== undefined && node !== 'remote') return tree.attributesOf(node);
       await tree?.flush(signal);
-      const info = await this.#deps.remote.stat(path, follow, signal).catch(async (error: unknown) => {
+      const info = await this.#deps.remote.stat(path, follow, signal, directory).catch(async (error: unknown) => {
         if (isOffshoreError(error, 'not-found')) await this.#trees.recordMiss(path);
         throw error;
       });
@@ -242,6 +241,11 @@ export class LeasedFiles implements MountFiles {
   /** Waits until all local changes are committed. */
   flush(): Promise<void> {
     return this.#trees.flush();
+  }
+
+  /** Like `flush`, without the journaled writes of large files. */
+  flushGroups(): Promise<void> {
+    return this.#trees.flushGroups();
   }
 
   /** True if `sync` would not wait. */

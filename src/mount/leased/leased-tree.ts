@@ -331,6 +331,7 @@ export class LeasedTree {
       number: this.#lastChange + 1,
       version: this.#deps.versions.next(),
       wallMs,
+      datesMoves: this.lease.datesMoves,
       ino: this.#nextIno,
       operationId,
     };

@@ -4,6 +4,7 @@ import { mustExist } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { seededRng } from '../../../src/base/rng.ts';
 import type { RemoteFiles } from '../../../src/client/remote-files.ts';
+import type { NodeInfo } from '../../../src/model/node-info.ts';
 import { AttributeCalls } from '../../../src/mount/attribute-calls.ts';
 import { type KernelNode, NodeTable } from '../../../src/mount/core/node-table.ts';
 import { renameFlags } from '../../../src/mount/core/protocol.ts';
@@ -27,6 +28,10 @@ export interface SimFile {
   read(start: number, end: number): Promise<Buffer>;
   write(offset: number, data: Uint8Array): Promise<void>;
   truncate(bytes: number): Promise<void>;
+  chmod(mode: number): Promise<void>;
+  stat(): Promise<NodeInfo>;
+  setExtended(name: string): Promise<void>;
+  listExtended(): Promise<string>;
   /** Equivalent to closing a duplicate of the file descriptor. */
   flush(): Promise<void>;
   fsync(): Promise<void>;
@@ -37,6 +42,7 @@ export class SimMount {
   readonly warnings: string[] = [];
   readonly #context: MountContext;
   readonly #files: FileCalls;
+  readonly #attributes: AttributeCalls;
   readonly #names: NameCalls;
   #parent: KernelNode;
 
@@ -54,7 +60,8 @@ export class SimMount {
   private constructor(context: MountContext) {
     this.#context = context;
     this.#files = new FileCalls(context, new ReadBlocks(signal));
-    this.#names = new NameCalls(context, this.#files, new AttributeCalls(context, this.#files));
+    this.#attributes = new AttributeCalls(context, this.#files);
+    this.#names = new NameCalls(context, this.#files, this.#attributes);
     this.#parent = context.table.root;
   }
 
@@ -72,6 +79,10 @@ export class SimMount {
       read: async (start, end) => Buffer.concat(await files.read(handle, { start, end }, signal)),
       write: (offset, data) => files.write(handle, { offset, data, origin: 'program', privileges: 'kept' }, 1),
       truncate: (bytes) => files.resize(node, bytes),
+      chmod: async (mode) => void (await this.#attributes.set(node, { mode, privileges: 'kept' }, caller)),
+      stat: async () => (await this.#names.attributes(node, signal)).info,
+      setExtended: (name) => this.#attributes.setExtended(node, { name, value: Buffer.from('x'), flags: 0 }, signal),
+      listExtended: async () => Buffer.from(await this.#attributes.extendedNames(node, signal)).toString(),
       flush: () => files.flush(handle, 1),
       fsync: () => files.sync(handle),
       close: () => files.flush(handle, 1).finally(() => files.release(handle)),

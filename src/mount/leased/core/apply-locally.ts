@@ -96,7 +96,9 @@ function rename(
   if (target.node === node) return { outcome };
   const problem = checkRenameTarget({ source, target, from, to }, replace);
   if (problem !== undefined) return problem;
+  markMoved(node, context);
   if (replace === 'exchange') {
+    if (target.node !== undefined) markMoved(target.node, context);
     tree.swap(source, target, context.number);
   } else {
     if (target.node !== undefined) unlink(tree, target, context);
@@ -108,6 +110,10 @@ function rename(
     outcome,
     change: { operation: { kind: 'rename', from, to, replace }, ...recordNameChange(node, [source, target], context) },
   };
+}
+
+function markMoved(node: CachedNode, { datesMoves, wallMs }: ChangeContext): void {
+  if (datesMoves === true && wallMs > node.info.ctimeMs) node.info = { ...node.info, movedMs: wallMs };
 }
 
 /** Checks in the same order as the trackers, so that the same mistake gets the same error. */

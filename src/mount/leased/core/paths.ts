@@ -1,7 +1,25 @@
-// String operations on paths: parents, ancestors and containment.
+// String operations on paths: parents, ancestors and containment, and the errors that an outdated path causes.
 
+import type { ErrorCodeName } from '../../../base/error-codes.ts';
+import { isOffshoreError, type OffshoreError } from '../../../base/errors.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { bucketsName } from '../../../model/s3.ts';
+
+/** What a call can get if its path leads to nothing, or to something else. */
+const wrongPathCodes: ReadonlySet<ErrorCodeName> = new Set([
+  'changed',
+  'not-found',
+  'not-a-directory',
+  'is-a-directory',
+  'not-a-file',
+  'too-many-links',
+  'permission-denied',
+  'precondition-failed',
+]);
+
+export function isWrongPath(error: unknown): error is OffshoreError {
+  return isOffshoreError(error) && wrongPathCodes.has(error.code);
+}
 
 /** The parent directory of a path. */
 export function parentOf(path: string): string {

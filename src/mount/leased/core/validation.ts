@@ -21,6 +21,8 @@ export interface ChangeContext {
   /** The provisional version of the changed node, until the trackers assign the real one. */
   readonly version: LogIndex;
   readonly wallMs: WallMillis;
+  /** The trackers record the time of a rename. */
+  readonly datesMoves?: boolean;
   /** The inode number to use if the change creates a node. */
   readonly ino: Ino | undefined;
   /** The command that the change belongs to; absent if it belongs to none. */

@@ -114,7 +114,8 @@ export function setAttributes(
   if (hasExternalLinks(node)) return needsTrackers;
   const refusal = checkPrecondition(expect, node, path);
   if (refusal !== undefined) return refusal;
-  node.info = { ...node.info, ...change, ctimeMs: context.wallMs, version: context.version };
+  const { movedMs: _, ...info } = node.info;
+  node.info = { ...info, ...change, ctimeMs: context.wallMs, version: context.version };
   if (change.mtimeMs !== undefined) node.mtimeChanged = context.number;
   return recordWrite(node, { kind: 'set-attributes', path, change, follow: 'never' }, context);
 }
@@ -130,7 +131,7 @@ export function setExtended(
   if (hasExternalLinks(node)) return needsTrackers;
   const refusal = checkPrecondition(expect, node, path);
   if (refusal !== undefined) return refusal;
-  const { extended: before, ...info } = node.info;
+  const { extended: before, movedMs: _, ...info } = node.info;
   if (value === undefined && before?.some((each) => each.name === name) !== true) return refused('no-attribute', path);
   const change = value === undefined ? { name } : { name, value };
   const after = extendedAfter(before, [change], path);

@@ -14,7 +14,7 @@ import type {
 import type { PatchStep } from '../../../model/patch.ts';
 import { journalFileBytesMax } from '../../../model/tree-lease.ts';
 import { fileRecord } from '../../../protocol/journal-record.ts';
-import { isInBuckets, isWithin } from '../core/paths.ts';
+import { isInBuckets, isWithin, isWrongPath } from '../core/paths.ts';
 import type { ProvisionalVersions } from '../core/provisional-versions.ts';
 import type { DirtySpan } from '../core/dirty-ranges.ts';
 import type { DraftBackend } from '../buffered-draft.ts';
@@ -108,7 +108,7 @@ export class JournaledDraft implements MountDraft {
     const tree = this.#tree ?? (await trees.acquireFor([path]));
     if (tree?.files.isUsable !== true) return false;
     const node = await tree.flushAndStat(path, signal).catch((error: unknown) => {
-      if (!isOffshoreError(error, 'not-found')) throw error;
+      if (!isWrongPath(error)) throw error;
     });
     // Nothing may be awaited between these checks and the append.
     const version = versions.maybeCommittedOf(base.version);

@@ -7,11 +7,11 @@ import { toBase64 } from '../../../base/base64.ts';
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import {
-  type ContentsAnswer, contentsQuery, type ListAnswer, listQuery, type LocksAnswer, type ManifestAnswer, manifestQuery, type ManifestsAnswer, manifestsQuery, maybePathQuery, type NodeAnswer, nodeQuery, type QuotasAnswer, type RetentionsAnswer, retentionsQuery, type UsageAnswer, usageQuery,
+  type ContentsAnswer, contentsQuery, type InoPathAnswer, inoPathQuery, type ListAnswer, listQuery, type LocksAnswer, type ManifestAnswer, manifestQuery, type ManifestsAnswer, manifestsQuery, maybePathQuery, type NodeAnswer, nodeQuery, type QuotasAnswer, type RetentionsAnswer, retentionsQuery, type UsageAnswer, usageQuery,
 } from '../../../protocol/namespace-api.ts';
 import { isUnrestrictedRoot } from '../../../model/permission.ts';
 import { lossByRule } from '../../../storage/meta/history/loss.ts';
-import type { PathLookup } from '../../../storage/meta/core/leases/tree-footprint.ts';
+import { lookUp, type PathLookup } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
@@ -32,6 +32,7 @@ export interface NamespaceApiDeps {
 
 export function mountNamespaceApi(app: Hono, deps: NamespaceApiDeps): void {
   mount(app, 'node', (c, signal) => node(c, deps, signal));
+  mount(app, 'path', (c, signal) => pathOfIno(c, deps, signal));
   mount(app, 'list', (c, signal) => list(c, deps, signal));
   mount(app, 'manifest', (c, signal) => manifest(c, deps, signal));
   mount(app, 'manifests', (c, signal) => manifests(c, deps, signal));
@@ -54,12 +55,31 @@ function readAt<T>(c: Context, { raft, recalls }: NamespaceApiDeps, look: PathLo
 }
 
 async function node(c: Context, deps: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
-  const { path, follow, at: then } = readQuery(c, nodeQuery);
+  const { path, follow, directory, at: then } = readQuery(c, nodeQuery);
   const { index, value } = await readAt(c, deps, { path, follow, extent: 'itself', then }, signal, async (queries, all) => {
-    const found = await queries.stat(path, follow, then);
+    const mustBeInDirectory = async (): Promise<void> => {
+      const end = directory === undefined ? undefined : await all.pinned(async (view) => lookUp(view, { path, follow }));
+      if (end !== undefined && end.kind !== 'root' && end.parent !== directory) throw new OffshoreError('changed', { path });
+    };
+    // Only for a caller who may look the path up.
+    const found = await queries.stat(path, follow, then).catch(async (error: unknown) => {
+      if (isOffshoreError(error, 'not-found')) await mustBeInDirectory();
+      throw error;
+    });
+    if (directory !== undefined) await mustBeInDirectory();
     return found.kind === 'directory' && then === undefined ? { node: found, newFileClass: await all.policy(path) } : { node: found };
   });
   return answerJson(c, { index, ...value } satisfies NodeAnswer);
+}
+
+async function pathOfIno(c: Context, { recalls }: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
+  const query = readQuery(c, inoPathQuery);
+  const ino = query.ino as Ino;
+  const { index, value } = await recalls.read({ holder: holderOf(c), reach: { inos: [ino] } }, signal, async (queries) => {
+    const path = await queriesForCaller(c, queries).pathOf(ino, query.near);
+    return path !== undefined ? { path } : await queries.pathOf(ino) === undefined ? { removed: true as const } : {};
+  });
+  return answerJson(c, { index, ...value } satisfies InoPathAnswer);
 }
 
 async function list(c: Context, deps: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
@@ -70,12 +90,14 @@ async function list(c: Context, deps: NamespaceApiDeps, signal: AbortSignal): Pr
 }
 
 async function manifest(c: Context, deps: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
-  const { path, version, page, pages, at: then, bundled: wants, ...followed } = readQuery(c, manifestQuery);
+  const { path, ino, version, page, pages, at: then, bundled: wants, ...followed } = readQuery(c, manifestQuery);
   const range = {
     fromPage: page ?? 0, pages: Math.min(pages ?? 1, limits.manifestPagesMax),
     ...(version === undefined ? {} : { version }),
   };
-  const { index, value } = await readAt(c, deps, { path, follow: followed.follow ?? 'final-symlink', extent: 'itself', then }, signal, (queries) => queries.manifest({ kind: 'path', path, ...followed }, range, then));
+  const { index, value } = ino === undefined || then !== undefined
+    ? await readAt(c, deps, { path, follow: followed.follow ?? 'final-symlink', extent: 'itself', then }, signal, (queries) => queries.manifest({ kind: 'path', path, ...followed }, range, then))
+    : await deps.recalls.read({ holder: holderOf(c), reach: { inos: [ino as Ino] } }, signal, (queries) => queriesForCaller(c, queries).manifest({ kind: 'ino', ino: ino as Ino }, range));
   const { node: info, body } = value;
   const content = body.kind === 'bundled' && (wants === undefined || value.bundles === 'hidden')
     ? { kind: 'inline', base64: toBase64(await deps.bundled.read(value, body, signal)) } as const
