@@ -7,6 +7,7 @@ import type { Operation, OperationId, Outcome } from '../../src/model/operation.
 import { TrackerWorld } from '../support/tracker-world.ts';
 import type { AccessChange } from '../../src/storage/meta/core/access/change.ts';
 import { userTable } from '../../src/storage/meta/core/access/records.ts';
+import { leaderOver, runAtLeader } from './leader-over.ts';
 import { inlineFile, StateWorld } from './state-world.ts';
 
 const hash = '11'.repeat(32);
@@ -25,7 +26,7 @@ export class KeyedClient {
 
   async run(operations: readonly Operation[]): Promise<readonly Outcome[]> {
     const operation = this.#state.index.toString(16).padStart(32, '0') as OperationId;
-    const result = await this.#state.command({
+    return runAtLeader(leaderOver(this.#state), {
       kind: 'batch',
       operation,
       user: this.user,
@@ -33,8 +34,6 @@ export class KeyedClient {
       holder: this.holder,
       operations,
     });
-    if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
-    return result.outcomes;
   }
 
   /** Returns `ok` or the error code. */

@@ -126,7 +126,7 @@ export class ClusterHistory implements FileHistory {
     return this.#copyFrom(files, source, target, options).finally(() => files.close());
   }
 
-  /** Undefined if the client's own copy is as good: for root, and below format level 6. */
+  /** Undefined if the client must build an ordinary copy: without a key, and below format level 6. */
   async #restoredTree({ path, when }: { readonly path: string; readonly when: When }, options: CopyOptions): Promise<BuiltTree | undefined> {
     const { signal, onProgress } = options;
     if (!await this.#level.reaches(6, signal)) return undefined;

@@ -2,14 +2,14 @@
 // ben are in the group staff.
 
 import { randomBytes } from 'node:crypto';
-import { isOffshoreError, OffshoreError } from '../../../src/base/errors.ts';
+import { isOffshoreError } from '../../../src/base/errors.ts';
 import type { ClusterAge, LogIndex, WallMillis } from '../../../src/base/ids.ts';
 import { day } from '../../../src/base/limits.ts';
 import { buildTree } from '../../../src/client/history/tree-copy.ts';
 import { type Requester, timeAfter, type LeaderTime, type Right, rights } from '../../../src/model/access.ts';
 import type { AttributeChange, Operation, OperationId, Outcome } from '../../../src/model/operation.ts';
 import type { Share } from '../../../src/model/share.ts';
-import { TreeInspector, type TreeWorkDeps } from '../../../src/roles/tracker/sharing/tree-inspector.ts';
+import type { TreeWorkDeps } from '../../../src/roles/tracker/sharing/tree-inspector.ts';
 import { TreeRestorer } from '../../../src/roles/tracker/sharing/tree-restorer.ts';
 import type { Command } from '../../../src/storage/meta/core/command.ts';
 import { linksToSweep } from '../../../src/storage/meta/access/lists.ts';
@@ -17,7 +17,7 @@ import { UserQueries } from '../../../src/storage/meta/access/user-queries.ts';
 import { mustActor } from '../../../src/storage/meta/core/access/actor.ts';
 import type { AccessChange, HashedKey } from '../../../src/storage/meta/core/access/change.ts';
 import { supportedLevel } from '../../../src/storage/meta/core/levels.ts';
-import { ManualClock } from '../../support/manual-clock.ts';
+import { leaderOver, runAtLeader } from '../leader-over.ts';
 import { inlineFile, StateWorld } from '../state-world.ts';
 
 export const root: Requester = { kind: 'key', id: 'root' };
@@ -87,14 +87,7 @@ export class AccessWorld {
   beforeProposal: (command: Command) => Promise<void> = async () => {};
 
   get leader(): TreeWorkDeps {
-    const one = async (command: Command) => {
-      await this.beforeProposal(command);
-      const results = await this.state.command(command);
-      if (results.kind === 'refused') throw new OffshoreError(results.code, results.details);
-      return { index: this.state.index, results };
-    };
-    const raft = { useMachine: async (use) => use(this.state.machine) } as TreeWorkDeps['raft'];
-    return { raft, proposer: { one }, clock: new ManualClock() };
+    return leaderOver(this.state, (command) => this.beforeProposal(command));
   }
 
   get now(): LeaderTime {
@@ -126,16 +119,7 @@ export class AccessWorld {
 
   async run(by: Requester, operations: readonly Operation[]): Promise<readonly Outcome[]> {
     const operation = randomHex(16) as OperationId;
-    const batch = { kind: 'batch', operation, user: this.actor(by).name, by, operations } as const;
-    const { proposer } = this.leader;
-    const { signal } = new AbortController();
-    const { results: result } = await new TreeInspector(this.leader).change(
-      batch,
-      (each) => proposer.one(each, signal),
-      signal,
-    );
-    if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
-    return result.outcomes;
+    return runAtLeader(this.leader, { kind: 'batch', operation, user: this.actor(by).name, by, operations });
   }
 
   /** Returns `ok` or the error code. */
@@ -232,7 +216,7 @@ export class AccessWorld {
     const { signal } = new AbortController();
     const actor = this.actor(by);
     const batch = { kind: 'batch', operation: randomHex(16) as OperationId, user: actor.name, by } as const;
-    const isExact = to === path && actor.uid !== 0 && this.state.machine.level() >= 6;
+    const isExact = to === path && this.state.machine.level() >= 6;
     const exact = isExact ? await new TreeRestorer(this.leader).prepare({ path, at, actor, batch }, signal) : undefined;
     const deps = { files, run: (operations: readonly Operation[]) => this.run(by, operations) };
     const ino = exact?.ino ?? (await buildTree(path, deps, { signal, times: 'kept' })).ino;

@@ -281,6 +281,20 @@ test('a restore in place gives back all owners and modes, also of files that the
   }
 });
 
+test('what comes back into a private bucket keeps its mode', async () => {
+  await world.must(root, mkdir('/s3', 0o1777));
+  await world.must(ann, mkdir('/s3/b', 0o2771), mkdir('/s3/b/site'), put('/s3/b/site/page'), put('/s3/b/logo'));
+  const at = await world.must(ann, set('/s3/b/site', { mode: 0o755 }), set('/s3/b/logo', { mode: 0o644 }));
+  const { ino } = await stat('/s3/b/logo');
+
+  await world.must(ann, rm('/s3/b/logo'), { kind: 'attach', ino, path: '/s3/b/logo', replace: 'never' });
+  for (const by of [ann, root]) {
+    await world.must(ann, rm('/s3/b/site'));
+    await world.restore(by, '/s3/b/site', at);
+    assert.equal([await world.mode('/s3/b/site'), await world.mode('/s3/b/logo')], ['755', '644']);
+  }
+});
+
 test('a restore does not reopen a file that its owner has closed since, nor give back one that root took away', async () => {
   const at = await world.must(ben, put(`${team}/trip/bens`));
   await world.must(ann, set(`${team}/trip/day/photo`, { mode: 0o600 }));

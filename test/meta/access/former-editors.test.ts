@@ -144,6 +144,50 @@ test("a former editor's files count against the folder's owner, who can delete t
   }
 });
 
+test('files in an inner folder that a former editor still edits count against him', async () => {
+  await create('ben');
+  await world.must(ann, mkdir(`${folder}/inner`));
+  await grant('ben', 'edit', `${folder}/inner`);
+  await count();
+  await grant('ben');
+
+  await world.must(ben, file(`${folder}/inner/file`, 7));
+
+  assert.equal(usage(ann, ben), [100, 7]);
+});
+
+test('a former editor who is back by a grant further up pays for his files again when he adds to them', async () => {
+  await create('ben');
+  await count();
+  await grant('ben');
+  await grant('ben', 'edit', '/tmp', root);
+
+  await world.must(ben, file(`${folder}/more`, 7));
+
+  assert.equal(usage(ann, ben), [0, 107]);
+});
+
+test("an editor's files that were counted below level 6 stay his in a closed home", async () => {
+  await create('ben', 5);
+  await world.must(ann, mv(folder, '/home/ann/folder'), mkdir('/home/ann/other'));
+  await count();
+  await world.raiseLevel();
+
+  await grant('cy', 'view', '/home/ann/other');
+
+  assert.equal(usage(ann, ben), [0, 100]);
+});
+
+test("older versions count against the bucket's owner unless their owner may write the bucket", async () => {
+  await create('ben');
+  await world.must(root, mkdir('/s3/b/.s3~versions'), set('/s3/b', { uid: world.actor(ann).uid }));
+  await world.must(root, file('/s3/b/.s3~versions/v', 7), set('/s3/b/.s3~versions/v', { uid: world.actor(ben).uid }));
+  await count();
+  assert.equal(usage(ann, ben), [7, 100]);
+  await grant('ben', 'edit', '/s3/b');
+  assert.equal(usage(ann, ben), [0, 107]);
+});
+
 test("a file that root puts into another user's private directory counts against that user", async () => {
   await create('ben');
   await count();

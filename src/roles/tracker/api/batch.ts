@@ -54,7 +54,7 @@ export function mountBatchApi(app: Hono, given: BatchApiDeps): void {
     const { path, at } = await readJson(c, restoreRequest, limits.jsonBodyBytesMax, signal);
     const { actor, by, user = anyone } = frameOf(c).caller;
     mustLead(deps.raft);
-    if (actor === undefined || by === undefined || actor.uid === 0 || metaMachine(deps.raft).level() < 6) return answerJson(c, { state: 'ordinary', nodes: 0 } satisfies RestoreAnswer);
+    if (actor === undefined || by === undefined || metaMachine(deps.raft).level() < 6) return answerJson(c, { state: 'ordinary', nodes: 0 } satisfies RestoreAnswer);
     // Detached copies are no changes, so the operation id is never stored.
     const batch = { kind: 'batch', operation: (deps.drawSecret ?? drawSecret)().slice(0, 32) as OperationId, user, by } as const;
     return answerJson(c, await restorer.prepare({ path, at, actor, batch }, signal));

@@ -9,6 +9,7 @@ import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import type { RestoredNode } from '../../../model/operation.ts';
 import {
   accessByModes,
+  isUnrestrictedRoot,
   noAccess,
   type OwnedNode,
   type PathAccess,
@@ -88,7 +89,10 @@ export class RestorePlan {
     { path, parent, above }: { readonly path: string; readonly parent: Ino; readonly above: PathAccess },
   ): Promise<PlannedNode | undefined> {
     const [actor, { permissions }, { ino }] = [this.#actor, this.#filter, node];
+    if (isUnrestrictedRoot(actor))
+      return { node, restored: { uid: node.uid, gid: node.gid, mode: node.mode, marks: [] }, inside: above };
     const bitsOf = (version: OwnedNode): number => {
+      if (actor.uid === 0) return 0o7;
       const access = permissions.grants?.step(ino, version, above) ?? above;
       return access.reach === 'none' ? 0 : permissionBits(actor, withGrant(actor, version, access));
     };

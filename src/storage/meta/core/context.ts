@@ -57,7 +57,7 @@ export interface Context {
   readonly forGood?: boolean;
   /** Users with a quota whose files the running operation changed, by uid, and what they used before. */
   ownedBefore?: Map<number, UserUsage> | undefined;
-  /** Directories below which a counted user had no bytes before the running operation (`accounts/heirs.ts`). */
+  /** Directories whose heirs the running operation may have outdated, such as by a user's first bytes (`accounts/heirs.ts`). */
   gainedOwners?: Set<Ino> | undefined;
   /** Undefined where boundaries do not apply: below level 6, for root, and for S3. */
   inspections?: Inspections | undefined;
@@ -85,6 +85,8 @@ export interface Running {
   readonly previous: Map<Ino, Inode>;
   /** It attaches a tree that `copy-node` built. */
   attachesCopy: boolean;
+  /** It gives a node, or its restored copy, the place that the node had. Level 6. */
+  isReturn?: true;
 }
 
 /** Work that may be set aside after each of its steps, and that nobody else's changes can touch meanwhile. Ends with T. */

@@ -2,16 +2,19 @@
 // private directory in which the owner can delete nothing. The directory's owner, its *heir*, then pays for it.
 
 import type { Ino } from '../../../../base/ids.ts';
-import { canModify, isPrivate } from '../../../../model/permission.ts';
+import type { Actor } from '../../../../model/access.ts';
+import { canModify, isGrantee, isPrivate } from '../../../../model/permission.ts';
+import { reserved } from '../../../../model/s3.ts';
 import { PermissionChecker } from '../access/permission-checker.ts';
 import { userTable } from '../access/records.ts';
 import type { Context } from '../context.ts';
 import { selfAndAncestors } from '../leases/tree-footprint.ts';
 import { rootIno } from '../namespace/resolve.ts';
-import { topOf } from '../namespace/tree.ts';
-import { inodeTable } from '../records/records-names.ts';
+import { standingOf, topOf } from '../namespace/tree.ts';
+import { direntTable, inodeTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
-import { grantTable } from '../sharing/records.ts';
+import { bucketsIno } from '../s3/actor.ts';
+import { granteeTable, grantTable } from '../sharing/records.ts';
 import { userNameOf } from './lookup.ts';
 import { setHeir } from './owned-bytes.ts';
 import { countedUsersFact, ownedBytesTable } from './records.ts';
@@ -28,32 +31,75 @@ export function reassignChanged(context: Context): void {
   }
 }
 
-/** Call when the grants of a directory have changed. They also open or close the way through its ancestors. */
+/** Call when the grants of a directory have changed. */
 export function reassignAbove(context: Context, directory: Ino): void {
-  if (context.level < 6) return;
-  for (const ino of [...selfAndAncestors(context.draft, directory)]) reassign(context, ino);
+  const { draft, level } = context;
+  if (level < 6) return;
+  const versions = draft.get(direntTable, { parent: directory, name: reserved.versions })?.ino;
+  for (const ino of [...selfAndAncestors(draft, versions ?? directory)]) reassign(context, ino);
 }
 
-function reassign(context: Context, ino: Ino): void {
+function reassign(context: Context, directory: Ino): void {
   const { draft } = context;
-  const owners = draft.get(ownedBytesTable, ino);
-  const inode = owners && draft.get(inodeTable, ino);
-  if (owners === undefined || inode === undefined) return;
-  const canExclude = isPrivate(inode) || draft.get(grantTable, ino) !== undefined;
-  // A detached tree has no grants yet, or none any more, so it keeps its heirs.
-  if (canExclude && topOf(draft, ino) !== rootIno) return;
-  const others = canExclude ? owners.map(({ uid }) => uid).filter((uid) => uid !== inode.uid) : [];
-  const uids = others.filter((uid) => isExcluded(draft, ino, uid)).sort((left, right) => left - right);
-  setHeir(context, ino, { heir: inode.uid, uids });
+  // A directory that was shared below level 6 has not yet marked the bytes of its editors.
+  for (const { actor, grants } of otherOwnersIn(draft, directory))
+    if (grants?.passagesOf(directory) !== undefined)
+      for (const { ino } of actor.groups.flatMap((id) => draft.get(granteeTable, id) ?? [])) decide(context, ino);
+  decide(context, directory);
 }
 
-function isExcluded(rows: Rows, directory: Ino, uid: number): boolean {
+function decide(context: Context, directory: Ino): void {
+  const { draft } = context;
+  const inode = draft.get(ownedBytesTable, directory) && draft.get(inodeTable, directory);
+  // A detached tree has no grants yet, or none any more, so it keeps its heirs.
+  if (inode === undefined || (canExclude(draft, directory) && topOf(draft, directory) !== rootIno)) return;
+  const bucket = bucketOfVersions(draft, directory);
+  const grants = draft.get(grantTable, directory)?.grants ?? [];
+  const [uids, editors]: [number[], number[]] = [[], []];
+  for (const permissions of otherOwnersIn(draft, directory)) {
+    const { actor } = permissions;
+    const isOpen = permissions.grants
+      ? canModify(permissions.grants.inside(directory))
+      : permissions.canTraverse(directory);
+    // The editor of an inner folder creates older versions, but cannot delete them.
+    if (!isOpen || (bucket !== undefined && !permissions.has(permissions.inode(bucket), 'w'))) uids.push(actor.uid);
+    else if (grants.some((grant) => grant.level === 'edit' && isGrantee(actor, grant))) editors.push(actor.uid);
+  }
+  setHeir(context, directory, { heir: draft.get(inodeTable, bucket ?? directory)?.uid ?? 0, uids, editors });
+}
+
+/** The users with bytes below a directory that can exclude them, by ascending uid. */
+function otherOwnersIn(rows: Rows, directory: Ino): readonly PermissionChecker[] {
+  const owners = rows.get(ownedBytesTable, directory);
+  if (owners === undefined || !canExclude(rows, directory)) return [];
+  const owner = rows.get(inodeTable, bucketOfVersions(rows, directory) ?? directory)?.uid;
+  return owners
+    .flatMap(({ uid }) => (uid === owner || uid === 0 ? [] : (actorOf(rows, uid) ?? [])))
+    .sort((left, right) => left.uid - right.uid)
+    .map((actor) => new PermissionChecker(rows, actor));
+}
+
+function canExclude(rows: Rows, directory: Ino): boolean {
+  const inode = rows.get(inodeTable, directory);
+  if (inode === undefined) return false;
+  return (
+    isPrivate(inode) || rows.get(grantTable, directory) !== undefined || bucketOfVersions(rows, directory) !== undefined
+  );
+}
+
+/** Undefined unless the directory holds the older versions of a bucket. */
+function bucketOfVersions(rows: Rows, directory: Ino): Ino | undefined {
+  const { parent, name } = standingOf(rows, directory);
+  const isVersions =
+    name === reserved.versions && parent !== 0 && standingOf(rows, parent as Ino).parent === bucketsIno(rows);
+  return isVersions ? (parent as Ino) : undefined;
+}
+
+/** Also for a user who is disabled. */
+function actorOf(rows: Rows, uid: number): Actor | undefined {
   const name = userNameOf(rows, uid);
   const groups = name === undefined ? undefined : rows.get(userTable, name)?.groups;
-  if (name === undefined || groups === undefined) return false;
-  const permissions = new PermissionChecker(rows, { name, uid, gid: uid, groups: [uid, ...groups], scopes: [] });
-  const { grants } = permissions;
-  if (grants === undefined) return !permissions.canTraverse(directory);
-  const access = grants.inside(directory);
-  return !canModify(access) && (access.heir !== undefined || grants.passagesOf(directory) === undefined);
+  return name === undefined || groups === undefined
+    ? undefined
+    : { name, uid, gid: uid, groups: [uid, ...groups], scopes: [] };
 }

@@ -24,6 +24,9 @@ import { type Heirs, heirTable } from '../sharing/records.ts';
 
 type OwnedFile = Pick<FileInode, 'uid' | 'bytes'>;
 
+/** Above a directory that a user edits by its own grant, that user's bytes are listed under the uid plus this. */
+const editorOffset = 2 ** 32;
+
 export function usageOf(rows: Rows, uid: number): UserUsage {
   const system = rows.get(direntTable, { parent: rootIno, name: baseName(systemPath) });
   const staged = system === undefined ? 0 : bytesOwnedBelow(rows, system.ino, uid);
@@ -31,6 +34,10 @@ export function usageOf(rows: Rows, uid: number): UserUsage {
 }
 
 export function bytesOwnedBelow(rows: Rows, directory: Ino, uid: number): number {
+  return bytesListed(rows, directory, uid) + bytesListed(rows, directory, uid + editorOffset);
+}
+
+function bytesListed(rows: Rows, directory: Ino, uid: number): number {
   return rows.get(ownedBytesTable, directory)?.find((each) => each.uid === uid)?.bytes ?? 0;
 }
 
@@ -97,15 +104,13 @@ export function countFiles(context: Context, { next, from }: ChangeOf<'count-fil
   );
 }
 
-/** The bytes of `uids` below the directory count for `heir` above it, from now on. */
-export function setHeir(context: Context, directory: Ino, heirs: Heirs): void {
+export function setHeir(context: Context, directory: Ino, { heir, uids, editors }: Heirs): void {
   const { draft } = context;
-  const old = draft.get(heirTable, directory);
-  if (old === undefined ? heirs.uids.length === 0 : old.heir === heirs.heir && old.uids.join() === heirs.uids.join())
-    return;
+  const heirs = uids.length + editors.length === 0 ? undefined : { heir, uids, editors };
+  if (JSON.stringify(heirs) === JSON.stringify(draft.get(heirTable, directory))) return;
   const parent = (draft.get(standingTable, directory)?.parent ?? 0) as Ino;
   countName(context, parent, { ino: directory, sign: -1 });
-  if (heirs.uids.length === 0) draft.remove(heirTable, directory);
+  if (heirs === undefined) draft.remove(heirTable, directory);
   else draft.put(heirTable, directory, heirs);
   countName(context, parent, { ino: directory, sign: 1 });
 }
@@ -118,7 +123,8 @@ function chargedAbove(rows: Rows, directory: Ino): readonly OwnedBytes[] {
 
 function payerAbove(rows: Rows, directory: Ino, uid: number): number {
   const heirs = rows.get(heirTable, directory);
-  return heirs?.uids.includes(uid) === true ? heirs.heir : uid;
+  if (heirs === undefined) return uid;
+  return heirs.uids.includes(uid) ? heirs.heir : heirs.editors.includes(uid) ? uid + editorOffset : uid;
 }
 
 function isCounted(rows: Rows, ino: Ino, { uid }: OwnedFile): boolean {
@@ -138,19 +144,22 @@ function add(context: Context, directory: Ino, { uid: owner, bytes }: OwnedBytes
   let uid = owner;
   noteUsage(context, uid);
   for (let ino = directory; ino !== 0; ino = (draft.get(standingTable, ino)?.parent ?? 0) as Ino) {
-    const total = bytesOwnedBelow(draft, ino, uid) + bytes;
+    const total = bytesListed(draft, ino, uid) + bytes;
     const others = draft.get(ownedBytesTable, ino)?.filter((each) => each.uid !== uid) ?? [];
     if (total === 0 && others.length === 0) draft.remove(ownedBytesTable, ino);
     else draft.put(ownedBytesTable, ino, total === 0 ? others : [...others, { uid, bytes: total }]);
     if (context.level < 6) continue;
-    if (total === bytes) context.gainedOwners = (context.gainedOwners ?? new Set()).add(ino);
     const payer = payerAbove(draft, ino, uid);
+    // A user who adds bytes where an heir pays for them has got back in, by a grant further up.
+    const isBack = bytes > 0 && uid === context.actor?.uid && payer % editorOffset !== uid;
+    if (total === bytes || isBack) context.gainedOwners = (context.gainedOwners ?? new Set()).add(ino);
     if (payer !== uid) noteUsage(context, payer);
     uid = payer;
   }
 }
 
-function noteUsage(context: Context, uid: number): void {
+function noteUsage(context: Context, listed: number): void {
+  const uid = listed % editorOffset;
   if (context.ownedBefore?.has(uid) !== true && quotaBytesOf(context.draft, uid) !== undefined)
     context.ownedBefore = (context.ownedBefore ?? new Map()).set(uid, usageOf(context.draft, uid));
 }

@@ -15,6 +15,7 @@ import { resolve, rootIno } from './resolve.ts';
 import { propagateRetention, withoutShortRule } from '../retention/carry.ts';
 import { checkDepth, standingOf, tallyOf, topOf, touchDirectory } from './tree.ts';
 import { grantTable, restoredTreeTable } from '../sharing/records.ts';
+import { lastNamesOf } from '../access/directory-identity.ts';
 import { asCopiedBy } from '../access/batch-user.ts';
 
 type CopyNode = Extract<Operation, { kind: 'copy-node' }>;
@@ -105,6 +106,8 @@ export function attach(context: Context, { ino, path, replace, follow }: Extract
   if (found.kind === 'entry' && replace === 'never') throw refusal('exists', { path });
   checkName(found.name, path);
   checkDepth(draft, found.parent, { levels: 1, path });
+  const isReturn = context.level >= 6 && (draft.get(restoredTreeTable, ino) !== undefined || lastNamesOf(draft, ino)[0]?.parent === found.parent);
+  if (isReturn && context.running !== undefined) context.running.isReturn = true;
   if (found.kind === 'entry') detachNode(context, found);
   attachNode(context, ino, found);
   if (context.level >= 6) draft.remove(restoredTreeTable, ino);

@@ -19,7 +19,8 @@ import { type IncomingNode, locator } from './location.ts';
 const setGidBit = 0o2000;
 
 export function restrictIncomingNode(context: Context, running: Running, incoming: IncomingNode): void {
-  const { operation } = running;
+  const { operation, isReturn } = running;
+  if (isReturn) return;
   const { ino, name, location, replaced, from } = incoming;
   const inode = mustInode(context, ino);
   // A backup restores the mode together with the record that holds the ACL.

@@ -122,14 +122,17 @@ export const restoredTreeTable = table<Ino, RestoredTree>(
   struct<RestoredTree>({ uid: count(), path: text, directory: count() }),
 );
 
-/** The users whose files below a directory count against the quota of `heir`. The uids are in ascending order. */
+/** How the bytes below a directory count above it. The lists are in ascending order. */
 export interface Heirs {
   readonly heir: number;
+  /** The users whose bytes count for `heir`. */
   readonly uids: readonly number[];
+  /** The users with `edit` on this very directory. Their bytes stay theirs, whatever is above. */
+  readonly editors: readonly number[];
 }
 
 export const heirTable = table<Ino, Heirs>(
   tableNumbers.heir,
   u64,
-  struct<Heirs>({ heir: count(), uids: listOf(count()) }),
+  struct<Heirs>({ heir: count(), uids: listOf(count()), editors: listOf(count()) }),
 );
