@@ -18,17 +18,17 @@ export function bucketLocks(bucket: RemoteBucket): ObjectLocks {
     bucket.request({ method: 'GET', key: `${prefix}README` }, signal, (response) =>
       readResponse(response).then(() => (response.headers.get('x-amz-version-id') ?? 'null') !== 'null'),
     );
-  const readSettings = (signal: AbortSignal): Promise<Xml | undefined> =>
-    bucket
-      .readXml({ query: { 'object-lock': '' } }, 'ObjectLockConfiguration', signal)
-      .catch(async (error: unknown) => {
-        if (!isOffshoreError(error, 'remote-refused')) throw error;
-        if (isRefusedWith(error, 403) && (await hasVersions(signal))) throw error;
-        return undefined;
-      });
   return {
     async rule(signal) {
-      const settings = await withSecondRead(() => readSettings(signal));
+      let denial: unknown;
+      const settings = await withSecondRead(() =>
+        bucket.readXml({ query: { 'object-lock': '' } }, 'ObjectLockConfiguration', signal).catch((error: unknown) => {
+          if (!isOffshoreError(error, 'remote-refused')) throw error;
+          if (isRefusedWith(error, 403)) denial = error;
+          return undefined;
+        }),
+      );
+      if (settings === undefined && denial !== undefined && (await hasVersions(signal))) throw denial;
       if (textOf(settings, 'ObjectLockEnabled') !== 'Enabled') return undefined;
       const rule = childOf(childOf(settings, 'Rule'), 'DefaultRetention');
       const days = Number(textOf(rule, 'Days') ?? 0) + 365 * Number(textOf(rule, 'Years') ?? 0);

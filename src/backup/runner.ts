@@ -225,9 +225,9 @@ export class BackupRunner {
   ): Promise<void> {
     const { name, url, machine } = target.settings;
     const [last, seen] = [this.#checkedDisks.get(name), `${url} ${target.report.dueMs} ${this.#level}`];
-    if (machine !== this.#deps.machine || seen === last) return;
+    if ((machine !== undefined && machine !== this.#deps.machine) || seen === last) return;
     this.#checkedDisks.set(name, seen);
-    const isShared = await this.#deps.isOnOwnDisk?.(url, signal);
+    const isShared = machine !== undefined && (await this.#deps.isOnOwnDisk?.(url, signal));
     if (isShared && last === undefined) onEvent({ type: 'backup-same-disk', target: name });
     if (isShared !== undefined) await this.#setRisk(target, 'same-disk', isShared ? 'found' : 'gone', signal);
   }

@@ -1,16 +1,20 @@
 // Backups to a directory as root runs them, and each way in which a target can be wrong.
 
-import { randomBytes } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { day } from '../../src/base/limits/measures.ts';
 import { backupLockPath } from '../../src/model/backup.ts';
+import { backupDeps } from '../../src/roles/backup/targets.ts';
 import { observe } from '../../src/roles/gateway/alarms/condition.ts';
 import { ShellUser } from '../access/shell-user.ts';
 import { statusOf } from '../cluster/cluster-status.ts';
 import { LiveCluster, type RunOptions } from '../cluster/live-cluster.ts';
 import { addS3Key, S3User } from '../s3/s3-user.ts';
 import { withTmpfs } from '../support/tmpfs.ts';
+import { BackupSite } from '../wrong-answers/backup-site.ts';
+import { MemoryBucket } from '../wrong-answers/memory-bucket.ts';
 import { checkDamage } from './damage.ts';
 import { backUp, directoryAt, newBucket, saveSecret } from './targets.ts';
 
@@ -153,6 +157,34 @@ test('a wrong key, bucket or location is refused with its reason', async () => {
   await assertFails('backup add cloud s3://bucket', 2, 'must be a directory, or a URL');
   await assertFails('backup add again usb', 7, 'already holds the backup usb');
   assert.not.match(await output('backup ls'), /cloud|again/);
+});
+
+test('a real bucket with object lock gets longer locks, and is restored from behind delete markers', async () => {
+  const server = new S3User(cluster.url('s3-1'), await addS3Key(cluster));
+  await server.must('PUT', '/vault', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });
+  const lockFor = (days: number) => {
+    const body = `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>${days}</Days></DefaultRetention></Rule></ObjectLockConfiguration>`;
+    return server.must('PUT', '/vault?object-lock', { body, headers: { 'content-md5': hash('md5', body, 'base64') } });
+  };
+  const site = new BackupSite(Object.assign(new MemoryBucket(), { nowMs: Date.now() }));
+  const credentials = { accessKey: server.key?.id ?? '', secretKey: server.key?.secret ?? '' };
+  site.openTarget = () => backupDeps.openTarget({ url: `${server.url}/vault`, credentials });
+  await lockFor(1);
+  await site.add();
+  site.change([1, 2]);
+  await site.run('use', (job) => job.backUp());
+  // The second period is shorter than the locks, which the server refuses to shorten.
+  for (const days of [10, 5]) {
+    await lockFor(days);
+    assert.is((await site.run('drop', (job) => job.verify(0))).lockProblem, undefined);
+  }
+  for (const key of await server.list('vault')) {
+    const [, until = ''] =
+      /<RetainUntilDate>(.*?)</.exec(String((await server.must('GET', `/vault/${key}?retention`)).bytes)) ?? [];
+    assert.is(Math.round((Date.parse(until) - Date.now()) / day), 10, key);
+    await server.must('DELETE', `/vault/${key}`);
+  }
+  assert.equal(await site.restore(), [1, 2]);
 });
 
 test('refill brings back the contents of a lost disk', async () => {

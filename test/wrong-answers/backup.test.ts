@@ -114,6 +114,16 @@ test('an unreadable point is forgotten once a newer one has expired', async () =
   assert.is((await prune(site))?.forgottenPoints, 2);
 });
 
+test('listings that are always empty fail a round and a verification', async () => {
+  const site = (await twoPoints()).copy();
+  const empty = reading(
+    /list-type/,
+    answerOf(200, '<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>'),
+  );
+  for (const step of [backUp, verify])
+    assert.match(await whileAnswering(site, empty, () => failureOf(step(site))), 'does not list the objects');
+});
+
 test('a round is not complete if a proxy acknowledges its uploads', async () => {
   const site = await twoPoints();
   site.change([5, 6]);
@@ -191,6 +201,16 @@ test('a missing right puts a locked backup at risk until it is granted', async (
     await verify(site);
     assert.equal(site.risks, []);
   }
+});
+
+test('one refusal to show the settings does not postpone the extension', async () => {
+  const site = await twoPoints(30);
+  site.bucket.nowMs += 7 * day;
+  let refusals = 0;
+  const refuse = ({ path }: OutboundRequest) =>
+    /object-lock/.test(path) && refusals++ === 0 && refusal(403, 'AccessDenied');
+  await whileAnswering(site, refuse, () => verify(site));
+  assert.equal(lockedDays(site), [30]);
 });
 
 test('object lock without a default retention period is a risk, and a bucket without versions is none', async () => {

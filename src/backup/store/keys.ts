@@ -48,6 +48,13 @@ export async function mustHoldBackup(
   signal: AbortSignal,
 ): Promise<boolean> {
   const listed = await listObjects(target, 'keys', signal);
+  // With empty listings, a round would start the backup again, and a verification would find nothing to check.
+  if (listed.size === 0 && (await target.get(wrappingNames(cipher, secret)[0] ?? '', undefined, signal))?.length)
+    throw new OffshoreError(
+      'remote-unavailable',
+      { hint: 'Check that the key may list the bucket, and the proxy in front of it.' },
+      { message: `${target.url} does not list the objects that it has` },
+    );
   const isOurs =
     [...listed.keys()].some((name) => name.startsWith(`keys/${cipher.fingerprint}`)) ||
     (await hasReadme(target, cipher, signal));
