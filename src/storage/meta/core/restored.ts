@@ -4,6 +4,7 @@
 
 import { mustExist } from '../../../base/assert.ts';
 import type { LogIndex, SeederId } from '../../../base/ids.ts';
+import { allocate } from './allocate.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
 import { markEncryptionRestored } from './encryption/apply.ts';
@@ -25,6 +26,8 @@ export function restored(context: Context, from: LogIndex): CommandResult {
   bumpVersion(context);
   // Their holders know trees that are gone.
   revokeLeases(draft, leasesOf(draft));
+  // A mount that outlives the restore must not take a new file for one that it has open.
+  if (context.level >= 6) allocate(draft, 'ino', 2 ** 32);
   markEncryptionRestored(context);
   return { kind: 'done' };
 }
