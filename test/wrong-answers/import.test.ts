@@ -15,16 +15,17 @@ test.before(async () => {
 
 test.after(() => site?.close());
 
-for (const [situation, way, variant] of [
-  ['repeated', 'headers removed', 0],
-  ['repeated', 'listing cut short', 0],
-  ['repeated', 'listing without its first row', 0],
-  ['checked', 'listing cut short', 0],
-  ['checked', 'listing cut short', 1],
-  ['first', 'listing without its first row', 0],
+// In the checks, the pages are such that the wrong answer hides exactly what this cluster lacks.
+for (const [situation, way, variant, pageRows] of [
+  ['repeated', 'headers removed', 0, 8],
+  ['repeated', 'listing cut short', 0, 2],
+  ['repeated', 'listing without its first row', 0, 8],
+  ['checked', 'empty listing', 0, 6],
+  ['checked', 'listing without its first row', 1, 5],
+  ['first', 'listing without its first row', 0, 8],
 ] as const)
-  test(`a ${situation} import withstands "${way}" at each request (variant ${variant})`, async () => {
-    assert.ok((await runCase(site, { situation, way, variant, pageRows: 8 })) > 0);
+  test(`a ${situation} import withstands "${way}" at each request`, async () => {
+    assert.ok((await runCase(site, { situation, way, variant, pageRows })) > 0);
   });
 
 for (const [parameter, action] of [

@@ -25,12 +25,17 @@ export const s3Limits = {
   notificationRulesMax: 32,
   /** Events that wait for one webhook. Further events are dropped and counted. */
   webhookQueuedEventsMax: 1_000_000,
+  /** The part of the remaining room that one owner, and one of their buckets, may fill. Further events are dropped. */
+  webhookQueueShare: 0.9,
+  /** Events that the leader derives from one user's changes before it has caught up. Further events are dropped. */
+  derivedEventsPerUserMax: 1_000_000,
   /** Events in one log entry, and events that are delivered before the queue is shortened. */
   eventBatchMax: 256,
   /** The leader collects changes for this long before it turns them into events. */
   eventRestMs: 200,
-  /** Concurrent requests to one webhook, and the longest pause after a failure. */
+  /** Buckets whose events are sent to one webhook at once. One owner gets half, and a single bucket this many requests. */
   webhookLanes: 8,
+  /** The longest pause after a failure. */
   webhookRetryMsMax: 30 * second,
   /** A listener gets at most this many events for one change, such as moving a large directory. */
   listenedEventsMax: 10_000,

@@ -18,7 +18,12 @@ import { pathIn } from '../../../s3/core/keys.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
 import { denied, PermissionChecker } from '../../../storage/meta/core/access/permission-checker.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
-import { type EventQueue, type EventQueueChange, eventQueuesOf } from '../../../storage/meta/core/s3/event-queues.ts';
+import {
+  eventBatchTable,
+  type EventQueue,
+  type EventQueueChange,
+  eventQueuesOf,
+} from '../../../storage/meta/core/s3/event-queues.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import type { RoleDeps } from '../../role.ts';
@@ -27,12 +32,18 @@ import type { AccountApiDeps } from '../accounts/account-api.ts';
 import { mustLead } from '../must-lead.ts';
 import { mustBucket } from '../s3/key-resolver.ts';
 import { RequestSlots } from '../shares/request-slots.ts';
+import { metaMachine } from '../tracker-raft.ts';
 import { waitForEntry } from '../wait-for-entry.ts';
+import { batchNumberOf, batchRange } from './backlog.ts';
 import { changedEntries } from './changed-paths.ts';
 import { eventsOfEntry } from './derive-events.ts';
 import type { EventSender } from './event-sender.ts';
 
-export function mountEventApi(app: Hono, deps: AccountApiDeps, sender: Pick<EventSender, 'failures'>): void {
+export function mountEventApi(
+  app: Hono,
+  deps: AccountApiDeps,
+  sender: Pick<EventSender, 'failureOf' | 'backlogs'>,
+): void {
   const { raft, vault, proposer, clock } = deps;
 
   mount(app, 'webhooks', async (c, signal) => {
@@ -44,7 +55,7 @@ export function mountEventApi(app: Hono, deps: AccountApiDeps, sender: Pick<Even
       dropped,
       ...(isRoot && {
         url: vault.read<WebhookEndpoint>(rows, `webhook ${name}`)?.url,
-        failure: queued > 0 ? sender.failures.get(name) : undefined,
+        failure: queued > 0 ? sender.failureOf(name) : undefined,
       }),
     });
     return answerJson(c, {
@@ -66,12 +77,11 @@ export function mountEventApi(app: Hono, deps: AccountApiDeps, sender: Pick<Even
       await deps.secretManager.secretChange(`webhook ${name}`, endpoint, signal),
       signal,
     );
-    for (let queue = await find(); endpoint === undefined && queue !== undefined; queue = await find())
-      await propose(
-        queue.next - queue.first > limits.eventBatchMax / 2
-          ? { kind: 'dequeue', name, before: queue.next }
-          : { kind: 'remove', name },
-      );
+    for (let queue = await find(); endpoint === undefined && queue !== undefined; queue = await find()) {
+      const remaining = queue;
+      const change = await readRows(deps, signal, (view) => removalStep(view, remaining, metaMachine(raft).level()));
+      await propose(change).finally(() => change.kind === 'remove' && sender.backlogs.byWebhook.delete(name));
+    }
     return answerJson(c, {});
   });
 
@@ -95,6 +105,19 @@ export function mountEventApi(app: Hono, deps: AccountApiDeps, sender: Pick<Even
       );
     }),
   );
+}
+
+/** A long queue is removed in several entries. From level 6 on, its numbers can have gaps of any size. */
+export async function removalStep(
+  view: PinnedView,
+  { name, first, next }: EventQueue,
+  level: number,
+): Promise<EventQueueChange> {
+  if (next - first <= limits.eventBatchMax / 2) return { kind: 'remove', name };
+  if (level < 6) return { kind: 'dequeue', name, before: next };
+  const rows = await view.scan(eventBatchTable, batchRange(name, first, next), limits.eventBatchMax);
+  const numbers = rows.map(({ body }) => batchNumberOf(body));
+  return { kind: 'discard', name, numbers, before: (numbers.at(-1) ?? next - 1) + 1, dropped: 0 };
 }
 
 /** A listener learns only what a listing would show, so the events have no metadata. */

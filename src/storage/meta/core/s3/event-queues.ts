@@ -40,13 +40,22 @@ export type EventQueueChange =
       readonly to: LogIndex;
       readonly batches: readonly (EventBatch & { readonly name: string })[];
     }
-  | { readonly kind: 'dequeue'; readonly name: string; readonly before: number };
+  | { readonly kind: 'dequeue'; readonly name: string; readonly before: number }
+  /** Removes batches in any order, and counts dropped events. No batch is left with a number below `before`. */
+  | {
+      readonly kind: 'discard';
+      readonly name: string;
+      readonly numbers: readonly number[];
+      readonly before: number;
+      readonly dropped: number;
+    };
 
 export const eventQueueChangeShape = kinds<EventQueueChange>({
   add: { name: text },
   remove: { name: text },
   enqueue: { from: count(), to: count(), batches: listOf(struct({ name: text, events: count(), json: text })) },
   dequeue: { name: text, before: count() },
+  discard: { name: text, numbers: listOf(count()), before: count(), dropped: count() },
 });
 
 export const eventQueuesFact = fact(
@@ -99,6 +108,9 @@ export function changeEventQueues({ draft, index }: Context, change: EventQueueC
     case 'dequeue':
       if (named !== undefined) queues.set(change.name, dequeue(draft, named, change.before));
       break;
+    case 'discard':
+      if (named !== undefined) queues.set(change.name, discard(draft, named, change));
+      break;
     default:
       unreachable(change);
   }
@@ -115,11 +127,21 @@ function enqueue(draft: Draft, queue: EventQueue, { events, json }: EventBatch):
 
 /** Removes at most `limits.eventBatchMax` batches. */
 function dequeue(draft: Draft, queue: EventQueue, before: number): EventQueue {
-  let { first, queued } = queue;
-  for (; first < Math.min(before, queue.next, queue.first + limits.eventBatchMax); first += 1) {
-    const key = { name: queue.name, number: first };
-    queued -= draft.get(eventBatchTable, key)?.events ?? 0;
-    draft.remove(eventBatchTable, key);
+  const end = Math.min(before, queue.next, queue.first + limits.eventBatchMax);
+  const numbers = Array.from({ length: end - queue.first }, (_, at) => queue.first + at);
+  return discard(draft, queue, { numbers, before: end, dropped: 0 });
+}
+
+function discard(
+  draft: Draft,
+  queue: EventQueue,
+  { numbers, before, dropped }: Omit<Extract<EventQueueChange, { kind: 'discard' }>, 'kind' | 'name'>,
+): EventQueue {
+  let { queued } = queue;
+  for (const number of numbers) {
+    queued -= draft.get(eventBatchTable, { name: queue.name, number })?.events ?? 0;
+    draft.remove(eventBatchTable, { name: queue.name, number });
   }
-  return { ...queue, first, queued };
+  const first = Math.max(queue.first, Math.min(before, queue.next));
+  return { ...queue, first, queued, dropped: queue.dropped + dropped };
 }
