@@ -24,6 +24,7 @@ import {
   type EventQueueChange,
   eventQueuesOf,
 } from '../../../storage/meta/core/s3/event-queues.ts';
+import { mustNotBeLost } from '../../../storage/meta/lost-history.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import type { RoleDeps } from '../../role.ts';
@@ -128,6 +129,7 @@ async function eventsFor(
 ): Promise<{ readonly index: LogIndex; readonly events: readonly BucketEvent[] }> {
   const permissions = new PermissionChecker(view, actor);
   if (!permissions.canList(mustBucket(view, bucket).ino)) throw denied(pathIn(bucket));
+  mustNotBeLost(view, after);
   const events: BucketEvent[] = [];
   let examined = 0;
   for await (const entry of changedEntries(view, after)) {
