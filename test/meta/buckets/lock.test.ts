@@ -119,7 +119,8 @@ test('an incoming file cannot keep its own lock or version id, and trees and har
 });
 
 test("a hard link from a user's own locked bucket does not let them lift another bucket's governance lock", async () => {
-  const bucket = await TeamBucket.locked();
+  // From level 6 on, the link itself is refused.
+  const bucket = await TeamBucket.locked(undefined, 5);
   const { world } = bucket;
   await bucket.put(ann, 'k', { lock: lockFor(bucket, 'GOVERNANCE') });
   await world.must(
