@@ -191,18 +191,15 @@ function declareBrowserTests(): void {
       );
   });
 
-  test("a member deletes her own file from the trash forever, but not another member's", async () => {
+  test('a member deletes a file of her home from the trash forever, but none of the team folder', async () => {
+    await rootOf(cluster).script('touch /home/clara/own; rm /home/clara/own');
     await clara.navigate('/trash');
-    for (const [deletedBy, outcome] of [
-      ['ben', 'Permanently deleted “junk”'],
-      ['clara', /Only root can permanently delete/],
-    ] as const) {
-      await clara.row(`by ${deletedBy}`).getByRole('checkbox').check();
-      await clara.button('Delete forever').click();
-      await clara.button('Delete forever', clara.page.getByRole('dialog')).click();
-      await clara.waitForText(outcome);
-      await clara.row('by ben').waitFor({ state: 'detached' });
-    }
+    for (const deletedBy of ['root', 'ben']) await clara.row(`by ${deletedBy}`).getByRole('checkbox').check();
+    await clara.button('Delete forever').click();
+    await clara.button('Delete forever', clara.page.getByRole('dialog')).click();
+    await clara.waitForText(/Permanently deleted “own”. Could not delete “junk”.*Only root can permanently delete/);
+    await clara.row('by root').waitFor({ state: 'detached' });
+    await clara.row('by ben').waitFor();
   });
 
   const missingMount = missingForMount();
