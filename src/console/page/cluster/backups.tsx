@@ -1,7 +1,7 @@
 // `/cluster/backups`: the off-site targets with their age, and the folders that backups skip.
 
 import { durationText, sizeText } from '../../../base/human-format.ts';
-import { backupAgeText, type BackupHealth } from '../../../model/backup.ts';
+import { backupAgeText, type BackupHealth, riskTexts } from '../../../model/backup.ts';
 import { showConfirmation } from '../parts/dialog.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Button, Card, Empty, ErrorMessage, Page, Table } from '../parts/page.tsx';
@@ -83,13 +83,14 @@ export function Backups() {
 }
 
 export function BackupSummary({ health }: { readonly health: BackupHealth }) {
-  const isGood = !health.isOverdue && health.state === 'ok' && health.completeAgeMs !== undefined;
+  const isGood = !health.isOverdue && health.state === 'ok' && health.completeAgeMs !== undefined && !health.risks;
   return (
     <p class="named">
       <Icon name={isGood ? 'shield' : 'warning'} class={isGood ? 'success' : 'warning'} />
       <span>
         {health.name}
-        {health.isOverdue && ' is overdue'}: {backupAgeText(health)}.
+        {health.isOverdue && ' is overdue'}: {backupAgeText(health)}.{' '}
+        {health.risks?.map((risk) => riskTexts[risk]).join(' ')}
       </span>
     </p>
   );

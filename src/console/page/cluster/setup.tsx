@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { countText } from '../../../base/human-format.ts';
+import { keepOldSecretText } from '../../../model/backup.ts';
 import { encryptionScopeText, encryptionText } from '../../../model/encryption.ts';
 import { showConfirmation } from '../parts/dialog.tsx';
 import { FileButton } from '../parts/fields.tsx';
@@ -136,7 +137,7 @@ function Step({
 function confirmEncryption(): Promise<void> {
   return showConfirmation({
     title: 'Encrypt all disks?',
-    text: `${encryptionScopeText} This cannot be undone. It replaces the secret, so you must repeat the first step afterwards.`,
+    text: `${encryptionScopeText} This cannot be undone. It replaces the secret, so you must repeat the first step afterwards. ${keepOldSecretText}`,
     label: 'Encrypt',
     run: () => call('encrypt', {}),
   });
