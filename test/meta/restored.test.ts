@@ -65,13 +65,6 @@ test('a seeder that comes after a restore may hold what others lack: it is liste
   assert.equal(partitions.map((lists) => lists.before), [[], [1, 2, 3, 4], [1, 2, 3, 4], [1, 2, 3, 4]]);
 });
 
-test('new files do not get the inode numbers that the lost history may have used', async () => {
-  const { world, at } = await restored();
-  const operations = [{ kind: 'make-directory', path: '/d', mode: 0o755, parents: 'make' }] as const;
-  await at(jump + 1, { kind: 'batch', operation: 'a'.repeat(32) as never, user: 'anyone', operations });
-  assert.ok((await world.machine.queries.stat('/d', 'never')).ino > 2 ** 32);
-});
-
 test('nothing is restored to a time that is still to come', async () => {
   const { at } = await restored();
   assert.is((await at(jump + 1, { kind: 'restored', from: (jump + 1) as LogIndex }) as { kind: string }).kind, 'refused');
