@@ -2,6 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { elementTexts, type RequestOptions, S3User } from './s3-user.ts';
 
@@ -96,6 +97,34 @@ test('a grant on an inner folder reveals no keys or uploads outside it', async (
   await mustRefuse(inner, 'POST', `/other/upload?uploadId=${id}`, { body });
   const own = await inner.uploadParts('/records/inbox/upload', [Buffer.from('part')]);
   await inner.must('POST', `/records/inbox/upload?uploadId=${own.id}`, { body: own.body });
+});
+
+test('a former editor of an inner folder keeps no hold on the older versions and uploads that they own', async () => {
+  const [own, current] = [await write(inner, 'PUT', 'inbox/mine'), await write(owner, 'PUT', 'inbox/mine')];
+  const { id, body } = await inner.uploadParts('/records/inbox/late', [Buffer.from('part')]);
+  const shell = new ShellUser(cluster, 'inner', {
+    OFFSHORE_KEY: (await cluster.must(['key', 'add', '--user', 'inner'])).stdout.trim(),
+  });
+  await inner.must('GET', `/records/inbox/mine?versionId=${own}`);
+  await cluster.must(['grant', 'remove', '/s3/records/inbox', 'inner']);
+  const codes = [];
+  for (const [method, path] of [
+    ['GET', `mine?versionId=${own}`],
+    ['GET', `mine?versionId=${current}`],
+    ['DELETE', `mine?versionId=${own}`],
+    ['DELETE', `mine?tagging&versionId=${own}`],
+    ['PUT', `late?partNumber=2&uploadId=${id}`],
+  ] as const)
+    codes.push((await inner.request(method, `/records/inbox/${path}`)).status);
+  codes.push((await inner.request('POST', `/records/inbox/late?uploadId=${id}`, { body })).status);
+  const older = `/s3/records/.s3~versions/inbox/mine/.s3~self/${own}`;
+  for (const command of [
+    ['cat', older],
+    ['chmod', '666', older],
+  ])
+    codes.push((await shell.run(command)).code);
+  assert.equal(codes, [403, 403, 403, 403, 403, 403, 6, 6]);
+  await whole.must('GET', `/records/inbox/mine?versionId=${own}`);
 });
 
 test.run();

@@ -143,6 +143,7 @@ const eventQueueChange = fc.oneof(
   plain({ kind: fc.constantFrom('add', 'remove'), name: text }),
   plain({ kind: fc.constant('enqueue'), from: number, to: number, batches: list(plain({ name: text, events: fc.nat(256), json: text }), 3) }),
   plain({ kind: fc.constant('dequeue'), name: text, before: number }),
+  plain({ kind: fc.constant('discard'), name: text, numbers: list(number, 3), before: number, dropped: number }),
 );
 
 const commands: { readonly [Kind in SystemCommand['kind']]: fc.Arbitrary<Of<SystemCommand, Kind>> } = {

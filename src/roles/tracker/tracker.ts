@@ -179,7 +179,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
     new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer, new UsageCounter({ raft, proposer }),
-    new EventQueuer({ raft, proposer }),
+    new EventQueuer({ raft, proposer, backlogs: access.eventSender.backlogs }),
     access.eventSender, new EncryptionDuty(encryptionDeps),
   ];
 

@@ -22,7 +22,7 @@ import { eventsOfEntry } from './derive-events.ts';
 export interface EventQueuerDeps {
   readonly raft: TrackerRaft;
   readonly proposer: Pick<Proposer, 'one'>;
-  readonly backlogs?: Backlogs;
+  readonly backlogs: Backlogs;
 }
 
 export class EventQueuer implements Duty {
@@ -61,14 +61,14 @@ export class EventQueuer implements Duty {
       }
       await propose({ kind: 'enqueue', from, to, batches });
       [from, events, length] = [to, 0, 0];
-      await backlogs?.refresh(term);
+      await backlogs.refresh(term);
     };
     const rulesOf = memoizeLast(({ notification }: BucketRecord) =>
       notificationRulesOf(notification).filter(({ webhook }) => pending.has(webhook)),
     );
     const isFull = (): boolean => events >= limits.eventBatchMax || length >= limits.entryBytesMax / 16;
     const derivedByUser = new Map<string, number>();
-    await backlogs?.refresh(term);
+    await backlogs.refresh(term);
     for await (const entry of changedEntries(view, from)) {
       mustNotBeAborted(signal);
       for await (const { event, settings } of eventsOfEntry(view, entry, (_, each) => rulesOf(each).length > 0)) {
@@ -80,7 +80,7 @@ export class EventQueuer implements Duty {
         for (const [webhook, ruleId] of new Map(matches.map((rule) => [rule.webhook, rule.id]))) {
           if (isFull()) await commit();
           const queue = mustExist(pending.get(webhook), 'only rules for a webhook are used');
-          if (isExcess || (hasShares && backlogs?.byWebhook.get(webhook)?.hasRoomFor(event) === false)) {
+          if (isExcess || (hasShares && backlogs.byWebhook.get(webhook)?.hasRoomFor(event) === false)) {
             queue.dropped += 1;
             continue;
           }

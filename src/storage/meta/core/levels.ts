@@ -40,8 +40,9 @@ export function levelOf(command: Command): number {
       return 3;
     case 'backup':
       return 'risk' in command.change ? 6 : 5;
-    case 'recover-stream':
     case 'events':
+      return command.change.kind === 'discard' ? 6 : 5;
+    case 'recover-stream':
     case 'encryption':
       return 5;
     case 'access':

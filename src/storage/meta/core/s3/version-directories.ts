@@ -7,9 +7,9 @@ import type { OwnedNode } from '../../../../model/permission.ts';
 import { reserved } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
 import { mustInode } from '../history/history.ts';
-import { type DirentName, direntTable, inodeTable } from '../records/records-names.ts';
+import { type DirentName, direntTable, inodeTable, standingTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
-import { namesBelow } from './location.ts';
+import { locator, namesBelow } from './location.ts';
 
 type Permissions = Pick<OwnedNode, 'uid' | 'gid' | 'mode'>;
 
@@ -56,6 +56,23 @@ export function restrictedPermissions(
   if ((older.mode & 0o055 & ~(group | (live.mode & 0o007))) === 0) return undefined;
   const { uid, gid, mode } = mirrored(live);
   return { uid, gid, mode: mode & (older.mode | 0o2720) };
+}
+
+/**
+ * For the directory that holds the older versions of one key: its bucket, and the deepest existing directory above the
+ * key. Undefined for any other directory.
+ */
+export function keyDirectoryOf(rows: Rows, versions: Ino): { readonly bucket: Ino; readonly live: Ino } | undefined {
+  const standing = rows.get(standingTable, versions);
+  if (standing?.name !== reserved.self) return undefined;
+  const name = { parent: standing.parent as Ino, name: standing.name };
+  const location = locator(rows)(name);
+  if (location?.area !== 'versions') return undefined;
+  const { bucket } = location;
+  return {
+    bucket,
+    live: directoryPairs(rows, bucket, namesBelow(rows, bucket, name).slice(1, -2)).at(-1)?.live ?? bucket,
+  };
 }
 
 /** The group may write wherever it may search: only S3 writes here, and it checks the directory of the key first. */

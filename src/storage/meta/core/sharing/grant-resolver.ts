@@ -9,13 +9,16 @@ import {
   accessByModes,
   accessInside,
   accessTo,
+  canModify,
   isGrantee,
   type NodeSharing,
   noAccess,
   type OwnedNode,
   owns,
   type PathAccess,
+  permits,
   strongerAccess,
+  withGrant,
 } from '../../../../model/permission.ts';
 import { lastNamesOf } from '../access/directory-identity.ts';
 import { selfAndAncestors } from '../leases/tree-footprint.ts';
@@ -25,6 +28,7 @@ import { foundedFact } from '../records/records-facts.ts';
 import { inodeTable, standingTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
 import { withS3Restrictions } from '../s3/closed-directories.ts';
+import { keyDirectoryOf } from '../s3/version-directories.ts';
 import { homesIno } from './boundaries.ts';
 import { granteeTable, grantsChangedFact, grantTable, movedByOthersTable } from './records.ts';
 
@@ -102,8 +106,18 @@ export class GrantResolver {
       this.#actor,
       withS3Restrictions(this.#rows, this.#actor, node),
       sharing,
-      isHome ? { ...parent, heir: undefined } : parent,
+      isHome ? { ...parent, heir: undefined } : this.#aboveVersions(ino, node, parent),
     );
+  }
+
+  /** Older versions are stored outside their key's folder. Owning one counts only while the user may write there. */
+  #aboveVersions(ino: Ino, node: OwnedNode, parent: PathAccess): PathAccess {
+    const key = this.hasBoundaries && node.kind === 'directory' ? keyDirectoryOf(this.#rows, ino) : undefined;
+    const [bucket, live] = [key?.bucket, key?.live].map((each) => each && this.#rows.get(inodeTable, each));
+    if (key === undefined || !bucket || !live || owns(this.#actor, bucket)) return parent;
+    const access = this.inside(key.live);
+    const mayWrite = canModify(access) && permits(this.#actor, withGrant(this.#actor, live, access), 'w');
+    return mayWrite ? parent : { ...parent, heir: bucket.uid };
   }
 
   stepInside(ino: Ino, node: OwnedNode, parent: PathAccess, until = Infinity): PathAccess {
