@@ -32,6 +32,8 @@ export interface TreeLeaseHandle {
    * changed, and cached data may be stale. No event signals it: check right before each change.
    */
   readonly isSilent: boolean;
+  /** How long the client's callers are willing to wait for the trackers. */
+  readonly timeoutMs: number;
   /**
    * Resolves as soon as the tree may be changed, immediately unless `isSilent`. Only `signal` limits the wait. Throws
    * if the lease is lost or released.

@@ -3,6 +3,7 @@
 import { orAborted, toAbortError } from '../../src/async/abort.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { Ino, LogIndex } from '../../src/base/ids.ts';
+import { limits } from '../../src/base/limits.ts';
 import type { TreeLeaseHandle, TreeLeases } from '../../src/client/tree-leases.ts';
 import type { GroupedOperation, Operation, OperationId, Outcome } from '../../src/model/operation.ts';
 import type { WriteBackInfo } from '../../src/model/tree-lease.ts';
@@ -74,6 +75,8 @@ export class MemoryTree implements TreeLeaseHandle {
   get lost(): AbortSignal {
     return this.#lost.signal;
   }
+
+  timeoutMs: number = limits.requestTimeoutMs;
 
   get isSilent(): boolean {
     return this.#outage !== undefined;

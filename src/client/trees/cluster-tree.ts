@@ -104,6 +104,10 @@ export class ClusterTree implements TreeLeaseHandle {
     return this.#grant.hasJournal;
   }
 
+  get timeoutMs(): number {
+    return this.#deps.trackers.timeoutMs;
+  }
+
   get isSilent(): boolean {
     if (this.#isForfeited) return true;
     const now = readClocks(this.#deps.clock);

@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import type { TreeLeaseHandle } from '../../client/tree-leases.ts';
 
 export interface CommitWaitersDeps {
-  readonly lease: Pick<TreeLeaseHandle, 'isSilent'>;
+  readonly lease: Pick<TreeLeaseHandle, 'isSilent' | 'timeoutMs'>;
   readonly clock: Clock;
 }
 
@@ -59,7 +59,7 @@ export class CommitWaiters {
   /** Only the waiter fails: the changes are still committed once the trackers respond again. */
   #startOutageTimer(fail: (error: OffshoreError) => void): CancelTimer {
     const { clock, lease } = this.#deps;
-    const timeoutMs = limits.requestTimeoutMs;
+    const { timeoutMs } = lease;
     let cancel: CancelTimer = () => undefined;
     const scheduleCheck = (outageMs: number): void => {
       cancel = clock.schedule(limits.mountTellRestMs, () => {

@@ -80,6 +80,19 @@ test('while the trackers are unreachable, reads and writes block and nothing is 
   assert.equal(warnings, []);
 });
 
+test('calls in a leased tree wait for as long as --timeout says', async () => {
+  const { files, remote, clock } = await createLeaseFixture();
+  const { ino } = await must(files, publish('/w/f', 'text'));
+  const tree = remote.trees.leased.get('/w');
+  Object.assign(tree ?? {}, { timeoutMs: 3 * limits.requestTimeoutMs });
+  const reconnect = tree?.disconnect();
+  const calls = Promise.all([files.sync(ino as Ino), must(files, publish('/w/g'))]).then(() => 'done', String);
+  await clock.advance(2 * limits.requestTimeoutMs);
+  reconnect?.();
+  await clock.advance(limits.requestTimeoutMs);
+  assert.is(await calls, 'done');
+});
+
 test('calls time out while the trackers are unreachable, and changes are flushed once they are back', async () => {
   const { files, remote, clock } = await createLeaseFixture();
   const { ino } = await must(files, publish('/w/f', 'text'));

@@ -287,7 +287,7 @@ export class LeasedTree {
 
   /** Waits until the trackers respond again, for at most one request timeout. */
   async #waitForContact(signal: AbortSignal): Promise<void> {
-    await within(signal, limits.requestTimeoutMs, this.#deps.clock, (inner) => this.lease.heard(inner));
+    await within(signal, this.lease.timeoutMs, this.#deps.clock, (inner) => this.lease.heard(inner));
   }
 
   /** Returns false if `work` does, or if it fails after the tree is closed, when the error no longer matters. */
