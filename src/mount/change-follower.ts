@@ -24,8 +24,10 @@ export async function followChanges(context: MountContext, signal: AbortSignal):
       if (signal.aborted) return;
       if (context.hearing === 'well') warn(`cannot watch for changes by other clients, retrying: ${messageOf(error)}`);
       context.hearing = 'deaf';
-      // What was missed ends with the time that the kernel believes it.
-      if (isOffshoreError(error, 'pruned')) after = undefined;
+      if (isOffshoreError(error, 'pruned')) {
+        after = undefined;
+        forgetNamesBelow(context.table.root, context);
+      }
       await sleep(limits.mountFollowRestMs, clock, signal).catch(() => undefined);
     }
   }

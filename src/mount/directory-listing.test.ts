@@ -33,4 +33,21 @@ for (const [name, source] of Object.entries(sources)) {
   });
 }
 
+test('a listing that has failed is read again, and does not end early', async () => {
+  let failures = 1;
+  const listing = new DirectoryListing(
+    async () =>
+      (async function* () {
+        yield { name: 'a' } as DirectoryEntry;
+        if (failures-- > 0) throw new Error('moved');
+        yield { name: 'b' } as DirectoryEntry;
+      })(),
+    0,
+  );
+  await listing.visitFrom(0, () => true).catch(() => undefined);
+  const names: string[] = [];
+  await listing.visitFrom(1, ({ name }) => names.push(name) > 0);
+  assert.equal(names, ['b']);
+});
+
 test.run();

@@ -35,7 +35,7 @@ class SlowRemote extends MemoryRemoteFiles {
 
 async function mountedFile(remote: MemoryRemoteFiles, text: string, wallMs = 1): Promise<{ readonly files: FileCalls; readonly node: KernelNode }> {
   await remote.run([{ kind: 'publish', path: '/f', content: { kind: 'inline', bytes: encodeUtf8(text) }, attributes: {}, parents: 'must-exist' }], { signal });
-  const device = { receive: async () => undefined, answer: () => undefined, notify: async () => undefined, processOf: () => 1, isDying: () => false };
+  const device = { receive: async () => undefined, answer: () => undefined, notify: async () => undefined, processOf: (thread: number) => thread, isDying: () => false };
   const table = new NodeTable(await remote.stat('/', 'never', signal));
   const context = new MountContext({ cacheMs: 0 }, table, { remote, device, clock: new ManualClock({ wallMs }), rng: seededRng(1), machineOf: () => '0123456789', warn: () => undefined });
   return { files: new FileCalls(context, new ReadBlocks(signal)), node: table.enter({ parent: table.root, name: 'f' }, await remote.stat('/f', 'never', signal)) };
@@ -56,6 +56,14 @@ test('what is cut or written while the last writer of a file is closing it is no
   const third = await files.open(node, toWrite, signal);
   await Promise.all([files.release(second.handle), files.release(third.handle), files.resize(node, 2), files.release(reader.handle)]);
   assert.equal(Buffer.from(await readAll(remote, '/f')).toString(), 'Ne');
+});
+
+test('a close publishes what its program wrote, even if another program has written since', async () => {
+  const remote = new MemoryRemoteFiles();
+  const { files, node } = await mountedFile(remote, '');
+  const { handle } = await files.open(node, { access: 'write', writes: 'appended', content: 'kept', existing: 'taken' }, signal);
+  for (const thread of [1, 2]) await files.write(handle, { offset: 0, data: encodeUtf8('x'), origin: 'program', privileges: 'kept' }, thread);
+  assert.equal([1, 2, 3].map((thread) => files.of(node)?.isFlushedBy(thread)), [true, true, false]);
 });
 
 test('what a program wrote or cut shows at once that the file changed', async () => {

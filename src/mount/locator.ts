@@ -4,7 +4,6 @@
 import type { ErrorCodeName } from '../base/error-codes.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { baseName, joinPath } from '../base/fs-path.ts';
-import type { Ino } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import { LruCache } from '../base/lru-cache.ts';
 import type { NodeInfo } from '../model/node-info.ts';
@@ -15,7 +14,10 @@ import type { MountFiles } from './leased/leased-files.ts';
 export interface LocatorDeps {
   readonly table: NodeTable;
   readonly remote: Pick<MountFiles, 'stat'>;
-  readonly locate: (ino: Ino, signal: AbortSignal) => Promise<{ readonly path?: string; readonly removed?: true }>;
+  readonly locate: (
+    info: NodeInfo,
+    signal: AbortSignal,
+  ) => Promise<{ readonly path?: string; readonly removed?: true }>;
   readonly forgetName: (place: Place) => void;
   readonly signal: AbortSignal;
 }
@@ -89,7 +91,7 @@ export class Locator {
       code ??= failure;
     }
     for (let moves = 0, last: string | undefined; moves < limits.mountMovesFollowedMax; moves += 1) {
-      const { path, removed } = await locate(node.ino, signal);
+      const { path, removed } = await locate(node.info, signal);
       isGone = removed === true;
       if (path === undefined || path === last) break;
       if ((await this.#adopt(node, path, signal)) === undefined) return path;

@@ -86,10 +86,10 @@ export class MountContext {
     this.held = options.writes === 'synced' ? undefined : this.#hold(deps);
     this.deps = this.held === undefined ? deps : { ...deps, remote: this.held };
     this.direct = deps.remote;
-    const locate: LocatorDeps['locate'] = async (ino, signal) => {
+    const locate: LocatorDeps['locate'] = async (info, signal) => {
       // The trackers must know this mount's own moves first.
       await this.held?.flushGroups();
-      return await deps.remote.inodes?.locate(ino, table.rootPath, signal) ?? {};
+      return await deps.remote.inodes?.locate(info, table.rootPath, signal) ?? {};
     };
     this.locator = new Locator({ table, remote: this.deps.remote, locate, signal: this.forever, forgetName: (place) => void this.forgetName(place) });
     this.#runs = new ProgramRuns(deps);

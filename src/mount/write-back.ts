@@ -1,6 +1,7 @@
 // Publishes what a program has written to a file that it keeps open (docs/decisions/0309). A failure never discards
 // anything: the writes stay in the draft, the attempt is repeated, and `fsync` and `close` report the error.
 
+import { AssertionError } from '../base/assert.ts';
 import type { CancelTimer } from '../base/clock.ts';
 import { ignoreOffshoreError, isOffshoreError, messageOf } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
@@ -9,6 +10,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import { bucketsName, hasAttribute, s3Attributes } from '../model/s3.ts';
 import type { KernelNode } from './core/node-table.ts';
 import { isInBuckets } from './leased/core/paths.ts';
+import { isNameless } from './locator.ts';
 import type { MountContext } from './mount-context.ts';
 import { salvage } from './salvage.ts';
 
@@ -18,6 +20,8 @@ export interface WrittenFile {
   readonly isRemoved: boolean;
   publish(): Promise<void>;
 }
+
+const refusals = ['permission-denied', 'key-refused', 'quota-exceeded'] as const;
 
 export class WriteBack {
   /** The trackers have refused the writes, so no more may be accepted until they are published. */
@@ -67,9 +71,9 @@ export class WriteBack {
     try {
       if (!this.#file.isRemoved && !(await this.#isUnderObjectLock())) await this.#file.publish();
     } catch (error) {
-      if (!isOffshoreError(error)) throw error;
+      if (error instanceof AssertionError) throw error;
       if (this.#cancel !== timer) return;
-      this.isRefused = ['permission-denied', 'key-refused', 'quota-exceeded'].includes(error.code);
+      this.isRefused = isNameless(error) || refusals.some((code) => isOffshoreError(error, code));
       if (!this.#hasWarned) this.warn(error, 'will try again');
       this.#hasWarned = true;
     }

@@ -36,7 +36,12 @@ export const nodeAnswer = v.object({
 });
 export type NodeAnswer = TypeOf<typeof nodeAnswer>;
 
-export const inoPathQuery = v.object({ ino: queryNumber, near: v.optional(queryPath, '/') });
+export const inoPathQuery = v.object({
+  ino: queryNumber,
+  near: v.optional(queryPath, '/'),
+  /** A version of the inode. If a restore of the cluster has lost it, the number may belong to another file now. */
+  version: v.optional(queryIndex),
+});
 
 /** Both fields are absent if the inode has no name that the caller may know. */
 export const inoPathAnswer = v.object({

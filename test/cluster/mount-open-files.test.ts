@@ -1,23 +1,10 @@
 // Descriptors and directories that stay open on a mount, through the real kernel, while other clients and users change
 // their names and permissions. `test/journal/open-files.test.ts` has the cases that need no kernel.
 
-import {
-  appendFile,
-  link,
-  lstat,
-  mkdir,
-  open,
-  readdir,
-  readFile,
-  rename,
-  stat,
-  unlink,
-  writeFile,
-} from 'node:fs/promises';
+import { appendFile, link, mkdir, open, readdir, readFile, rename, stat, unlink, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Ino } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import { s3Attributes, toAttribute } from '../../src/model/s3.ts';
 import { rootOf, ShellUser } from '../access/shell-user.ts';
@@ -141,12 +128,13 @@ skipGroupIf(missingForMount(), () => {
   test('the path of an inode is disclosed only to a user who could find it by listing', async () => {
     await root.script('mkdir -m 711 /drop\nmkdir /drop/secret-name\necho x > offshore:/drop/secret-name/f');
     const client = processClient(mounted.cluster.trackerUrls, { credential: bob.credential });
+    const roots = processClient(mounted.cluster.trackerUrls, { credential: root.credential });
     const pathOf = async (path: string): Promise<string | undefined> =>
-      (await client.files.inodes?.locate((await lstat(`${mnt}${path}`)).ino as Ino, '/', signal))?.path;
+      (await client.files.inodes?.locate(await roots.files.stat(path, 'never', signal), '/', signal))?.path;
     assert.is(await pathOf('/home/alice/team/back'), '/home/alice/team/back');
     assert.is(await pathOf('/home/alice/own'), undefined);
     assert.is(await pathOf('/drop/secret-name/f'), undefined);
-    await client.close();
+    await Promise.all([client.close(), roots.close()]);
   });
 
   test('after a revocation, an open file refuses writes and stores nothing', async () => {

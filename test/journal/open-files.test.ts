@@ -4,10 +4,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sleep } from '../../src/async/sleep.ts';
-import { limits } from '../../src/base/limits.ts';
+import { limits, MiB } from '../../src/base/limits.ts';
+import type { FileBase } from '../../src/client/edit/file-base.ts';
+import { rechunkForChange } from '../../src/client/edit/rechunk.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { readAll } from '../support/fake-client.ts';
-import { chunkBytes, setUpMount } from './mount-fixture.ts';
+import { chunkBytes, codeOf, setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
 const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'make' });
@@ -134,6 +136,49 @@ test('extended attributes follow an open file, and outlast its last name', async
   await elsewhere(remove('/moved'));
   await play(() => file.setExtended('user.b'));
   assert.is(await play(file.listExtended), 'user.a\0user.b\0');
+});
+
+test('an inode number is not followed once a restore of the cluster may have given it to another file', async () => {
+  const { script, mount, play, elsewhere, other } = await setUp();
+  const { version: from } = await play(() => other.stat('/d/large', 'never', signal));
+  await elsewhere(put('/d/late', 'old'));
+  const file = await play(() => mount.open('late'));
+  await play(() => file.write(0, Buffer.from('new')));
+  await elsewhere(move('/d/late', '/other'));
+  await script.decide({ kind: 'restored', from });
+  assert.is(await play(() => codeOf(file.fsync())), 'changed');
+});
+
+test('a draft that is dropped while it is being published, as with a lost lock, changes nothing', async () => {
+  const { script, files, play, content, read, blockRequests } = await setUp(100);
+  const { ino } = await play(() => files.stat('/d/large', 'never', signal));
+  const draft = await play(() => files.draft('/d/large', { ino, from: { kind: 'present' } }, signal));
+  await play(() => draft.write(0, Buffer.from('late')));
+  const blocked = blockRequests('/v1/');
+  const outcome = codeOf(draft.publish('/d/large', { signal }));
+  await script.pass(1000);
+  draft.drop();
+  await script.pass(1000);
+  blocked.release();
+  assert.is(await play(() => outcome), 'aborted');
+  assert.equal(await read('large'), content);
+});
+
+test('a download that is published as it grows keeps its large chunks', () => {
+  const context = { chunkBytes: 4 * MiB, rng: () => 0 };
+  const base = {
+    bytes: 9 * MiB,
+    dataBytes: 9 * MiB,
+    chunkBytes: 4 * MiB,
+    cutAnew: () => 'rechunked',
+  } as unknown as FileBase;
+  const afterAppending = (bytes: number): unknown =>
+    rechunkForChange(
+      base,
+      { spans: [{ start: base.bytes, end: base.bytes + bytes }], fileBytes: base.bytes + bytes },
+      context,
+    );
+  assert.equal([afterAppending(2 * MiB), afterAppending(100)], [base, 'rechunked']);
 });
 
 test('a temporary file that is removed here leaves nothing behind', async () => {

@@ -1,7 +1,7 @@
 // A draft of a file on the cluster. It records the writes since the last publish, so that they can be replayed on top
 // of a concurrent writer's version. `DraftBody` holds its bytes, and `EditPublisher` commits them.
 
-import { mustNotBeAborted } from '../../async/abort.ts';
+import { joinSignals } from '../../async/join-signals.ts';
 import { within } from '../../async/deadline.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
@@ -138,22 +138,23 @@ export class ClusterDraft implements FileDraft {
 
   async publish(path: string, options: DraftPublishOptions): Promise<Receipt> {
     const { context } = this.#deps;
-    const publisher = new EditPublisher(path, { ...options, labels: 'may-fail' }, context);
+    // A draft that is dropped meanwhile, with a lost lock for example, must not reach the trackers later.
+    const { signal, off } = joinSignals(options.signal, this.#lifetime.signal);
+    const publisher = new EditPublisher(path, { ...options, signal, labels: 'may-fail' }, context);
     try {
       const published = await untilPublished(
         path,
         async (conflicts) => {
-          if (conflicts > 0) await this.#rebaseOnLatest(path, options.signal);
-          // A draft that was dropped meanwhile, with a lost lock for example, must not reach another writer's version.
-          mustNotBeAborted(this.#lifetime.signal);
+          if (conflicts > 0) await this.#rebaseOnLatest(path, signal);
           await this.store();
           return this.#publish(publisher, this.#body);
         },
         context,
-        options.signal,
+        signal,
       );
       return this.#adoptPublished(path, published);
     } finally {
+      off();
       await publisher.close();
     }
   }

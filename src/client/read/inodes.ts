@@ -3,6 +3,7 @@
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
+import type { NodeInfo } from '../../model/node-info.ts';
 import { type InoPathAnswer, inoPathAnswer } from '../../protocol/namespace-api.ts';
 import type { RemoteFile } from '../remote-files.ts';
 import { type DownloadDeps, openFile } from './download.ts';
@@ -15,11 +16,15 @@ export class Inodes {
   }
 
   /** Of several hard links, one below `near` is preferred. */
-  async locate(ino: Ino, near: string, signal: AbortSignal): Promise<Omit<InoPathAnswer, 'index'>> {
+  async locate(
+    { ino, version }: Pick<NodeInfo, 'ino' | 'version'>,
+    near: string,
+    signal: AbortSignal,
+  ): Promise<Omit<InoPathAnswer, 'index'>> {
     try {
-      return await this.#deps.trackers.read('path', { ino, near }, inoPathAnswer, signal);
+      return await this.#deps.trackers.read('path', { ino, near, version: Math.floor(version) }, inoPathAnswer, signal);
     } catch (error) {
-      if (isOffshoreError(error, 'no-such-route')) return {};
+      if (isOffshoreError(error, 'no-such-route') || isOffshoreError(error, 'pruned')) return {};
       throw error;
     }
   }

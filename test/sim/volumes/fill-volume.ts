@@ -62,7 +62,9 @@ export async function fillVolume(script: Script, rng: Rng, count: (event: string
         for (let at = randomInt(rng, 2, 8); at > 0; at -= 1) await fits(writeFile(mount, `${program}${at}`, machine));
       }),
     );
-    assert(mount.warnings.length === 0, `quotas: the trackers accept what the mount accepted: ${mount.warnings}`);
+    // The other warnings are about open files, whose programs got the error.
+    const rejected = mount.warnings.filter((text) => !text.startsWith('could not save /'));
+    assert(rejected.length === 0, `quotas: the trackers accept what the mount accepted: ${rejected}`);
     machine.process.die();
     script.world.died(machine.process, 'machine');
   }

@@ -12,6 +12,7 @@ import {
 import { isUnrestrictedRoot } from '../../../model/permission.ts';
 import { lossByRule } from '../../../storage/meta/history/loss.ts';
 import { lookUp, type PathLookup } from '../../../storage/meta/core/leases/tree-footprint.ts';
+import { mustNotBeLost } from '../../../storage/meta/lost-history.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
@@ -76,6 +77,7 @@ async function pathOfIno(c: Context, { recalls }: NamespaceApiDeps, signal: Abor
   const query = readQuery(c, inoPathQuery);
   const ino = query.ino as Ino;
   const { index, value } = await recalls.read({ holder: holderOf(c), reach: { inos: [ino] } }, signal, async (queries) => {
+    await queries.pinned(async (view) => mustNotBeLost(view, query.version ?? view.index));
     const path = await queriesForCaller(c, queries).pathOf(ino, query.near);
     return path !== undefined ? { path } : await queries.pathOf(ino) === undefined ? { removed: true as const } : {};
   });
