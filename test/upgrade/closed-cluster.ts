@@ -1,11 +1,11 @@
-// A rolling upgrade of a closed cluster from format level 4. Old and new trackers apply random operations from several
-// users and all interfaces, and must reach identical states. Existing keys, links and buckets must work throughout, and
-// the protections of level 5 must apply to them once the level is raised.
+// A rolling upgrade of a closed cluster under load. Old and new trackers apply the new features and random operations from
+// several users and all interfaces, and must reach identical states. Existing keys, links and buckets must work
+// throughout, and the protections of the new level must apply to them once it is raised.
 
 import { strict as assert } from 'node:assert';
-import { join } from 'node:path';
+import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { ShellUser } from '../access/shell-user.ts';
-import { type LiveCluster, pause, withCluster } from '../cluster/live-cluster.ts';
+import { type LiveCluster, pause, startOffshore, withCluster } from '../cluster/live-cluster.ts';
 import { fillBucket, readBucket } from '../compat/bucket.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { Refused } from '../interfaces/clients/client.ts';
@@ -15,66 +15,91 @@ import { planStep } from '../interfaces/run.ts';
 import { createScenario } from '../interfaces/scenario.ts';
 import { type TestEnvironment, withEnvironment } from '../interfaces/environment.ts';
 import { freeBasePort } from '../support/free-ports.ts';
+import { BackgroundWorkload } from './background-workload.ts';
+import { featuresOfRoot, type Round, tryFeatures } from './new-features.ts';
+import { featuresOfUsers } from './sharing-features.ts';
 
 export interface ClosedUpgrade {
   readonly folder: string;
-  older(args: readonly string[]): Promise<string>;
+  /** The older release's program. */
+  readonly older: string;
   say(line: string): void;
 }
 
 const { signal } = new AbortController();
 
 export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade): Promise<void> {
-  const [dir, basePort] = [join(folder, 'disks'), await freeBasePort()];
-  const prepare = async (): Promise<void> => {
-    await older([
-      'cluster',
-      'up',
-      '--detach',
-      '--dir',
-      dir,
-      '--base-port',
-      String(basePort),
-      '--capacity',
-      '1G',
-      '--timeout',
-      '180s',
-    ]);
+  const basePort = await freeBasePort();
+  const prepare = async (dir: string): Promise<void> => {
+    const options = [`--dir=${dir}`, `--base-port=${basePort}`, '--gateways=2', '--capacity=1G', '--timeout=180s'];
+    const { code, stderr } = await startOffshore(['cluster', 'up', '--detach', ...options], {
+      program: older,
+      timeoutMs: 200_000,
+    }).done;
+    assert.equal(code, 0, stderr);
   };
-  await withCluster({ folder, basePort, gateways: 1, s3: 1, capacity: '1G', prepare }, async (cluster) => {
-    const { mustWork, mustBeProtected } = await storeAtLevel4(cluster);
+  await withCluster({ folder, basePort, gateways: 2, s3: 1, capacity: '1G', prepare }, async (cluster) => {
+    const oldLevel = Number((await cluster.must(['config', 'get', 'format-level'])).stdout);
+    const { mustWork, mustBeProtected } = await storeAtOldLevel(cluster);
+    const features = { ...featuresOfRoot(cluster), ...(await featuresOfUsers(cluster, older)) };
+    const shells = [older, cluster.program].map(
+      (program) =>
+        async (args: readonly string[], stdin = '') =>
+          (await cluster.must(args, { program, stdin })).stdout,
+    );
+    const workloads = shells.map((shell, at) => new BackgroundWorkload(at === 0 ? 'older' : 'newer', shell));
     const upgrade = async (...nodes: readonly string[]): Promise<void> => {
-      for (const node of nodes)
+      for (const node of nodes) {
         for (const verb of ['stop', 'start'] as const) assert.equal((await cluster.cluster(verb, node)).code, 0);
-      await cluster.must(['repair', '--wait', '--quiet', '--timeout', '180s']);
-      await mustWork();
-      say(`${nodes.join(', ')}: upgraded; keys, links and buckets work`);
+        await cluster.comesToSay(['repair', '--wait', '--quiet', '--timeout', '180s'], 0, /^/);
+        await mustWork();
+        say(`${node}: upgraded; keys, links and buckets work`);
+      }
     };
-    await withEnvironment(cluster, async (stage) => {
-      await upgrade('seeder-1', 'seeder-2', 'tracker-1');
-      say(await runRandomSteps(stage, [1, 2, 3]));
-      await upgrade('seeder-3', 'gateway-1', 's3-1', 'tracker-2');
-      say(await runRandomSteps(stage, [4, 5, 6]));
-      assert.notEqual(
-        (await cluster.run(['config', 'set', 'format-level', '5'])).code,
-        0,
-        'the level must not be raised while an older tracker is running',
+    const raise = ['config', 'set', 'format-level', String(supportedLevel)];
+    for (const workload of workloads) workload.start();
+    try {
+      await withEnvironment(cluster, async (stage) => {
+        let seed = 0;
+        const useEverything = async (title: string, leader: string, level: Round['level'] = 'old'): Promise<void> => {
+          while ((await cluster.leader()) !== leader) await cluster.run(['tracker', 'transfer', leader]);
+          seed += 1;
+          say(`${title}:\n${await tryFeatures(features, { name: `round${seed}`, level })}`);
+          say(`  ${await runRandomSteps(stage, [seed])}`);
+        };
+        await upgrade('seeder-1', 'seeder-2', 'seeder-3', 'gateway-1', 's3-1');
+        await useEverything('three old trackers', 'tracker-1');
+        await upgrade('tracker-1');
+        await useEverything('a new leader and two old trackers', 'tracker-1');
+        await upgrade('tracker-2');
+        await useEverything('an old leader and two new trackers', 'tracker-3');
+        assert.match(
+          (await cluster.run(raise)).stderr,
+          /format.level|tracker-3/,
+          'an old tracker must prevent a higher level',
+        );
+        await upgrade('tracker-3');
+        if (oldLevel < 5) await mustRefuseLevel5(cluster, /format.level/);
+        await cluster.must(raise);
+        await mustWork();
+        await useEverything(`level ${oldLevel} raised to ${supportedLevel}`, 'tracker-1', 'newest');
+        await upgrade('gateway-2');
+      });
+    } finally {
+      await Promise.all(workloads.map((workload) => workload.stop()));
+    }
+    for (const [at, workload] of workloads.entries())
+      say(
+        `all writes of the ${at === 0 ? 'older' : 'newer'} client are intact: ${(await Promise.all(shells.map((shell) => workload.check(shell))))[0]}`,
       );
-      await mustRefuseLevel5(cluster, /./);
-      await upgrade('tracker-3');
-      await mustRefuseLevel5(cluster, /format.level/);
-      await cluster.must(['config', 'set', 'format-level', '5']);
-      await mustWork();
-      say(await runRandomSteps(stage, [7]));
-    });
-    await mustWork();
     await cluster.must(['grant', 'view', '/home/alice/shared', 'ben']);
     assert.equal(await new ShellUser(cluster, 'ben').script('cat /home/alice/shared/file'), 'first\n');
     // 6 bytes in her home, and 16 in her bucket.
     assert.match((await cluster.must(['user', 'usage'])).stdout, /^alice +22 /m);
-    say('level 5: a directory of level 4 can be shared, and its files are counted');
     await mustBeProtected();
-    say('level 5: the links, keys and buckets of level 4 work, and its rules protect them');
+    say(
+      `the directories, links, keys and buckets of level ${oldLevel} work, and the rules of the new level protect them`,
+    );
   });
 }
 
@@ -90,7 +115,7 @@ async function mustRefuseLevel5(cluster: LiveCluster, reason: RegExp): Promise<v
   }
 }
 
-async function storeAtLevel4(
+async function storeAtOldLevel(
   cluster: LiveCluster,
 ): Promise<Record<'mustWork' | 'mustBeProtected', () => Promise<void>>> {
   const alice = await ShellUser.add(cluster, 'alice');
@@ -114,7 +139,7 @@ async function storeAtLevel4(
   return { mustWork, mustBeProtected };
 }
 
-/** The model describes level 5, so it is used only to generate steps. Their outcomes are not checked. */
+/** The model describes the newest level, so it is used only to generate steps. Their outcomes are not checked. */
 async function runRandomSteps(stage: TestEnvironment, seeds: readonly number[]): Promise<string> {
   let succeeded = 0;
   for (const seed of seeds) {
@@ -137,10 +162,12 @@ async function runRandomSteps(stage: TestEnvironment, seeds: readonly number[]):
     await Promise.all(scenario.keys.map((key) => key.close()));
   }
   // Trackers compare their states every ten seconds.
-  for (await pause(12_000); ; await pause(1000)) {
+  await pause(12_000);
+  for (let waits = 0; ; waits += 1, await pause(1000)) {
+    assert.ok(waits < 180, 'a tracker has stopped');
     const states = (await stage.files.status(signal)).trackers.map(({ state }) => state);
     assert.ok(!states.includes('differs'), 'the states of the trackers differ');
-    if (states.every((state) => state === 'equal'))
+    if (states.length === 3 && states.every((state) => state === 'equal'))
       return `${succeeded} random steps succeeded; all trackers have identical states`;
   }
 }

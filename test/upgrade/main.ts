@@ -11,7 +11,8 @@ import { sleep } from '../../src/async/sleep.ts';
 import { limits } from '../../src/base/limits.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
-import { endNodes, nodeNames } from '../cluster/live-cluster.ts';
+import type { ShellHost } from '../access/shell-user.ts';
+import { endNodes, nodeNames, startOffshore } from '../cluster/live-cluster.ts';
 import { freeBasePort } from '../support/free-ports.ts';
 import { processClient } from '../support/process-client.ts';
 import { withFolderKeptOnFailure } from '../support/temp-folder.ts';
@@ -20,11 +21,12 @@ import { flag, text, toldOptions } from '../support/told-options.ts';
 import { upgradeClosedCluster } from './closed-cluster.ts';
 import { closeAndOpen } from './closing.ts';
 import { BackgroundWorkload } from './background-workload.ts';
+import { featuresOfRoot, type Round, tryFeatures } from './new-features.ts';
 import { mustBeRejected, mustWork, prepare } from './level-2.ts';
 import { mustWorkWithoutLeases, mustWorkWithLeases } from './level-3.ts';
 import { SmallFiles } from './small-files.ts';
 
-const { from, closed } = toldOptions({ name: 'upgrade', about: 'Runs a rolling upgrade from an older release, and a rollback, while the cluster is in use.' }, { from: text('dist/offshore-linux-x64', 'executable of the older release'), closed: flag('upgrade a closed cluster at format level 4, instead of an open cluster of the first release') });
+const { from, closed } = toldOptions({ name: 'upgrade', about: 'Runs a rolling upgrade from an older release, and a rollback, while the cluster is in use.' }, { from: text('dist/offshore-linux-x64', 'executable of the older release'), closed: flag('upgrade a closed cluster of a later release, instead of an open cluster of the first release') });
 const older = [resolve(from)] as const;
 const newer = [process.execPath, resolve('dist/offshore')] as const;
 if (!existsSync(older[0])) {
@@ -33,7 +35,7 @@ if (!existsSync(older[0])) {
 }
 
 await withFolderKeptOnFailure(async (folder) => {
-  if (closed) return upgradeClosedCluster({ folder, older: (args) => run([...older, ...args], { cwd: folder, stdin: '' }), say: (line) => process.stdout.write(`${line}\n`) });
+  if (closed) return upgradeClosedCluster({ folder, older: older[0], say: (line) => process.stdout.write(`${line}\n`) });
   const dir = join(folder, 'disks');
   let last: Promise<unknown> = Promise.resolve();
   const must = (program: readonly string[], args: readonly string[], stdin = ''): Promise<string> => {
@@ -72,6 +74,16 @@ await withFolderKeptOnFailure(async (folder) => {
   // The library of the present program, which asks for more than its commands do.
   const trackers = [0, 1, 2].map((at) => `http://127.0.0.1:${basePort + at}`);
   const library = processClient(trackers);
+  const host: ShellHost = {
+    trackerUrls: trackers, path: (name) => join(folder, name),
+    run: (args, options) => startOffshore(args, { cwd: folder, ...options, env: { OFFSHORE_TRACKER: trackers.join() } }).done,
+    must: (args, options) => host.run(args, options).then((ran) => (ran.code === 0 ? ran : Promise.reject(new Error(`${args.join(' ')} exited ${ran.code}\n${ran.stderr}`)))),
+  };
+  const useFeatures = async (title: string, leader: string, round: Round): Promise<void> => {
+    await host.run(['tracker', 'transfer', leader]);
+    if ((await library.files.status(new AbortController().signal)).leader !== leader) return useFeatures(title, leader, round);
+    process.stdout.write(`${title}:\n${await tryFeatures(featuresOfRoot(host), round)}\n  ${await equalStates()}\n`);
+  };
   await unlessTold(async (over) => {
     await writeAndRead('before');
     await prepare(library.files);
@@ -92,6 +104,10 @@ await withFolderKeptOnFailure(async (folder) => {
         await repair().catch((error: unknown) => (String(error).includes('ended with 5') ? repair() : Promise.reject(error)));
         await writeAndRead(`${pass}-${node}-${to}`);
         await mustWorkWithoutLeases(library.files, trackers);
+        if (pass === '1' && node === 'tracker-3') {
+          await useFeatures('an old leader', 'tracker-1', { name: 'old', level: 'old' });
+          await useFeatures('a new leader and two old trackers', node, { name: 'new', level: 'old' });
+        }
       }
       await mustBeRejected(library.files);
     }
@@ -101,6 +117,7 @@ await withFolderKeptOnFailure(async (folder) => {
     if (await level() !== String(supportedLevel)) throw new Error('the format level was not raised');
     await writeAndRead(`level-${before}-to-${supportedLevel}`);
     await mustWork(library.files);
+    await useFeatures(`level ${supportedLevel}`, 'tracker-2', { name: 'raised', level: 'newest' });
     await mustWorkWithLeases(library.files, both, async () => {
       await must(newer, ['cluster', 'stop', 'tracker-1', '--dir', dir]);
       const said = await must(older, ['cluster', 'start', 'tracker-1', '--dir', dir]).then(() => 'it started', String);
@@ -129,7 +146,7 @@ await withFolderKeptOnFailure(async (folder) => {
     await endNodes(dir);
   });
 });
-process.stdout.write('1 passed, 0 failed\n');
+process.stdout.write(process.exitCode ? '0 passed, 1 failed\n' : '1 passed, 0 failed\n');
 
 /** Its standard output. The folder's cluster is what it talks to. */
 function run([file = '', ...args]: readonly string[], { cwd, stdin }: { readonly cwd: string; readonly stdin: string }): Promise<string> {
