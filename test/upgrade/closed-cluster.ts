@@ -48,10 +48,12 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
           (await cluster.must(args, { program, stdin })).stdout,
     );
     const workloads = shells.map((shell, at) => new BackgroundWorkload(at === 0 ? 'older' : 'newer', shell));
+    const upgraded = new Set<string>();
     const upgrade = async (...nodes: readonly string[]): Promise<void> => {
       for (const node of nodes) {
         for (const verb of ['stop', 'start'] as const) assert.equal((await cluster.cluster(verb, node)).code, 0);
         await cluster.comesToSay(['repair', '--wait', '--quiet', '--timeout', '180s'], 0, /^/);
+        upgraded.add(node);
         await mustWork();
         say(`${node}: upgraded; keys, links and buckets work`);
       }
@@ -64,7 +66,9 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
         const useEverything = async (title: string, leader: string, level: Round['level'] = 'old'): Promise<void> => {
           while ((await cluster.leader()) !== leader) await cluster.run(['tracker', 'transfer', leader]);
           seed += 1;
-          say(`${title}:\n${await tryFeatures(features, { name: `round${seed}`, level })}`);
+          say(
+            `${title}:\n${await tryFeatures(features, { name: `round${seed}`, level, leader: upgraded.has(leader) ? 'new' : 'old' })}`,
+          );
           say(`  ${await runRandomSteps(stage, [seed])}`);
         };
         await upgrade('seeder-1', 'seeder-2', 'seeder-3', 'gateway-1', 's3-1');

@@ -105,8 +105,8 @@ await withFolderKeptOnFailure(async (folder) => {
         await writeAndRead(`${pass}-${node}-${to}`);
         await mustWorkWithoutLeases(library.files, trackers);
         if (pass === '1' && node === 'tracker-3') {
-          await useFeatures('an old leader', 'tracker-1', { name: 'old', level: 'old' });
-          await useFeatures('a new leader and two old trackers', node, { name: 'new', level: 'old' });
+          await useFeatures('an old leader', 'tracker-1', { name: 'old', level: 'old', leader: 'old' });
+          await useFeatures('a new leader and two old trackers', node, { name: 'new', level: 'old', leader: 'new' });
         }
       }
       await mustBeRejected(library.files);
@@ -117,7 +117,7 @@ await withFolderKeptOnFailure(async (folder) => {
     if (await level() !== String(supportedLevel)) throw new Error('the format level was not raised');
     await writeAndRead(`level-${before}-to-${supportedLevel}`);
     await mustWork(library.files);
-    await useFeatures(`level ${supportedLevel}`, 'tracker-2', { name: 'raised', level: 'newest' });
+    await useFeatures(`level ${supportedLevel}`, 'tracker-2', { name: 'raised', level: 'newest', leader: 'new' });
     await mustWorkWithLeases(library.files, both, async () => {
       await must(newer, ['cluster', 'stop', 'tracker-1', '--dir', dir]);
       const said = await must(older, ['cluster', 'start', 'tracker-1', '--dir', dir]).then(() => 'it started', String);

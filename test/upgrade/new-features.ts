@@ -12,6 +12,8 @@ export interface Round {
   /** Unique, and usable in the names of files and users. */
   readonly name: string;
   readonly level: 'old' | 'newest';
+  /** An old leader still makes the decisions that no format level covers. */
+  readonly leader: 'old' | 'new';
 }
 
 /** Resolves with a remark, if it has one. */

@@ -55,17 +55,22 @@ export async function featuresOfUsers(cluster: LiveCluster, older: string): Prom
       if (level === 'newest') assert.equal(user, 'olga');
       return `works, and it belongs to ${user}`;
     },
-    'a removed user is added again': async ({ name }) => {
+    'a removed user is added again': async ({ name, leader }) => {
       const first = await ShellUser.add(cluster, `kim-${name}`);
       await first.script(`echo private | put - /home/kim-${name}/diary; chmod 600 /home/kim-${name}/diary`);
       const uid = await root(`stat -c %u /home/kim-${name}/diary`);
       await root(`user remove kim-${name} --files keep --yes`);
+      const again = await cluster.run(['user', 'add', `kim-${name}`]);
+      if (again.code === 0 && leader === 'old')
+        return 'decided by the old leader, which gives the namesake the old home';
+      assert.match(again.stderr, new RegExp(`/home/kim-${name}`), 'the name must be refused while the old home exists');
+      await root(`mv /home/kim-${name} /former-${name}`);
       const second = await ShellUser.add(cluster, `kim-${name}`);
       assert.notEqual(await root(`stat -c %u /home/kim-${name}`), uid);
-      assert.notEqual((await second.run(['cat', `/home/kim-${name}/diary`])).code, 0);
+      assert.notEqual((await second.run(['cat', `/former-${name}/diary`])).code, 0);
       return undefined;
     },
-    "a removed user's files are transferred": async ({ name, level }) => {
+    "a removed user's files are transferred": async ({ name, level, leader }) => {
       await (await ShellUser.add(cluster, `lee-${name}`)).script(`echo linked | put - /home/lee-${name}/file`);
       const url = (await root(`share /home/lee-${name}/file`)).trim();
       const { stdout, stderr } = await cluster.must([
@@ -77,6 +82,7 @@ export async function featuresOfUsers(cluster: LiveCluster, older: string): Prom
         '--yes',
       ]);
       if ((await (await fetch(url)).text()) === 'linked\n') return 'works, and links follow';
+      if (leader === 'old') return 'decided by the old leader, which ends a link';
       assert.ok(level === 'old' && /link/.test(stdout + stderr), `it must say that a link ends: ${stdout}${stderr}`);
       return 'works, and says that a link ends';
     },
@@ -90,13 +96,13 @@ export async function featuresOfUsers(cluster: LiveCluster, older: string): Prom
         assert.ok(waits < 120, 'the event must arrive');
         await pause(500);
       }
-      await root(`webhook remove ${name} --yes`);
+      await root(`webhook remove ${name}`);
       return undefined;
     },
     'an off-site backup': async ({ name }) => {
       await saveSecret(cluster);
       await root(
-        `backup add ${name} ${cluster.path(`backup-${name}`)} --yes; backup now ${name}; backup verify ${name}; backup remove ${name} --yes`,
+        `backup add ${name} ${cluster.path(`backup-${name}`)}; backup now ${name}; backup verify ${name}; backup remove ${name} --yes`,
       );
       return undefined;
     },
