@@ -84,7 +84,9 @@ async function load({ path, data, keys, seeders, digest, header, folder, progres
     const hasSecret = fact !== undefined && own !== undefined && (own.key === fact.authority.key || own.number > fact.authority.number);
     if (fact !== undefined && !hasSecret && (fact.access === 'closed' || own !== undefined)) throw missingSecretError(data, fact.authority.number);
     if (seeders === 'lost') await adaptToLostSeeders(machine, { wallMs, clusterAge }, digest.slice(0, 32) as OperationId);
-    const commands: readonly Command[] = [{ kind: 'restored', from: machine.progress().index }, ...(hasSecret ? [{ kind: 'access', change: { kind: 'close-restored', keys } } as const] : [])];
+    // Adapting has reused indexes that clients may hold from the lost history. Below level 6, older founders count them as kept.
+    const from = machine.level() >= 6 ? index : machine.progress().index;
+    const commands: readonly Command[] = [{ kind: 'restored', from }, ...(hasSecret ? [{ kind: 'access', change: { kind: 'close-restored', keys } } as const] : [])];
     await machine.apply([{ ...progress, data: encodeEntry({ wallMs, clusterAge }, commands.map(encodeCommand)) }]);
   } finally {
     await machine.close();
