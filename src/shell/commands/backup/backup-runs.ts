@@ -17,7 +17,7 @@ import { BackupReads } from './backup-reads.ts';
 export abstract class BackupRuns extends BackupReads {
   service = Option.Boolean('--service', false, { description: 'run: install and start a systemd service instead' });
   bwlimit = Option.String('--bwlimit', {
-    description: 'run, now: limit file data to SIZE bytes per second, such as 2M',
+    description: 'run, now, verify, prune: limit file data to SIZE bytes per second, such as 2M',
   });
   read = Option.Boolean('--read', false, { description: 'verify: also download, decrypt and hash everything' });
 
