@@ -8,7 +8,7 @@ import { flag, text, toldOptions, whole, wrongUse } from '../support/told-option
 import { runOpenFiles } from './run.ts';
 
 const name = 'open-files';
-const { program, nodes, trace, ...options } = toldOptions(
+const { program, nodes, trace, stop, ...options } = toldOptions(
   { name, about: 'Compares open files on two mounts with a model, while their names change. Requires root.' },
   {
     seeds: whole(200, 'number of seeds'),
@@ -17,6 +17,7 @@ const { program, nodes, trace, ...options } = toldOptions(
     steps: whole(25, 'number of steps before each kill, and after the last'),
     kills: whole(2, 'number of kills in each seed', 0),
     trace: flag('print each step before it runs'),
+    stop: flag('start no further seeds after a difference'),
     program: text(undefined, 'run this executable instead of dist/offshore'),
     nodes: text(undefined, 'run the trackers and seeders with this executable, such as an earlier release'),
   },
@@ -24,8 +25,9 @@ const { program, nodes, trace, ...options } = toldOptions(
 const noMountReason = whyNoMount();
 if (noMountReason !== undefined) wrongUse(name, noMountReason);
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
-const { differences, counts, mountLog } = await runOpenFiles({
+const { seeds, differences, counts, mountLog } = await runOpenFiles({
   ...options,
+  afterDifference: stop ? 'stop' : 'continue',
   writeBack: 'timed',
   program: program === undefined ? undefined : resolve(program),
   nodes: nodes === undefined ? undefined : resolve(nodes),
@@ -35,6 +37,6 @@ const { differences, counts, mountLog } = await runOpenFiles({
 if (differences.length > 0) print(`The mounts printed:\n${mountLog}`);
 const kinds = [...counts].sort().map(([kind, count]) => `${kind} ${count}`);
 print(`${kinds.join(', ')}
-${options.seeds} seeds: ${differences.length} differences
-${options.seeds - differences.length} passed, ${differences.length} failed`);
+${seeds} seeds: ${differences.length} differences
+${seeds - differences.length} passed, ${differences.length} failed`);
 process.exitCode = differences.length === 0 ? 0 : 1;

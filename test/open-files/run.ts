@@ -21,6 +21,8 @@ export interface RunOptions {
   readonly kills: number;
   /** `timed`: a mount has 5 s to write back before it is killed. `awaited`: it is killed once it has done so. */
   readonly writeBack: 'timed' | 'awaited';
+  /** Whether to start further rounds. */
+  readonly afterDifference: 'stop' | 'continue';
   /** The executable of the mounts and the shell. */
   readonly program?: string | undefined;
   /** The executable of the trackers and seeders. Default: `program`. */
@@ -30,6 +32,8 @@ export interface RunOptions {
 }
 
 export interface RunResult {
+  /** The number of seeds that ran. */
+  readonly seeds: number;
   readonly differences: readonly string[];
   /** The number of steps of each kind. */
   readonly counts: ReadonlyMap<string, number>;
@@ -64,6 +68,7 @@ class Run {
   readonly #stopping: Promise<void>[] = [];
   readonly #differences: string[] = [];
   readonly #counts = new Map<string, number>();
+  #seeds = 0;
 
   constructor(options: RunOptions, cluster: LiveCluster) {
     this.#options = options;
@@ -72,12 +77,14 @@ class Run {
   }
 
   async playAll(): Promise<void> {
-    const { first, seeds, lanes } = this.#options;
+    const { first, seeds, lanes, afterDifference } = this.#options;
     await Promise.all([this.#mount('A'), this.#mount('B')]);
     for (let start = first; start < first + seeds; start += lanes) {
       for (let seed = start; seed < Math.min(start + lanes, first + seeds); seed += 1)
         this.#playing.add(new Story(seed, this.#storyDeps()));
+      this.#seeds += this.#playing.size;
       await this.#playRound();
+      if (afterDifference === 'stop' && this.#differences.length > 0) return;
     }
   }
 
@@ -90,7 +97,8 @@ class Run {
 
   async result(): Promise<RunResult> {
     const logs = this.#started.map(async ({ name, mount }) => (await mount.log()).replace(/^(?=.)/gm, `${name}: `));
-    return { differences: this.#differences, counts: this.#counts, mountLog: (await Promise.all(logs)).join('') };
+    const mountLog = (await Promise.all(logs)).join('');
+    return { seeds: this.#seeds, differences: this.#differences, counts: this.#counts, mountLog };
   }
 
   async #playRound(): Promise<void> {

@@ -80,6 +80,23 @@ export class RandomSteps {
     else yield* this.#changeName();
   }
 
+  /** Steps of another process that may run during a change of names, because their results cannot depend on it. */
+  during(change: Step): readonly Step[] {
+    if (!('from' in change || change.kind === 'remove') || !this.#oneIn(3)) return [];
+    const node = 'from' in change ? change.node : nodeAt(change.at);
+    const affected = node?.kind === 'folder' ? [node, ...placesBelow(node).map(nodeAt)] : [node, nodeAt(change.at)];
+    const by = this.#world.processes.find((each) => each !== change.by && each.cwd && affected.includes(each.cwd));
+    if (by?.cwd !== undefined && change.kind !== 'remove' && this.#oneIn(2)) {
+      const folder = by.cwd;
+      const files = [this.#newFile(), this.#newFile()];
+      return files.map((file) => ({ kind: 'store', by, at: { folder, name: file.label }, file }));
+    }
+    const handle = [...this.#world.handles].find(
+      ({ process, file, access }) => process !== change.by && access !== 'read' && affected.includes(file),
+    );
+    return handle === undefined ? [] : [1, 2, 3].flatMap(() => [this.#write(handle), { kind: 'sync', handle }]);
+  }
+
   /** A write through each of some handles. The same handles keep being chosen, as for a busy log. */
   *steadyWrites(): Generator<Step> {
     for (const handle of this.#world.handles) {
@@ -131,8 +148,8 @@ export class RandomSteps {
     const node = from === undefined ? undefined : nodeAt(from);
     if (from === undefined || node === undefined) return;
     const roll = randomInt(this.#rng, 1, 100);
-    if (roll <= 14) yield { kind: 'remove', by, at: from };
-    else if (roll <= 24) yield* this.#displace(by, from, node);
+    if (roll <= 12) yield { kind: 'remove', by, at: from };
+    else if (roll <= 28) yield* this.#displace(by, from, node);
     else if (roll <= 45 || node.kind === 'folder') yield* this.#give('rename', by, from, node);
     else if (roll <= 65) yield* this.#give('link', by, from, node);
     else if (roll <= 77) yield* this.#saveOver(by, from);
@@ -152,11 +169,13 @@ export class RandomSteps {
 
   /** Renames a file over another one, or exchanges two names. */
   *#displace(by: Actor, from: Place, node: Inode): Generator<Step> {
-    const at = this.#target(node.kind);
-    const other = at === undefined ? undefined : nodeAt(at);
-    if (at === undefined || other === undefined || other === node) return;
+    const others = placesBelow(this.#world.root).filter((place) => nodeAt(place) !== node);
+    if (others.length === 0) return;
+    const at = this.#pick(others);
+    const other = nodeAt(at) ?? node;
     const isNested = contains(node, at) || contains(other, from);
-    if (node.kind === 'file' && (by === shell || this.#oneIn(2))) yield { kind: 'rename', by, from, at, node };
+    const areFiles = node.kind === 'file' && other.kind === 'file';
+    if (areFiles && (by === shell || !this.#oneIn(3))) yield { kind: 'rename', by, from: at, at: from, node: other };
     else if (by !== shell && !isNested) yield { kind: 'exchange', by, from, at, node };
   }
 

@@ -43,7 +43,16 @@ export class Story {
 
   async work(steps: number, favoured: MountName): Promise<void> {
     this.#steps.favour(favoured);
-    for (let count = 0; count < steps; count += 1) for (const step of this.#steps.next()) await this.#run(step);
+    for (let count = 0; count < steps; count += 1) {
+      for (const step of this.#steps.next()) {
+        const others = this.#steps.during(step);
+        const runOthers = async (): Promise<void> => {
+          for (const other of others) await this.#run(other, 'meanwhile ');
+        };
+        for (const outcome of await Promise.allSettled([this.#run(step), runOthers()]))
+          if (outcome.status === 'rejected') throw outcome.reason;
+      }
+    }
   }
 
   beginPause(): void {
@@ -103,8 +112,8 @@ export class Story {
     return this.#stage.stop(this.#world.processes);
   }
 
-  async #run(step: Step): Promise<void> {
-    const line = this.#describe(step);
+  async #run(step: Step, prefix = ''): Promise<void> {
+    const line = `${prefix}${this.#describe(step)}`;
     this.trace.push(line);
     this.#deps.onStep(step.kind, `seed ${this.seed}, step ${this.trace.length}: ${line}`);
     if ('handle' in step) await runHandleStep(this.#stage, step);

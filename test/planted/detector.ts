@@ -1,9 +1,9 @@
-// Who may notice a planted bug: the simulator (of trackers alone, or of the whole cluster), the exhaustive search of the core, etcd's scripts, the model of the interfaces, or a test file by its path. A detector only
+// Who may notice a planted bug: the simulator (of trackers alone, or of the whole cluster), the exhaustive search of the core, etcd's scripts, the model of the interfaces or of open files, or a test file by its path. A detector only
 // counts when it says which rule was broken, and when it finds nothing in the unaltered program.
 
 import type { PlantedBug } from './planted-bug.ts';
 
-export type DetectorName = 'simulator' | 'cluster simulator' | `explore ${string}` | 'scripts' | 'interfaces' | `${'src' | 'test'}/${string}.test.ts`;
+export type DetectorName = 'simulator' | 'cluster simulator' | `explore ${string}` | 'scripts' | 'interfaces' | 'open-files' | `${'src' | 'test'}/${string}.test.ts`;
 
 /** `says`: the first sentence about a broken rule. `tried`: seeds, states, directives or tests until then. */
 export type Finding =

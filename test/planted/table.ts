@@ -12,6 +12,7 @@ import { interfaceBugs } from './bugs/interfaces.ts';
 import { journalBugs } from './bugs/journal.ts';
 import { leaseBugs } from './bugs/leases.ts';
 import { membershipBugs } from './bugs/membership.ts';
+import { openFileBugs } from './bugs/open-files.ts';
 import { placementBugs } from './bugs/placement.ts';
 import { readBugs } from './bugs/reads.ts';
 import { replicationBugs } from './bugs/replication.ts';
@@ -21,4 +22,4 @@ import { storageBugs } from './bugs/storage.ts';
 import { timeTravelBugs } from './bugs/time-travel.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
-export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs, ...volumeBugs];
+export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs, ...volumeBugs, ...openFileBugs];

@@ -5,7 +5,7 @@ import { messageOf } from '../../src/base/errors.ts';
 import type { Detector, DetectorName, Finding, SearchBounds } from './detector.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import { exploration } from './exploration.ts';
-import { interfaces } from './interfaces.ts';
+import { runLiveModel } from './live-model.ts';
 import { scripts } from './scripts.ts';
 import { simulator } from './simulator.ts';
 import { testFile } from './test-file.ts';
@@ -83,6 +83,6 @@ function detectorOf(name: DetectorName): Detector {
   if (name === 'simulator') return simulator('trackers');
   if (name === 'cluster simulator') return simulator('cluster');
   if (name === 'scripts') return scripts;
-  if (name === 'interfaces') return interfaces;
+  if (name === 'interfaces' || name === 'open-files') return (bug, bounds) => runLiveModel(name, bug, bounds);
   return name.startsWith('explore ') ? exploration(name.slice('explore '.length)) : testFile(name);
 }
