@@ -24,7 +24,8 @@ async function send(user: ShellUser, operation: object, headers: Record<string, 
   const request = { operationId: randomBytes(16).toString('hex'), operations: [operation] };
   const { headers: key } = withKey(user.credential);
   const { text } = await post(cluster.trackerUrls[0] ?? '', { headers: { ...key, ...headers } }, '/v1/batch', request);
-  return JSON.parse(text).outcomes[0];
+  const response = JSON.parse(text);
+  return response.outcomes?.[0] ?? response.error;
 }
 
 test.before(async () => {
@@ -73,6 +74,19 @@ test('a client cannot ask for a copy that keeps its owner', async () => {
   await send(bob, { kind: 'attach', ino: copy.ino, path: '/home/bob/forged', replace: 'never' });
 
   assert.equal(await owners('/home/bob/forged'), ['bob']);
+});
+
+test('a client cannot restore or copy by number what was deleted before its folder was shared', async () => {
+  await ann.script('mkdir /home/ann/p\ntouch /home/ann/p/diary');
+  const { ino, version } = await statOf('/home/ann/p/diary');
+  await ann.script(`rm /home/ann/p/diary\nmv /home/ann/p ${team}`);
+
+  for (const operation of [
+    { kind: 'attach', ino, path: `${team}/p/diary`, replace: 'never' },
+    { kind: 'copy-node', source: { ino, version }, times: 'kept' },
+  ])
+    assert.is((await send(bob, operation)).code, 'permission-denied', operation.kind);
+  await ann.script(`trash restore ${team}/p/diary`);
 });
 
 test('a directory that contains a shared folder is not leased to a user', async () => {

@@ -107,7 +107,10 @@ test('data that a disk failed to read for a while is restored afterwards', () =>
 
 test('a disk that was unplugged has not deleted anything', () =>
   withTempFolder(async (folder) => {
-    assert.match(String(await directoryTarget(folder).delete('packs/1', signal).catch(String)), 'There is no backup in');
+    assert.match(
+      String(await directoryTarget(folder).delete('packs/1', signal).catch(String)),
+      'There is no backup in',
+    );
   }));
 
 test('a directory that hangs is reported, blocks few threads, and is used again when it responds', () =>

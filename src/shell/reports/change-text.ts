@@ -12,5 +12,7 @@ const words: Readonly<Record<OperationKind, string>> = {
 export function changeText(change: Pick<LoggedChange, 'what' | 'paths' | 'changes'>, safe: (name: string) => string): string {
   const more = (change.changes ?? 1) - 1;
   const rest = more === 0 ? '' : `, and ${more.toLocaleString('en')} more ${more === 1 ? 'change' : 'changes'}`;
-  return `${words[change.what]} ${change.paths.map(safe).join(' -> ')}${rest}`;
+  // The reader cannot list the directory that it came from.
+  const source = change.what === 'rename' && change.paths.length === 1 ? '(elsewhere) -> ' : '';
+  return `${words[change.what]} ${source}${change.paths.map(safe).join(' -> ')}${rest}`;
 }

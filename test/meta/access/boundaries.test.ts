@@ -10,7 +10,7 @@ import { TreeRestorer } from '../../../src/roles/tracker/sharing/tree-restorer.t
 import { KeyedClient } from '../keyed-world.ts';
 import { audit } from '../state-audit.ts';
 import { StateRows } from '../state-rows.ts';
-import { AccessWorld, ann, ben, cy, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
+import { AccessWorld, ann, ben, cy, generateKey, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
 
 const team = '/home/ann/team';
 const denied = 'permission-denied';
@@ -89,7 +89,7 @@ test("a user's own tree moves in as it is, and undoing that leaves it in the own
 
   const moved = await world.must(ben, mv('/home/ben/own', `${team}/own`));
   assert.is((await stat(`${team}/own`)).ino, ino);
-  assert.equal(await activityOf(ann, team), [`ben attach ${team}/own`]);
+  assert.equal(await activityOf(ann, team), [`ben rename ${team}/own`]);
   await world.must(ann, put(`${team}/own/anns`));
   const plan = await world.queries(ben).planUndo({ kind: 'index', index: moved });
   await world.must(ben, world.undo(moved));
@@ -330,6 +330,52 @@ test('an unreadable file that left a folder does not come under its grants by a 
   await grant('cy', 'view', '/team/bens', ben);
 
   assert.equal([await world.read(ben, '/team/bens/anns'), await world.read(cy, '/team/bens/anns')], [denied, denied]);
+});
+
+test('what was deleted in a closed folder stays closed when the folder is moved into a shared one, or opened', async () => {
+  await world.must(ann, mkdir('/home/ann/p'), put('/home/ann/p/diary'), mkdir('/tmp/p', 0o700), put('/tmp/p/diary'));
+  const diaries = [await stat('/home/ann/p/diary'), await stat('/tmp/p/diary')];
+  await world.must(ann, rm('/home/ann/p/diary'), rm('/tmp/p/diary'), rm(`${team}/trip/day`));
+
+  await world.must(
+    ann,
+    mv('/home/ann/p', `${team}/p`),
+    set('/tmp/p', { mode: 0o777 }),
+    mv(`${team}/trip`, `${team}/renamed`),
+  );
+
+  assert.equal(
+    (await trashOf(ben)).map(({ path }) => path),
+    [`${team}/renamed/day`],
+  );
+  assert.is((await trashOf(ann)).length, 3);
+  for (const { ino } of diaries) {
+    const read = world.queries(ben).manifest({ kind: 'ino', ino }, { fromPage: 0, pages: 1 });
+    assert.is(await read.catch((error) => error.code), denied);
+  }
+});
+
+test("a namesake does not see the paths in a removed user's home", async () => {
+  await world.must(
+    cy,
+    mkdir('/home/cy/p'),
+    put('/home/cy/p/secret'),
+    rm('/home/cy/p/secret'),
+    mv('/home/cy/p', '/tmp/p'),
+  );
+  await world.mustChange(root, { kind: 'remove-user', name: 'cy' });
+  await world.mustChange(root, { kind: 'add-user', name: 'cy', groups: [] });
+  await world.mustChange(root, {
+    kind: 'add-key',
+    key: generateKey('cy'),
+    user: 'cy',
+    name: 'new',
+    use: 'files',
+    scopes: [],
+  });
+  await world.must(root, rm('/home/cy'), mkdir('/home/cy', 0o700), set('/home/cy', { uid: world.actor(cy).uid }));
+
+  assert.not.match(JSON.stringify(await world.queries(cy).log({ each: 'change', limit: 100 })), 'secret');
 });
 
 test("root's move stays a rename, and is in the owner's activity without its target", async () => {

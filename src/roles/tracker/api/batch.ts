@@ -136,6 +136,7 @@ async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, sign
   checkBatch(command);
   if (command.operations.some(isJournalRecord)) mustBeReplayable(deps);
   if (caller.by !== undefined && command.operations.some(copiesPast)) await mustHaveBeenOpen(c, command, deps);
+  if ((caller.actor?.uid ?? 0) !== 0) await mustHaveBeenWithinReach(c, command, deps);
   const { index, results } = await deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary');
   assert(results.kind === 'batch', 'a batch answers with outcomes');
   if (command.holder === undefined) return { index, outcomes: results.outcomes };
@@ -163,6 +164,13 @@ async function mustHaveBeenOpen(c: Context, { operations }: BatchCommand, { raft
     mustLead(raft);
     await readLocal(raft, (queries) => queriesForCaller(c, queries).mustHaveBeenAccessible(source));
   }
+}
+
+async function mustHaveBeenWithinReach(c: Context, { operations }: BatchCommand, { raft }: BatchApiDeps): Promise<void> {
+  const inos = singlesOf(operations).flatMap((each) => (each.kind === 'attach' ? [each.ino] : each.kind === 'copy-node' ? [each.source.ino] : []));
+  if (inos.length === 0) return;
+  mustLead(raft);
+  await readLocal(raft, (queries) => queriesForCaller(c, queries).mustHaveBeenWithinReach(inos));
 }
 
 function toCommand(request: BatchRequest, { holder, level }: { readonly holder: string | undefined; readonly level: number }, { by, user = anyone }: RouteCaller): BatchCommand {

@@ -8,10 +8,13 @@ import type { Table } from '../core/records/tables.ts';
 import type { PinnedView, ScanRange } from '../pinned-view.ts';
 import type { ReadFilter } from './read-filter.ts';
 
+/** People understand a `rename` with one path. Watchers expect two, so they get an `attach`. */
+type Arrival = 'rename' | 'attach';
+
 /** The view, with such moves rewritten in its table of changes. Callers still omit what `canSeeChange` rejects. */
-export function withHalfSeenMoves(view: PinnedView, filter: ReadFilter | undefined): PinnedView {
+export function withHalfSeenMoves(view: PinnedView, filter: ReadFilter | undefined, arrival: Arrival): PinnedView {
   if (filter === undefined) return view;
-  const rewrite = <V>(row: V, { index }: Since): V => visibleSideOf(row as ChangeRow, index, filter) as V;
+  const rewrite = <V>(row: V, { index }: Since): V => visibleSideOf(row as ChangeRow, index, filter, arrival) as V;
   return {
     ...view,
     get: <K, V>(table: Table<K, V>, name: K) => {
@@ -26,12 +29,13 @@ export function withHalfSeenMoves(view: PinnedView, filter: ReadFilter | undefin
   };
 }
 
-function visibleSideOf(row: ChangeRow, index: LogIndex, filter: ReadFilter): ChangeRow {
+function visibleSideOf(row: ChangeRow, index: LogIndex, filter: ReadFilter, arrival: Arrival): ChangeRow {
   if (row.paths.length < 2 || filter.canSeeChange(row, index)) return row;
   const { exchanged, ...rest } = row;
   const sides = row.paths.flatMap((path, at) => {
-    const isRemoval = row.what === 'rename' && at === 0 && exchanged === undefined;
-    const what = row.what === 'take-back' ? row.what : isRemoval ? 'remove' : 'attach';
+    const isRemoval = at === 0 && exchanged === undefined;
+    const what =
+      row.what === 'take-back' ? row.what : row.what !== 'rename' ? 'attach' : isRemoval ? 'remove' : arrival;
     const entries = row.records.filter((record) => record.kind === 'dirent' && path.endsWith(`/${record.name}`));
     return entries.map((entry): ChangeRow => ({ ...rest, what, paths: [path], records: [entry] }));
   });

@@ -4,7 +4,7 @@
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { Ino, LogIndex } from '../../../base/ids.ts';
-import type { Actor, Right } from '../../../model/access.ts';
+import { type Actor, homesPath, type Right } from '../../../model/access.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import type { Follow } from '../../../model/operation.ts';
 import { accessByModes, noAccess, owns, type PathAccess, permits, withGrant } from '../../../model/permission.ts';
@@ -149,6 +149,10 @@ export class ReadFilter {
       permissions.actor.link === undefined
     )
       return true;
+    // The paths of a removed user's home lead into that of a namesake.
+    const home = `${homesPath}/${permissions.actor.name}/`;
+    if (wasRemovedSince(this.#view, permissions.actor.name, index) && paths.some((path) => path.startsWith(home)))
+      return false;
     const canListTouched = records.every((record) =>
       record.kind === 'dirent'
         ? canList(record.parent)

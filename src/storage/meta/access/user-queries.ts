@@ -6,7 +6,15 @@ import { OffshoreError } from '../../../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { type Actor, type Requester, requesterName } from '../../../model/access.ts';
 import type { SharedDirectoryPage } from '../../../model/grant.ts';
-import type { LogPage, PathVersion, RemovedPage, UndoPlan, UndoTarget, VersionsPage } from '../../../model/history.ts';
+import type {
+  LogPage,
+  PathVersion,
+  RemovedNode,
+  RemovedPage,
+  UndoPlan,
+  UndoTarget,
+  VersionsPage,
+} from '../../../model/history.ts';
 import { type LockHolder, lockedIno } from '../../../model/lock.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Follow, NodeVersion } from '../../../model/operation.ts';
@@ -22,6 +30,7 @@ import { inoOf, mustResolve } from '../core/namespace/resolve.ts';
 import { withHalfSeenMoves } from './half-seen-moves.ts';
 import { listSharedDirectories } from './lists.ts';
 import { listPassage, statPassage } from './passages.ts';
+import { wasRemovedOutOfReach } from './trash-access.ts';
 import { isReadableThumbnail } from './thumbnails.ts';
 import { changeTable } from '../core/records/records-change.ts';
 import { historyTable, inodeTable } from '../core/records/records-names.ts';
@@ -146,6 +155,7 @@ export class UserQueries {
       const path = target.kind === 'path' ? target.path : '';
       const follow = target.kind === 'path' ? (target.follow ?? 'final-symlink') : 'never';
       if (target.kind === 'ino' && (at !== undefined || !filter.permissions.canReach(target.ino))) throw denied(path);
+      if (target.kind === 'ino' && (await wasRemovedOutOfReach(view, filter, target.ino))) throw denied(path);
       if (target.kind === 'path')
         await (at === undefined
           ? filter.permissions.resolve(path, follow)
@@ -182,6 +192,14 @@ export class UserQueries {
             }))
       )
         throw denied('');
+    });
+  }
+
+  /** For `attach` and `copy-node`: throws `permission-denied` for what was removed where the user could not access it. */
+  mustHaveBeenWithinReach(inos: readonly Ino[]): Promise<void> {
+    return this.#query(async (view, filter) => {
+      if (filter === undefined) return;
+      for (const ino of inos) if (await wasRemovedOutOfReach(view, filter, ino)) throw denied('');
     });
   }
 
@@ -250,14 +268,18 @@ export class UserQueries {
   log(query: LogQuery): Promise<LogPage> {
     return this.#query((view, filter) => {
       if (query.path !== undefined) filter?.permissions.resolve(query.path, 'never');
-      return log(withHalfSeenMoves(view, filter), query, filter && ((row, index) => filter.canSeeChange(row, index)));
+      return log(
+        withHalfSeenMoves(view, filter, 'rename'),
+        query,
+        filter && ((row, index) => filter.canSeeChange(row, index)),
+      );
     });
   }
 
   watched(request: WatchRequest): Promise<ChangesPage> {
     return this.#query(async (whole, filter) => {
       filter?.permissions.resolve(request.path, 'never');
-      const view = withHalfSeenMoves(whole, filter);
+      const view = withHalfSeenMoves(whole, filter, 'attach');
       const page = await watched(view, request);
       if (filter === undefined) return page;
       return {
@@ -291,12 +313,13 @@ export class UserQueries {
   removed(page: { readonly before?: string; readonly limit: number }): Promise<RemovedPage> {
     return this.#query(async (view, filter) => {
       const all = await removed(view, page);
-      return {
-        ...all,
-        nodes: all.nodes.filter(
-          ({ ino, path }) => filter === undefined || (filter.canSeeRemoved(ino) && filter.canSeePath(path)),
-        ),
-      };
+      if (filter === undefined) return all;
+      const nodes: RemovedNode[] = [];
+      for (const node of all.nodes) {
+        const isListed = filter.canSeeRemoved(node.ino) && filter.canSeePath(node.path);
+        if (isListed && !(await wasRemovedOutOfReach(view, filter, node.ino))) nodes.push(node);
+      }
+      return { ...all, nodes };
     });
   }
 

@@ -19,6 +19,8 @@ import { userNameOf } from './lookup.ts';
 import { setHeir } from './owned-bytes.ts';
 import { countedUsersFact, ownedBytesTable } from './records.ts';
 
+const hiddenNames: readonly string[] = [reserved.versions, reserved.uploads];
+
 /** Call after an operation, and after files have been counted. */
 export function reassignChanged(context: Context): void {
   const { draft, level } = context;
@@ -35,8 +37,8 @@ export function reassignChanged(context: Context): void {
 export function reassignAbove(context: Context, directory: Ino): void {
   const { draft, level } = context;
   if (level < 6) return;
-  const versions = draft.get(direntTable, { parent: directory, name: reserved.versions })?.ino;
-  for (const ino of [...selfAndAncestors(draft, versions ?? directory)]) reassign(context, ino);
+  const hidden = hiddenNames.flatMap((name) => draft.get(direntTable, { parent: directory, name })?.ino ?? []);
+  for (const ino of [...hidden, ...selfAndAncestors(draft, directory)]) reassign(context, ino);
 }
 
 function reassign(context: Context, directory: Ino): void {
@@ -53,7 +55,7 @@ function decide(context: Context, directory: Ino): void {
   const inode = draft.get(ownedBytesTable, directory) && draft.get(inodeTable, directory);
   // A detached tree has no grants yet, or none any more, so it keeps its heirs.
   if (inode === undefined || (canExclude(draft, directory) && topOf(draft, directory) !== rootIno)) return;
-  const bucket = bucketOfVersions(draft, directory);
+  const bucket = bucketOfHidden(draft, directory);
   const grants = draft.get(grantTable, directory)?.grants ?? [];
   const [uids, editors]: [number[], number[]] = [[], []];
   for (const permissions of otherOwnersIn(draft, directory)) {
@@ -61,7 +63,7 @@ function decide(context: Context, directory: Ino): void {
     const isOpen = permissions.grants
       ? canModify(permissions.grants.inside(directory))
       : permissions.canTraverse(directory);
-    // The editor of an inner folder creates older versions, but cannot delete them.
+    // The editor of an inner folder leaves older versions and parts behind that only the bucket's team can delete.
     if (!isOpen || (bucket !== undefined && !permissions.has(permissions.inode(bucket), 'w'))) uids.push(actor.uid);
     else if (grants.some((grant) => grant.level === 'edit' && isGrantee(actor, grant))) editors.push(actor.uid);
   }
@@ -72,7 +74,7 @@ function decide(context: Context, directory: Ino): void {
 function otherOwnersIn(rows: Rows, directory: Ino): readonly PermissionChecker[] {
   const owners = rows.get(ownedBytesTable, directory);
   if (owners === undefined || !canExclude(rows, directory)) return [];
-  const owner = rows.get(inodeTable, bucketOfVersions(rows, directory) ?? directory)?.uid;
+  const owner = rows.get(inodeTable, bucketOfHidden(rows, directory) ?? directory)?.uid;
   return owners
     .flatMap(({ uid }) => (uid === owner || uid === 0 ? [] : (actorOf(rows, uid) ?? [])))
     .sort((left, right) => left.uid - right.uid)
@@ -83,16 +85,16 @@ function canExclude(rows: Rows, directory: Ino): boolean {
   const inode = rows.get(inodeTable, directory);
   if (inode === undefined) return false;
   return (
-    isPrivate(inode) || rows.get(grantTable, directory) !== undefined || bucketOfVersions(rows, directory) !== undefined
+    isPrivate(inode) || rows.get(grantTable, directory) !== undefined || bucketOfHidden(rows, directory) !== undefined
   );
 }
 
-/** Undefined unless the directory holds the older versions of a bucket. */
-function bucketOfVersions(rows: Rows, directory: Ino): Ino | undefined {
+/** Undefined unless the directory holds the older versions or the uploads of a bucket. */
+function bucketOfHidden(rows: Rows, directory: Ino): Ino | undefined {
   const { parent, name } = standingOf(rows, directory);
-  const isVersions =
-    name === reserved.versions && parent !== 0 && standingOf(rows, parent as Ino).parent === bucketsIno(rows);
-  return isVersions ? (parent as Ino) : undefined;
+  const isHidden =
+    hiddenNames.includes(name) && parent !== 0 && standingOf(rows, parent as Ino).parent === bucketsIno(rows);
+  return isHidden ? (parent as Ino) : undefined;
 }
 
 /** Also for a user who is disabled. */
