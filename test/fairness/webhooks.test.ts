@@ -155,16 +155,18 @@ for (const level of [5, 6]) {
     assert.equal([site.queue.first, site.queue.dropped], [site.queue.next, 0]);
   });
 
-  test(`at level ${level}, the refused events of a removed bucket are dropped once the receiver accepts others`, async () => {
+  test(`at level ${level}, the refused events of a bucket without a rule are dropped once the receiver accepts others`, async () => {
     using site = await Site.create(level);
     let refusals = 0;
     site.statusFor = (key) => (key.startsWith('orders/') ? 200 : ++refusals && 404);
-    await site.world.must(ben, put('/s3/scratch/a'), rm('/s3/scratch'));
-    await site.runUntil(() => refusals >= 3);
-    assert.is(site.queue.queued, 2);
+    await site.subscribe(ben, 'kept');
+    await site.world.must(ben, put('/s3/scratch/a'), rm('/s3/scratch'), put('/s3/kept/a'));
+    await site.world.must(ben, setExtendedOperation('/s3/kept', toAttribute(s3Attributes.bucket, '{}')));
+    await site.runUntil(() => refusals >= 5);
+    assert.is(site.queue.queued, 3);
     await site.world.must(ann, put('/s3/orders/a'));
     await site.runUntil(() => site.queue.queued === 0);
-    assert.equal([site.accepted, site.queue.dropped], [['orders/a'], level < 6 ? 0 : 2]);
+    assert.equal([site.accepted, site.queue.dropped], [['orders/a'], level < 6 ? 0 : 3]);
   });
 }
 

@@ -48,6 +48,15 @@ for (const [parameter, action] of [
     assert.equal((await site.imported(source))?.versions, comparableVersions(source));
   });
 
+test('a version whose tags were refused once is not left without them', async () => {
+  const source = site.newSource();
+  const http: OutboundHttp = async (request, signal) =>
+    request.path.includes('/held?tagging') ? toResponse(answerOf(404, '')) : source.http(request, signal);
+  assert.is((await site.run(source, { mode: 'copy' }, http)).failures.length, 1);
+  assert.not.ok((await site.imported(source))?.versions.some(({ key }) => key === 'held'));
+  await mustComplete(site, source);
+});
+
 test('what the source really lifts or deletes is lifted or deleted, but a hold that it never had stays', async () => {
   const source = site.newSource();
   await mustComplete(site, source);

@@ -55,14 +55,22 @@ export async function withSourceObject<Result>(
       );
     if ((headers.get('etag')?.replaceAll('"', '') ?? etag) !== etag) throw changedAtSource();
     let gap: OffshoreError | undefined;
+    const hidden: (typeof subresources)[keyof typeof subresources][] = [];
     const ask: ReadSubresource = async (name) => {
-      const { root, action, subject } = subresources[name];
+      const { root } = subresources[name];
       try {
         return await source.readXml({ key, query: { [name]: '', versionId } }, root, signal);
       } catch (error) {
         if (!isOffshoreError(error, 'remote-refused')) throw error;
         if (name !== 'tagging' && noLockCodes.includes(error.details['s3Code'])) return [root, []];
-        gap ??= unreadable(subject, action, error);
+        hidden.push(subresources[name]);
+        gap = unreadable(
+          hidden.map(({ subject }) => subject).join(', '),
+          hidden.map(({ action }) => action).join(', s3:'),
+          error,
+        );
+        // A later run reads the locks of a copied version again, but not always its tags.
+        if (name === 'tagging' && local === undefined) throw gap;
         return undefined;
       }
     };
