@@ -9,6 +9,7 @@ const verbs: Partial<Record<Item<'log'>['what'], string>> = {
   publish: 'saved',
   'make-directory': 'created the folder',
   remove: 'deleted',
+  rename: 'moved in',
   copy: 'copied',
   attach: 'copied or restored',
   'copy-node': 'copied',
