@@ -138,8 +138,13 @@ export const userChangeRequest = v.variant('kind', [
   }),
   /** Removes the user's password and OpenID connection. */
   v.object({ kind: v.literal('reset'), name: mixedCaseName }),
-  /** `movedTo`: the new path of the user's home, which other users' links follow from format level 6 on. */
-  v.object({ kind: v.literal('remove'), name: mixedCaseName, movedTo: v.exactOptional(path) }),
+  /** `heir`: the user who got the files. `movedTo`: the home's new path. Both are ignored below format level 6. */
+  v.object({
+    kind: v.literal('remove'),
+    name: mixedCaseName,
+    heir: v.exactOptional(userName),
+    movedTo: v.exactOptional(path),
+  }),
 ]);
 export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
 

@@ -123,6 +123,26 @@ test("other users' links follow a transferred home, and the removed user's links
   assert.is(await ben.script('cd /home/ben/dora; stat -c %U:%G . letter Work/Club/reply'), 'ben:ben\n'.repeat(3));
 });
 
+test("files in a third user's shared folder open it neither to their heir, nor to their owner after a return", async () => {
+  await root.script('mkdir /edited /revoked /both; chown ben /edited /revoked /both');
+  const [gil, hana] = [await ShellUser.add(cluster, 'gil', '--group', 'club'), await ShellUser.add(cluster, 'hana')];
+  await ben.script(
+    'grant edit /edited club; grant view /edited hana; grant edit /revoked gil; grant edit /both gil; grant edit /both hana',
+  );
+  await gil.script('mkdir /edited/d /revoked/d /both/d');
+  await ben.must(['grant', 'remove', '/revoked', 'gil']);
+  const writable = async (user: ShellUser) => {
+    const folders = ['/edited', '/revoked', '/both'];
+    const results = await Promise.all(folders.map((folder) => user.run(['touch', `${folder}/d/new`])));
+    return folders.filter((_, at) => results[at]?.code === 0);
+  };
+
+  await remove('gil', '--transfer-to', 'hana');
+  assert.equal(await writable(hana), ['/both']);
+  await remove('hana', '--files', 'keep');
+  assert.equal(await writable(await ShellUser.add(cluster, 'hana', '--returning')), []);
+});
+
 test('a transfer to a user without a home leaves the home in place', async () => {
   await addSharer('emil');
   await remove('emil', '--transfer-to', 'root');

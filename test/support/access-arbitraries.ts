@@ -119,6 +119,7 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   'count-users': variant('count-users', {}),
   'count-files': variant('count-files', { next: smallIno, from: smallIno }),
   purge: variant('purge', { ino: smallIno }),
+  'add-former-editors': variant('add-former-editors', { inos: list(smallIno), uids: list(fc.nat()) }),
   'move-links': variant('move-links', { ids: list(hex(8)), from: text, to: text }),
 };
 

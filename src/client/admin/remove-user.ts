@@ -53,19 +53,19 @@ export async function removeUserAndFiles(
   };
   const home = `${homesPath}/${name}`;
   const homeNode = await statIfThere(files, home, 'never', signal);
-  const remove = (moved?: { readonly movedTo: string }) =>
-    files.access.changeUser({ kind: 'remove', name, ...moved }, signal);
+  const remove = (transfer?: { readonly heir: string; readonly movedTo?: string }) =>
+    files.access.changeUser({ kind: 'remove', name, ...transfer }, signal);
   if (disposal.kind === 'transfer') {
     const owners = { from: uid, to: uidOf(disposal.to) };
     // The home moves last, because links into it do not work between its move and the removal.
     await runAll(ownerChanges(files, { ...owners, except: home }, signal));
-    if (homeNode?.uid !== uid) return remove();
+    if (homeNode?.uid !== uid) return remove({ heir: disposal.to });
     const to = await vacantPath(files, `${homesPath}/${disposal.to}/${name}`, signal);
     await run([{ kind: 'rename', from: home, to, replace: 'never', follow: 'none' }]);
     // It stays in place if the heir has no home.
     const path = (await statIfThere(files, home, 'never', signal)) === undefined ? to : home;
     await run([{ kind: 'set-attributes', path, follow: 'none', change: ownerChange(homeNode, owners) }]);
-    return remove({ movedTo: path });
+    return remove({ heir: disposal.to, movedTo: path });
   }
   if (disposal.kind === 'keep' || homeNode?.uid !== uid) return remove();
   const shared: string[] = [];

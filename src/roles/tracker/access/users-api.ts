@@ -35,7 +35,7 @@ import { profileTable } from '../../../storage/meta/core/accounts/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
-import { followHome, rememberAccount } from '../accounts/removed-users.ts';
+import { closeSharedFolders, followHome, rememberAccount } from '../accounts/removed-users.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
@@ -162,6 +162,7 @@ async function changeUser(c: Context, deps: UsersApiDeps, signal: AbortSignal): 
     return answerJson(c, await addUser({ by: frameOf(c).caller.by, name: mustActorOf(c).name }, request, deps, signal));
   if (request.kind === 'reset' || request.kind === 'remove')
     await rememberAccount({ user: request.name, by: frameOf(c).caller.by }, deps, signal);
+  if (request.kind === 'remove') await closeSharedFolders(request, deps, signal);
   const response = request.kind === 'remove' ? await followHome(request, deps, signal) : {};
   for (const change of changesFor(request)) await proposeAccessChange(c, deps, change, signal);
   if (request.kind === 'remove') deps.secretManager.onKeyRemoved();

@@ -1,8 +1,10 @@
 // What outlasts a user: the home and the bucket policies that refer to the name, the account at the OpenID provider,
-// and other users' links into the home. The leader decides all of this, so it holds at format level 5 too.
+// the files in other users' shared folders, and other users' links into the home. The leader decides all of this, so
+// most of it holds at format level 5 too.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { countText, listText } from '../../../base/human-format.ts';
+import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { homesPath, type Requester } from '../../../model/access.ts';
 import { storedStatements } from '../../../model/bucket-policy/statements.ts';
@@ -16,11 +18,12 @@ import { boundScope, lookUpShare } from '../../../storage/meta/core/access/link-
 import { linkTable, userTable } from '../../../storage/meta/core/access/records.ts';
 import { type ExternalIdentity, profileTable, type VaultName } from '../../../storage/meta/core/accounts/records.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
-import { readHex, readUtf8, u64 } from '../../../storage/meta/core/records/key.ts';
+import { readHex, readU64, readUtf8, u64 } from '../../../storage/meta/core/records/key.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { direntTable, inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
+import { grantTable } from '../../../storage/meta/core/sharing/records.ts';
 import { below } from '../../../storage/meta/past-view.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { type AccessRouteDeps, nowOf, readRows } from '../access/route-helpers.ts';
@@ -61,6 +64,33 @@ export async function rememberAccount(
   const identity = await readRows(deps, signal, (view) => view.get(profileTable, user)?.identity);
   if (identity !== undefined)
     await propose(by, { kind: 'set-secret', name: formerAccountName(identity), sealed: '' }, deps, signal);
+}
+
+/**
+ * Call before a removal. Owning what the user added to shared folders must open those neither to the heir, nor to the
+ * user after a return. The mark has no effect on a folder's owner and editors.
+ */
+export async function closeSharedFolders(
+  { name, heir = name }: { readonly name: string; readonly heir?: string },
+  deps: AccessRouteDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const { inos, uids } = await readRows(deps, signal, async (view) => {
+    const [user, edited] = [view.get(userTable, name), [] as Ino[]];
+    if (user === undefined || levelOf(view) < 6) return { inos: [], uids: [] };
+    const ids = [user.uid, ...user.groups];
+    for await (const { body, row } of rowsOf(view, grantTable))
+      if (row.former?.includes(user.uid) || row.grants.some(({ id, level }) => level === 'edit' && ids.includes(id)))
+        edited.push(readU64(body, 0) as Ino);
+    return { inos: edited, uids: [user.uid, view.get(userTable, heir)?.uid ?? user.uid] };
+  });
+  while (inos.length > 0)
+    await propose(
+      undefined,
+      { kind: 'add-former-editors', inos: inos.splice(0, limits.grantsPerDirectoryMax), uids },
+      deps,
+      signal,
+    );
 }
 
 /** Points the links into a user's home to `movedTo`, and reports other users' links that still lead nowhere. */

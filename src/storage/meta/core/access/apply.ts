@@ -21,6 +21,7 @@ import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { encryptionFact } from '../encryption/records.ts';
 import { shareKeyFact } from '../shares.ts';
+import { addFormerEditors } from '../sharing/former-editors.ts';
 import { setGrant } from '../sharing/grants.ts';
 import { mustActor } from './actor.ts';
 import { writeAuditRecord } from './audit-log.ts';
@@ -128,6 +129,9 @@ function perform(
       return;
     case 'move-links':
       moveLinks(context, change);
+      return;
+    case 'add-former-editors':
+      for (const ino of change.inos) addFormerEditors(context, ino, change.uids);
       return;
     case 'note-use':
       recordUse(context, change);

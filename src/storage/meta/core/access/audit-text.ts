@@ -89,6 +89,7 @@ export function auditText(rows: Rows, change: AccessChange): string | undefined 
     case 'remove-link':
     case 'forget-links':
     case 'move-links':
+    case 'add-former-editors':
     case 'note-use':
     case 'keep-s3-key':
     case 'keep-s3-secret':

@@ -150,7 +150,9 @@ export type AccessChange =
   | { readonly kind: 'count-files'; readonly next: Ino; readonly from: Ino }
   | { readonly kind: 'purge'; readonly ino: Ino }
   /** Points links into the directory `from` to its new path. Format level 6. */
-  | { readonly kind: 'move-links'; readonly ids: readonly string[]; readonly from: string; readonly to: string };
+  | { readonly kind: 'move-links'; readonly ids: readonly string[]; readonly from: string; readonly to: string }
+  /** Makes users former editors of shared directories. Format level 6. */
+  | { readonly kind: 'add-former-editors'; readonly inos: readonly Ino[]; readonly uids: readonly number[] };
 
 const level5Kinds: readonly AccessChange['kind'][] = [
   'reserve-ids',
@@ -165,7 +167,7 @@ const level5Kinds: readonly AccessChange['kind'][] = [
 ];
 
 export function levelOfAccessChange(change: AccessChange): number {
-  if (change.kind === 'move-links') return 6;
+  if (change.kind === 'move-links' || change.kind === 'add-former-editors') return 6;
   const isNewLogin =
     'admission' in change && (change.admission.kind === 'password' || change.admission.kind === 'identity');
   return isNewLogin || level5Kinds.includes(change.kind) ? 5 : 4;
@@ -240,6 +242,7 @@ export const accessChangeShape = kinds<AccessChange>({
   'count-files': { next: count(), from: count() },
   purge: { ino: count() },
   'move-links': { ids: listOf(linkId), from: text, to: text },
+  'add-former-editors': { inos: listOf(count<Ino>()), uids: listOf(count()) },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;
