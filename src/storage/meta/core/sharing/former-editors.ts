@@ -6,6 +6,7 @@ import type { Grant } from '../../../../model/grant.ts';
 import type { AccessChange } from '../access/change.ts';
 import { accountsFact, userTable } from '../access/records.ts';
 import { reassignAbove, reassignChanged } from '../accounts/heirs.ts';
+import { isRemovedUid } from '../accounts/lookup.ts';
 import type { Context } from '../context.ts';
 import type { Rows } from '../records/tables.ts';
 import { granteeTable, grantTable } from './records.ts';
@@ -36,7 +37,9 @@ export function addFormerEditors(context: Context, ino: Ino, uids: readonly numb
   const shared = draft.get(grantTable, ino);
   if (shared !== undefined && uids.length > 0) {
     const existing = new Set(draft.get(accountsFact, 'only')?.users.map(({ id }) => id));
-    const former = [...new Set([...(shared.former ?? []), ...uids])].filter((uid) => existing.has(uid));
+    const former = [...new Set([...(shared.former ?? []), ...uids])].filter(
+      (uid) => existing.has(uid) || isRemovedUid(draft, uid),
+    );
     for (const each of shared.inos) draft.put(grantTable, each, { ...shared, former });
   }
   reassignAbove(context, ino);
