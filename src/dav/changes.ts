@@ -86,8 +86,7 @@ export async function move(call: DavCall): Promise<HttpReply> {
       ...guards,
       ...(await call.lockReleaseSteps(from.path)),
       ...clearSteps,
-      ...(await inheritPermissions(call, transfer)),
-      { kind: 'rename', from: from.path, to: to.path, replace },
+      ...((await renameWithPermissions(call, transfer)) ?? [{ kind: 'rename', from: from.path, to: to.path, replace }]),
     ];
     const outcome = await call.run(operations, recent.operationId('separate', to.path));
     if (mustRetry(outcome, tries)) continue;
@@ -156,17 +155,24 @@ async function planTransfer(call: DavCall): Promise<DavTransfer> {
  * A file that is moved over another inherits its permissions, unless the moved file is another user's, or has other
  * hard links that would change with it.
  */
-async function inheritPermissions(call: DavCall, { from, to }: DavTransfer): Promise<readonly GroupedOperation[]> {
+async function renameWithPermissions(
+  call: DavCall,
+  { from, to, replace }: DavTransfer,
+): Promise<readonly GroupedOperation[] | undefined> {
   const { files, recent, me } = call.deps;
   const replaced = to.node ?? recent.replacedBySave({ from: from.path, to: to.path });
-  if (replaced?.kind !== 'file' || from.node?.kind !== 'file') return [];
+  if (replaced?.kind !== 'file' || from.node?.kind !== 'file') return undefined;
   const moved = await files.stat(from.path, 'never', call.request.signal);
-  if (moved.kind !== 'file' || moved.links > 1 || !owns(me, moved)) return [];
+  if (moved.kind !== 'file' || moved.links > 1 || !owns(me, moved)) return undefined;
   const change = preservedPermissions(me, moved.gid, replaced);
   const { mode, uid, gid } = { ...moved, ...change };
-  if (mode === moved.mode && uid === moved.uid && gid === moved.gid) return [];
+  if (mode === moved.mode && uid === moved.uid && gid === moved.gid) return undefined;
   const expect = { kind: 'version', version: moved.version, ino: moved.ino } as const;
-  return [{ kind: 'set-attributes', path: from.path, change, follow: 'never', expect }];
+  // A move across a boundary leaves the original in the trash, where it must keep its own permissions.
+  return [
+    { kind: 'rename', from: from.path, to: to.path, replace, expect },
+    { kind: 'set-attributes', path: to.path, change, follow: 'never' },
+  ];
 }
 
 /** Throws 400 for a depth that the method does not support. For a file the header is ignored (RFC 4918, 10.2). */

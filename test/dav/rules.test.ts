@@ -91,6 +91,16 @@ test('undo reverts a save made with a conditional MOVE', async () => {
   );
 });
 
+test("a file that is moved out of another user's folder and over a file keeps its mode in the trash", async () => {
+  await ann.expectStatus(201, 'MKCOL', `${home}/shared`);
+  await cluster.must(['grant', 'edit', '/home/anna/shared', 'ben']);
+  for (const path of [`${home}/shared/note`, '/dav/open/note']) await ben.expectStatus(201, 'PUT', path);
+  await setAttributes('/home/anna/shared/note', { mode: 0o600 });
+  await ben.expectStatus(204, 'MOVE', `${home}/shared/note`, { destination: '/dav/open/note' });
+  await cluster.must(['trash', 'restore', '/home/anna/shared/note']);
+  assert.equal([await modeOf('/home/anna/shared/note'), await modeOf('/open/note')], ['600', '644']);
+});
+
 test('two existing files keep their modes when they swap names', async () => {
   const { uid } = await root.stat('/home/anna', 'never', signal);
   await store('/home/anna/x', 'x', { uid, mode: 0o600 });

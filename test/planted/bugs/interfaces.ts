@@ -70,8 +70,8 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'dav-save-opens-file',
     what: 'A WebDAV MOVE over a file drops the mode of that file.',
     file: 'src/dav/changes.ts',
-    find: '...(await inheritPermissions(call, transfer)),',
-    replace: '',
+    find: '(await renameWithPermissions(call, transfer))',
+    replace: 'undefined',
   },
   {
     id: 'dav-put-ignores-team',
