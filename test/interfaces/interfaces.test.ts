@@ -8,11 +8,12 @@ import { runModelTest } from './run.ts';
 const missing = missingForMount();
 if (missing !== undefined) test('mounts agree with the model', () => skipIf(missing));
 
-test('every interface agrees with the model on read access, and locked versions stay reachable', async () => {
-  const { differences, succeeded, refusedSteps, reads } = await runModelTest({
+test('every interface agrees with the model on read access, locked versions stay reachable, and the rules of sharing hold', async () => {
+  const { differences, succeeded, refusedSteps, reads, crossings } = await runModelTest({
     first: 1,
     seeds: 3,
     steps: 30,
+    peopleSteps: 30,
     afterDifference: 'stop',
   });
   assert.is(differences.join('\n'), '');
@@ -21,6 +22,7 @@ test('every interface agrees with the model on read access, and locked versions 
     `${[...succeeded.keys()]} succeeded, ${refusedSteps} steps were refused`,
   );
   assert.ok(reads.served > 500 && reads.refused > 500, JSON.stringify(reads));
+  assert.ok((crossings.get('move')?.get('as a copy') ?? 0) >= 3, 'too few moves crossed a boundary');
 });
 
 test.run();

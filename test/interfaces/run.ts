@@ -1,14 +1,17 @@
 // Runs seeds on one cluster. Each seed is a sequence of random steps through all interfaces, with checks after every
 // step. A seed stops at its first difference from the model.
 
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { statIfThere } from '../../src/client/stat-if-there.ts';
-import { pause, withCluster } from '../cluster/live-cluster.ts';
+import { executable, pause, withCluster } from '../cluster/live-cluster.ts';
 import { Checks, Difference, type ReadCounts } from './checks.ts';
 import { Refused } from './clients/client.ts';
 import { assume, Denied, Unspecified } from './model/access.ts';
 import { checkQuotas } from './model/changes.ts';
 import { hasPermission } from './model/grants.ts';
 import { entriesOf, entryAt, type State, versionOf } from './model/tree.ts';
+import { runPeople } from './people/run.ts';
 import { expiredKey, lifecycleRules, type Scenario, createScenario } from './scenario.ts';
 import { type TestEnvironment, withEnvironment } from './environment.ts';
 import { generateStep, type Step } from './steps.ts';
@@ -16,7 +19,11 @@ import { generateStep, type Step } from './steps.ts';
 export interface ModelTestOptions {
   readonly first: number;
   readonly seeds: number;
+  /** The number of steps that the model predicts. */
   readonly steps: number;
+  /** The number of steps of the seed's own users, after which only the rules are checked. */
+  readonly peopleSteps: number;
+  readonly program?: string | undefined;
   /** Whether to run the remaining seeds after a difference. */
   readonly afterDifference: 'continue' | 'stop';
   readonly onDifference?: (report: string) => void;
@@ -31,6 +38,8 @@ export interface RunSummary {
   readonly succeeded: ReadonlyMap<string, number>;
   readonly refusedSteps: number;
   readonly reads: ReadCounts;
+  /** For each kind of step by people, how often it succeeded, was refused and crossed each kind of edge. */
+  readonly crossings: ReadonlyMap<string, ReadonlyMap<string, number>>;
 }
 
 interface PlannedStep {
@@ -44,7 +53,7 @@ const { signal } = new AbortController();
 
 export function runModelTest(options: ModelTestOptions): Promise<RunSummary> {
   const clusterOptions = { trackers: 1, seeders: 1, gateways: 1, s3: 1, capacity: '1G', shell: 'in-process' } as const;
-  return withCluster(clusterOptions, (cluster) =>
+  return withCluster({ ...clusterOptions, program: resolve(options.program ?? executable) }, (cluster) =>
     withEnvironment(cluster, (environment) => runSeeds(environment, options)),
   );
 }
@@ -56,9 +65,14 @@ async function runSeeds(environment: TestEnvironment, options: ModelTestOptions)
     succeeded: new Map<string, number>(),
     refusedSteps: 0,
     reads: { served: 0, refused: 0 },
+    crossings: new Map<string, Map<string, number>>(),
+  };
+  const count = (kind: string, what: string): void => {
+    const counts = summary.crossings.get(kind) ?? new Map<string, number>();
+    summary.crossings.set(kind, counts.set(what, (counts.get(what) ?? 0) + 1));
   };
   const finished: { readonly scenario: Scenario; readonly trace: string[] }[] = [];
-  const attempt = async ({ seed }: Scenario, trace: readonly string[], work: () => Promise<void>): Promise<boolean> => {
+  const attempt = async (seed: number, trace: readonly string[], work: () => Promise<void>): Promise<boolean> => {
     try {
       await work();
       return true;
@@ -66,24 +80,34 @@ async function runSeeds(environment: TestEnvironment, options: ModelTestOptions)
       const report = `seed ${seed}: ${error instanceof Difference ? error.message : (error as Error).stack}\n${trace.map((line) => `  ${line}\n`).join('')}`;
       summary.differences.push(report);
       options.onDifference?.(report);
+      // Every further seed would wait for its timeouts.
+      if (!existsSync(`/proc/${environment.cluster.pid('tracker-1')}/fd/0`)) throw new Error('the tracker has exited');
       return false;
     }
+  };
+  const predict = async (seed: number): Promise<boolean> => {
+    const scenario = await createScenario(environment, seed);
+    const trace = [...scenario.state.scopes].map(([label, { firstPath }]) => `${label} is scoped to ${firstPath}`);
+    const agrees = await attempt(seed, trace, () => runSeed(scenario, options, summary, trace));
+    if (agrees) finished.push({ scenario, trace });
+    await Promise.all(scenario.keys.map((key) => key.close()));
+    for (const key of scenario.keys)
+      await environment.root.shell.run('key', 'remove', key.keyId).catch(() => undefined);
+    return agrees;
   };
   while (
     summary.seeds < options.seeds &&
     (options.afterDifference === 'continue' || summary.differences.length === 0)
   ) {
-    const scenario = await createScenario(environment, options.first + summary.seeds);
-    const trace = [...scenario.state.scopes].map(([label, { firstPath }]) => `${label} is scoped to ${firstPath}`);
+    const seed = options.first + summary.seeds;
     summary.seeds += 1;
-    if (await attempt(scenario, trace, () => runSeed(scenario, options, summary, trace)))
-      finished.push({ scenario, trace });
-    await Promise.all(scenario.keys.map((key) => key.close()));
-    for (const key of scenario.keys)
-      await environment.root.shell.run('key', 'remove', key.keyId).catch(() => undefined);
+    if ((options.steps === 0 || (await predict(seed))) && options.peopleSteps > 0) {
+      const people = { seed, steps: options.peopleSteps, trace: [], onStep: options.onStep, count };
+      await attempt(seed, people.trace, () => runPeople(environment, people));
+    }
   }
   for (const { scenario, trace } of finished)
-    await attempt(scenario, trace, () => checkLifecycle(scenario, summary.reads));
+    await attempt(scenario.seed, trace, () => checkLifecycle(scenario, summary.reads));
   return summary;
 }
 
@@ -161,6 +185,7 @@ export function planStep(scenario: Scenario, at: number): PlannedStep {
       for (const share of state.shares)
         share.lastPath = entries.find(({ node }) => node.id === share.ids[0])?.path ?? share.lastPath;
       for (const { node } of entries) state.lastSeen.set(versionOf(node), at);
+      for (const { node } of entries) state.lastModes.set(node.id, { uid: node.uid, gid: node.gid, mode: node.mode });
       return { step, outcome: { state, mayRefuse } };
     } catch (error) {
       if (error instanceof Denied && step !== undefined) {

@@ -135,6 +135,7 @@ function initialState(
     shares: [],
     movedByOthers: new Set(),
     lastSeen: new Map(),
+    lastModes: new Map(),
     nextId: 1,
     step: 0,
   };

@@ -7,6 +7,7 @@ import { LinkClient } from './clients/link.ts';
 import { assume, isAllowed, must, AccountView } from './model/access.ts';
 import * as changes from './model/changes.ts';
 import { uploadByLink, type Link, createLink } from './model/links.ts';
+import { restoreInPlace } from './model/restore.ts';
 import { deleteObject, getObject, lockedVersions, putObject } from './model/s3.ts';
 import { entriesOf, type Entry, entryAt, isAtOrBelow, type Node, type State } from './model/tree.ts';
 import { randomDestination, randomPath } from './random-paths.ts';
@@ -281,7 +282,7 @@ function restore({ scenario, client, view }: StepContext): GeneratedStep {
     kind: 'restore',
     args: [path, `after step ${earlier.step}`],
     path,
-    predict: (state) => changes.restore(view(state), path, earlier),
+    predict: (state) => restoreInPlace(view(state), path, earlier),
     run: async () => client.restore?.(path, index),
   };
 }
@@ -317,12 +318,13 @@ function grant({ scenario, client, view }: StepContext): GeneratedStep {
   const prefix = pick(rng, ['/', `${scenario.roots[0]}/`, `${scenario.roots[0]}/cy`]);
   const path = existing?.lastPath ?? randomPath(scenario, (entry) => !isFile(entry) && entry.path.startsWith(prefix));
   const [name, id] = grantees.find(([, each]) => existing?.grants.has(each)) ?? pick(rng, grantees);
+  const uids = environment.users.flatMap(({ account }) => (account.groups.includes(id) ? [account.uid] : []));
   const level = existing !== undefined && rng() < 0.7 ? undefined : pick(rng, ['view', 'edit'] as const);
   return {
     kind: level === undefined ? 'unshare' : 'grant',
     args: [path, name, level],
     path,
-    predict: (next) => changes.setGrant(view(next), path, id, level),
+    predict: (next) => changes.setGrant(view(next), path, { id, uids }, level),
     run: async () => client.grant?.(path, name, level),
   };
 }

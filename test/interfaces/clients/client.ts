@@ -13,6 +13,13 @@ export interface Upload {
   readonly mtimeMs: number | undefined;
 }
 
+export interface TrashEntry {
+  readonly ino: number;
+  readonly path: string;
+  /** The log index of the removal. */
+  readonly index: number;
+}
+
 /** A client omits the optional methods that its protocol does not support. */
 export interface Client {
   readonly name: InterfaceName;
@@ -27,7 +34,12 @@ export interface Client {
   symlink?(target: string, path: string): Promise<void>;
   chmod?(path: string, mode: number): Promise<void>;
   touch?(path: string, mtimeMs: number): Promise<void>;
-  restore?(path: string, index: number): Promise<void>;
+  link?(from: string, to: string): Promise<void>;
+  /** Without `to`, restores in place. */
+  restore?(path: string, index: number, to?: string): Promise<void>;
+  putBack?(entry: TrashEntry, to: string): Promise<void>;
+  purge?(entry: TrashEntry): Promise<void>;
+  undo?(operation: string): Promise<void>;
   /** Without `level`, revokes the grant. */
   grant?(path: string, name: string, level: 'view' | 'edit' | undefined): Promise<void>;
   /** Returns the URL of a new link. */

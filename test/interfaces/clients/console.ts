@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { DavUser } from '../../dav/dav-user.ts';
-import { type Client, encodePath, mustSucceed, Refused, type Upload } from './client.ts';
+import { type Client, encodePath, mustSucceed, Refused, type TrashEntry, type Upload } from './client.ts';
 
 type Item = Record<string, string | undefined>;
 
@@ -62,8 +62,20 @@ export class ConsoleClient implements Client {
     await this.call('copy', { pairs: [[from, to]] });
   }
 
-  async restore(path: string, index: number): Promise<void> {
-    await this.call('copy', { pairs: [[path, path]], at: String(index) });
+  async restore(path: string, index: number, to = path): Promise<void> {
+    await this.call('copy', { pairs: [[path, to]], at: String(index) });
+  }
+
+  async putBack({ ino }: TrashEntry, to: string): Promise<void> {
+    await this.call('putBack', { ino, to });
+  }
+
+  async purge({ ino }: TrashEntry): Promise<void> {
+    await this.call('purge', { ino });
+  }
+
+  async undo(operation: string): Promise<void> {
+    await this.call('undo', { operation });
   }
 
   async grant(path: string, name: string, level: string | undefined): Promise<void> {

@@ -4,7 +4,7 @@ import * as fs from 'node:fs/promises';
 import type { LiveCluster } from '../../cluster/live-cluster.ts';
 import { type Client, Refused, type Upload } from './client.ts';
 
-const refusalCodes = 'EACCES EPERM ENOENT ENOTDIR EISDIR EEXIST ENOTEMPTY ELOOP EINVAL EDQUOT'.split(' ');
+const refusalCodes = 'EACCES EPERM ENOENT ENOTDIR EISDIR EEXIST ENOTEMPTY ELOOP EINVAL EDQUOT EXDEV'.split(' ');
 
 export class MountClient implements Client {
   readonly name = 'mount';
@@ -63,6 +63,10 @@ export class MountClient implements Client {
 
   rename(from: string, to: string): Promise<void> {
     return translateErrors(fs.rename(this.#mountPoint + from, this.#mountPoint + to));
+  }
+
+  link(from: string, to: string): Promise<void> {
+    return translateErrors(fs.link(this.#mountPoint + from, this.#mountPoint + to));
   }
 
   symlink(target: string, path: string): Promise<void> {

@@ -70,9 +70,9 @@ export class AccountView {
     return !this.isViewer(node) && this.grants.covering(this.chainOf(node)) === levels.edit;
   }
 
-  /** Whether the user reaches the node only through a `view` grant. */
+  /** Whether the user can change nothing here, whatever the modes say. */
   isViewer(node: Node): boolean {
-    return this.grants.reach(this.chainOf(node)) === levels.view;
+    return this.grants.isReadOnly(this.chainOf(node));
   }
 
   /** Resolves a path, whose last component need not exist. Appends each traversed symbolic link to `followed`. */

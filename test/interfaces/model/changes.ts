@@ -1,20 +1,20 @@
 // Models the authorization and effect of changes made through the shell, mounts, WebDAV, the console and upload links.
 // Each operation mutates the state of its view or throws `Denied`.
 
+import { boundariesIn, copyForMove, isAllOwn, isPrivate, needsCopy } from './boundaries.ts';
 import { hasPermission, levels, shareOf } from './grants.ts';
-import { type AccountView, assume, historyView, isAllowed, must, owns, readHistory } from './access.ts';
+import { type AccountView, assume, must, owns } from './access.ts';
 import {
   bucketAt,
   bytesIn,
   type Entry,
-  entriesOf,
-  entryAt,
   isAtOrBelow,
   type Node,
   newNode,
   nodesIn,
   type ResolvedPath,
   type State,
+  type User,
 } from './tree.ts';
 
 const [setGid, sticky] = [0o2000, 0o1000];
@@ -58,7 +58,7 @@ export function write(view: AccountView, path: string, { content, mode, mtimeMs,
   if (isInPlace && how === 'put' && mode !== undefined && owns(account, old))
     node.mode = mayRead ? mode : mode & (old.mode | 0o700);
   Object.assign(node, { content, mtimeMs, versionId: undefined });
-  applyBucketRules(resolved, node, { from: 'outside', replacedMode: before });
+  applyBucketRules(view, resolved, node, { from: 'outside', replacedMode: before });
 }
 
 export function createDirectory(view: AccountView, path: string, mode: number | undefined): void {
@@ -66,6 +66,7 @@ export function createDirectory(view: AccountView, path: string, mode: number | 
   must(resolved.node === undefined, 'the path already exists');
   authorizeCreate(view, resolved);
   applyBucketRules(
+    view,
     resolved,
     create(view, resolved, { kind: 'directory', mode: mode ?? 0o755 | inheritedGroupBits(resolved, 0o070) }),
     {
@@ -86,7 +87,8 @@ export function remove(view: AccountView, path: string, what: 'tree' | 'entry'):
   const isTree = entry.node.children.size > 0;
   must(what === 'tree' || !isTree, 'the directory is not empty');
   authorizeUnlink(view, entry, 'remove');
-  must(!isTree || view.may(entry.node, 'w'), 'no write permission on the directory');
+  const isHost = boundariesIn(view.state, entry.ancestors).some(({ uid }) => uid === view.account.uid);
+  must(!isTree || isHost || view.may(entry.node, 'w'), 'no write permission on the directory');
   mustBeRemovable(view, entry);
   assume(entry.node.bucket === undefined);
   entry.parent.children.delete(entry.name);
@@ -126,18 +128,20 @@ export function rename(
     'the move would escape the bucket policy',
   );
   assume(node.bucket === undefined && (view.allows(source.ancestors, 'read') || source.parent === target.parent));
+  const placed = needsCopy(view, source, target) ? copyForMove(view, source) : node;
+  assume(placed === node || target.node === undefined || overwrite !== 'keeps mode');
   if (target.node !== undefined && overwrite === 'keeps mode' && node.uid === account.uid) {
     assume(account.uid !== 0 && account.groups.includes(target.node.gid) && view.allows(target.ancestors, 'read'));
     Object.assign(node, { mode: target.node.mode & 0o777, gid: target.node.gid });
   }
   assume(target.node === undefined || overwrite !== 'keeps mode' || account.uid !== 0);
   node.versionId = undefined;
-  if (source.parent !== target.parent) markIfForeign(view, source);
+  if (source.parent !== target.parent && placed === node) markIfForeign(view, source);
   source.parent.children.delete(source.name);
-  target.parent.children.set(target.name, node);
-  node.movedUnreadAt = owns(account, node) || view.may(node, 'r') ? undefined : state.step;
-  applyBucketRules(target, node, {
-    from: bucketAt(source)?.bucketRoot === bucketAt(target)?.bucketRoot ? 'inside' : 'outside',
+  target.parent.children.set(target.name, placed);
+  placed.movedUnreadAt = owns(account, placed) || view.may(placed, 'r') ? undefined : state.step;
+  applyBucketRules(view, target, placed, {
+    from: placed === node && bucketAt(source)?.bucketRoot === bucketAt(target)?.bucketRoot ? 'inside' : 'outside',
     replacedMode: target.node?.mode,
   });
 }
@@ -154,7 +158,7 @@ export function copy(view: AccountView, from: string, to: string, group: 'inheri
   authorizeCreate(view, target);
   const node = create(view, target, { kind: 'file', mode: source.node.mode, content });
   if (group === 'preserve') node.gid = account.groups.includes(source.node.gid) ? source.node.gid : account.uid;
-  applyBucketRules(target, node, { from: 'outside' });
+  applyBucketRules(view, target, node, { from: 'outside' });
 }
 
 export function chmod(view: AccountView, path: string, mode: number): void {
@@ -174,6 +178,11 @@ export function chmod(view: AccountView, path: string, mode: number): void {
   assume(!widens || !view.isDeniedByPolicy({ ancestors: nodes, path: `${entry.path}/` }));
   const needed = node.isLocked ? 0o400 : holdsLocks(entry) ? 0o500 : 0;
   must((effectiveMode & needed) === needed, 'locked versions must stay readable');
+  const isGuest = ancestors.some((each) => each.uid !== account.uid && shareOf(view.state, each) !== undefined);
+  must(
+    account.uid === 0 || !isGuest || isPrivate(node) || !isPrivate({ mode }) || isAllOwn(view, node),
+    "a private directory would hide other users' files",
+  );
   node.mode = effectiveMode;
 }
 
@@ -185,57 +194,13 @@ export function touch(view: AccountView, path: string, mtimeMs: number): void {
   node.mtimeMs = mtimeMs;
 }
 
-/**
- * Restores `path` from the state `earlier`. Returns false if the cluster may also reject the restore, for example because
- * some of the nodes have since moved.
- */
-export function restore(view: AccountView, path: string, earlier: State): boolean {
-  const { account, state } = view;
-  const [old, target] = [entryAt(earlier, path), view.resolve(path, 'keep')];
-  assume(old !== undefined && target.path === path && account.rights === undefined && old.node.bucket === undefined);
-  const subtree = entriesOf(earlier).filter((entry) => isAtOrBelow(entry.path, path));
-  const currentEntries = entriesOf(state);
-  let isCertain = true;
-  for (const entry of subtree) {
-    const current = currentEntries.find(({ node }) => node.id === entry.node.id);
-    if (entry.node.kind === 'file') isCertain = readHistory(earlier, state, account, entry.path).isCertain && isCertain;
-    if (entry.node.kind === 'directory') {
-      historyView(earlier, state, account).list(entry.path);
-      isCertain &&= isAllowed(() => historyView(earlier, state, account, earlier.step).list(entry.path));
-    }
-    if (entry.node.kind === 'directory' && current !== undefined) view.list(current.path);
-    isCertain &&=
-      current?.path === entry.path &&
-      !view.isDeniedByPolicy({ ancestors: [...entry.ancestors, entry.node], path: `${entry.path}/` });
-  }
-  authorizeCreate(view, target);
-  if (target.node !== undefined) {
-    authorizeUnlink(view, { ...target, node: target.node }, 'remove');
-    must(target.node.kind !== 'directory' || view.may(target.node, 'w'), 'no write permission on the directory');
-    assume(target.node.quota === undefined);
-    mustBeRemovable(view, { ...target, node: target.node });
-  }
-  const restored = structuredClone(old.node);
-  for (const node of nodesIn(restored)) {
-    assume(node.quota === undefined && !node.isLocked);
-    state.nextId += 1;
-    Object.assign(node, { id: state.nextId, movedUnreadAt: undefined, versionId: undefined });
-    if (account.uid !== 0)
-      Object.assign(node, { uid: account.uid, gid: account.groups.includes(node.gid) ? node.gid : account.uid });
-  }
-  target.parent.children.set(target.name, restored);
-  applyBucketRules(target, restored, { from: 'outside', replacedMode: target.node?.mode });
-  rebindScopes(state, path);
-  for (const { ids, identity, lastPath } of state.shares) {
-    const successor = entryAt(state, lastPath)?.node;
-    const isGone = !nodesIn(state.root).some(({ id }) => id === ids[0]);
-    if (isGone && isAtOrBelow(lastPath, path) && successor?.identity === identity) ids.unshift(successor.id);
-  }
-  return isCertain || account.uid === 0;
-}
-
-/** Without `level`, revokes the grant. */
-export function setGrant(view: AccountView, path: string, id: number, level: 'view' | 'edit' | undefined): void {
+/** Without `level`, revokes the grant. `uids` are the users whom `id` stands for. */
+export function setGrant(
+  view: AccountView,
+  path: string,
+  { id, uids }: { readonly id: number; readonly uids: readonly number[] },
+  level: 'view' | 'edit' | undefined,
+): void {
   const { account, state } = view;
   must(account.rights === undefined, 'a scoped key cannot share');
   const followed: Node[] = [];
@@ -247,13 +212,20 @@ export function setGrant(view: AccountView, path: string, id: number, level: 'vi
   );
   must(
     [node, ...(level === undefined ? ancestors : [])].some(
-      (each) => owns(account, each) && view.grants.reach(view.chainOf(each)) === levels.modes,
+      (each) => owns(account, each) && view.grants.reach(view.chainOf(each)) === levels.modes && !view.isViewer(each),
     ),
     'only an owner who needs no grant can share',
   );
+  const isGuestAt = (each: Node): boolean =>
+    view.grants.grantOn(each) === levels.edit && each.uid !== account.uid && !hasPermission(account, each, 'wx');
+  must(level === undefined || !ancestors.some(isGuestAt), "an editor cannot share inside another user's directory");
   if (level !== undefined && shareOf(state, node) === undefined)
-    state.shares.push({ ids: [node.id], identity: node.identity, lastPath, grants: new Map() });
-  const grants = shareOf(state, node)?.grants;
+    state.shares.push({ ids: [node.id], identity: node.identity, lastPath, grants: new Map(), former: new Set() });
+  const { grants, former } = shareOf(state, node) ?? {};
+  const old = grants?.get(id)?.level;
+  // Revoking a grant that does not exist also closes the directory, to complete a revocation from before level 6.
+  if (level === undefined ? old !== 'view' : level === 'view' && old === 'edit')
+    for (const uid of uids) former?.add(uid);
   if (level === undefined) grants?.delete(id);
   else grants?.set(id, { level, since: grants.get(id)?.since ?? state.step });
 }
@@ -298,18 +270,18 @@ export function create(
 function markIfForeign({ account, state, grants }: AccountView, { node, ancestors }: Entry): void {
   const isEditor = grants.covering(ancestors) === levels.edit && !grants.isForeign([...ancestors, { ...node, id: -1 }]);
   if (owns(account, node)) state.movedByOthers.delete(node.id);
-  else if (!isEditor && (node.kind === 'directory' || !hasPermission(account, node, 'r')))
+  else if (!isEditor && (node.kind === 'directory' || !hasPermission(account, node, 'rw')))
     state.movedByOthers.add(node.id);
 }
 
-function authorizeCreate(view: AccountView, resolved: ResolvedPath): void {
+export function authorizeCreate(view: AccountView, resolved: ResolvedPath): void {
   must(view.may(resolved.parent, 'wx'), 'no write permission on the parent');
   must(view.allows(resolved.ancestors, 'write'), 'the key lacks the write right for this path');
   must(bucketAt(resolved) === undefined || !resolved.name.startsWith('.s3~'), 'the name is reserved for S3');
   assume(!resolved.name.startsWith('.s3~'));
 }
 
-function mustBeRemovable(view: AccountView, entry: Entry): void {
+export function mustBeRemovable(view: AccountView, entry: Entry): void {
   const { node } = entry;
   must(!node.isLocked && !holdsLocks(entry), 'object lock');
   must(node.quota === undefined || view.account.uid === 0, 'only root can remove or move a directory with a quota');
@@ -332,7 +304,8 @@ function inheritedGroupBits({ parent }: ResolvedPath, bits: number): number {
 }
 
 /** Applies a bucket's default retention and permission rules to a node added through an interface other than S3. */
-function applyBucketRules(
+export function applyBucketRules(
+  { account }: AccountView,
   resolved: ResolvedPath,
   node: Node,
   { from, replacedMode = 0 }: { readonly from: 'inside' | 'outside'; readonly replacedMode?: number | undefined },
@@ -343,6 +316,10 @@ function applyBucketRules(
   must(
     settings.lock !== 'by default' || node.children.size === 0,
     'a non-empty directory cannot be added to a bucket with a default retention',
+  );
+  must(
+    settings.lock === 'none' || from === 'inside' || node.children.size === 0 || isBucketMember(account, bucketRoot),
+    'the files of a directory could bring locks with them',
   );
   if (node.kind === 'file' && settings.lock === 'by default' && node.content !== '') node.isLocked = true;
   if (from === 'inside' || (bucketRoot.mode & 4) !== 0) return;
@@ -360,20 +337,6 @@ function applyBucketRules(
   node.mode = (node.mode & ~0o2070) | (others << 3) | inherited;
 }
 
-/**
- * If the directory of a scoped key was removed, rebinds the key to a restored directory that has the same identity and
- * is at the scope's original or most recent path.
- */
-function rebindScopes(state: State, restored: string): void {
-  const entries = entriesOf(state);
-  for (const scope of state.scopes.values()) {
-    if (entries.some(({ node }) => node.id === scope.id)) continue;
-    const successor = entries.find(
-      ({ path, node }) =>
-        isAtOrBelow(path, restored) &&
-        node.identity === scope.identity &&
-        [scope.lastPath, scope.firstPath].includes(path),
-    );
-    if (successor !== undefined) scope.id = successor.node.id;
-  }
+export function isBucketMember(account: User, bucketRoot: Node): boolean {
+  return owns(account, bucketRoot) || account.groups.includes(bucketRoot.gid);
 }

@@ -26,13 +26,28 @@ export class GrantRules {
 
   may(chain: readonly Node[], required: string): boolean {
     const node = chain.at(-1) as Node;
-    const isViewer = this.reach(chain) === levels.view;
+    const isViewer = this.isReadOnly(chain);
     const level = node.uid === this.#user.uid && !isViewer ? levels.none : this.covering(chain);
     return [...required].every((letter) =>
       letter === 'w'
         ? !isViewer && (level === levels.edit || hasPermission(this.#user, node, letter))
-        : level > levels.none || hasPermission(this.#user, node, letter),
+        : level > levels.none || this.#modeAllows(chain, letter),
     );
+  }
+
+  /** Whether the user is a former editor here, or reaches the node only through a `view` grant. */
+  isReadOnly(chain: readonly Node[]): boolean {
+    return this.reach(chain) === levels.view || this.isFormerEditor(chain);
+  }
+
+  /** It ends at a new `edit` grant, and at another user's directory whose mode lets the user write. */
+  isFormerEditor(chain: readonly Node[]): boolean {
+    const { uid } = this.#user;
+    const from = chain.findLastIndex((node) => node.uid !== uid && shareOf(this.#state, node)?.former.has(uid));
+    const isOpen = (node: Node, at: number): boolean =>
+      this.covering(chain.slice(0, at + 1)) === levels.edit ||
+      (node.kind === 'directory' && node.uid !== uid && hasPermission(this.#asStranger(), node, 'wx'));
+    return from >= 0 && uid !== 0 && !chain.some((node, at) => at >= from && isOpen(node, at));
   }
 
   /** The strongest grant on the node or above it that no private node interrupts. */
@@ -46,16 +61,14 @@ export class GrantRules {
 
   /** What gets the user past the last ancestor whose mode is closed. */
   reach(chain: readonly Node[]): number {
-    const closed = chain.slice(0, -1).findLastIndex((node) => !hasPermission(this.#user, node, 'x'));
+    const closed = chain.slice(0, -1).findLastIndex((_, at) => !this.#modeAllows(chain.slice(0, at + 1), 'x'));
     return closed < 0
       ? levels.modes
       : Math.max(this.covering(chain.slice(0, closed + 1)), this.#strongestFrom(chain, closed + 1));
   }
 
   mayEnter(chain: readonly Node[]): boolean {
-    return (
-      (hasPermission(this.#user, chain.at(-1) as Node, 'x') ? this.reach(chain) : this.covering(chain)) > levels.none
-    );
+    return (this.#modeAllows(chain, 'x') ? this.reach(chain) : this.covering(chain)) > levels.none;
   }
 
   /** Whether a node below the nearest grant was moved by a user who neither owned it nor could edit it. */
@@ -77,6 +90,16 @@ export class GrantRules {
     return this.grantOn(node) > levels.none || [...node.children.values()].some((child) => this.leadsToGrant(child));
   }
 
+  #modeAllows(chain: readonly Node[], letter: string): boolean {
+    return hasPermission(this.isFormerEditor(chain) ? this.#asStranger() : this.#user, chain.at(-1) as Node, letter);
+  }
+
+  /** The user without what they own, which includes their own group. */
+  #asStranger(): User {
+    const { name, uid, groups } = this.#user;
+    return { name, uid: -1, groups: groups.filter((gid) => gid !== uid) };
+  }
+
   /** The owner of a directory that is or was shared counts as its editor, unless the owner is just a viewer there. */
   #strongestFrom(chain: readonly Node[], from: number): number {
     const levelAt = (node: Node, at: number): number => {
@@ -84,8 +107,10 @@ export class GrantRules {
       const isManager =
         node.uid === this.#user.uid &&
         shareOf(this.#state, node) !== undefined &&
-        this.reach([...chain.slice(0, at), { ...node, id: -1 }]) >= levels.edit;
-      return isManager ? levels.edit : this.grantOn(node);
+        this.reach([...chain.slice(0, at), { ...node, id: -1 }]) >= levels.edit &&
+        !this.isFormerEditor(chain.slice(0, at));
+      const isForeign = chain.slice(at + 1).some(({ id }) => this.#state.movedByOthers.has(id));
+      return Math.min(isManager ? levels.edit : this.grantOn(node), isForeign ? levels.view : levels.edit);
     };
     return Math.max(levels.none, ...chain.map(levelAt));
   }

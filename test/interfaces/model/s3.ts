@@ -2,7 +2,7 @@
 
 import { GrantRules, levels } from './grants.ts';
 import { assume, must, type AccountView } from './access.ts';
-import { create, authorizeUnlink } from './changes.ts';
+import { create, authorizeUnlink, isBucketMember } from './changes.ts';
 import {
   type Account,
   type Bucket,
@@ -65,13 +65,7 @@ export function putObject(view: AccountView, path: string, { content, isPublic, 
   const { bucketRoot, settings } = bucketOf(resolved);
   assume((!isPublic && !requestsLock) || account.rights === undefined);
   must(!requestsLock || settings.lock !== 'none', 'the bucket has no object lock');
-  must(
-    !requestsLock ||
-      account.uid === 0 ||
-      account.groups.includes(bucketRoot.gid) ||
-      resolved.ancestors.some((each) => view.isEditor(each)),
-    "only the bucket's group and editors can set locks",
-  );
+  must(!requestsLock || isBucketMember(account, bucketRoot), "only the bucket's owner and group can set locks");
   const old = resolved.node;
   const isInPlace = old?.uid === account.uid && !settings.versions;
   if (old !== undefined && !isInPlace) unlinkCurrentVersion(view, { ...resolved, node: old });

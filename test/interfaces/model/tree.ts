@@ -64,6 +64,8 @@ export interface Share {
   lastPath: string;
   /** Keyed by uid or gid. `since` is a step. */
   readonly grants: Map<number, { readonly level: 'view' | 'edit'; readonly since: number }>;
+  /** The uids of the users who have lost `edit`. */
+  readonly former: Set<number>;
 }
 
 export interface State {
@@ -75,6 +77,8 @@ export interface State {
   readonly movedByOthers: Set<number>;
   /** The last step after which each version of a file existed, keyed by `versionOf`. */
   readonly lastSeen: Map<string, number>;
+  /** The last owner, group and mode of each node that has ever existed, keyed by id. */
+  readonly lastModes: Map<number, Pick<Node, 'uid' | 'gid' | 'mode'>>;
   nextId: number;
   step: number;
 }

@@ -1,17 +1,19 @@
-// Planted bugs in the grants on directories. Their only detector is the model test in `test/interfaces`.
+// Planted bugs in the grants on directories, and in the boundaries of folders. Their only detector is the model test in
+// `test/interfaces`.
 
 import type { PlantedBug } from '../planted-bug.ts';
 
 const permission = 'src/model/permission.ts';
 const sharing = 'src/storage/meta/core/sharing';
+const accounts = 'src/storage/meta/core/accounts';
 
 const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   {
     id: 'grant-opens-private',
     what: 'A grant covers files and directories of mode 600 and 700.',
     file: permission,
-    find: "const inherited = isPrivate ? 'none' : directory.granted;",
-    replace: 'const inherited = directory.granted;',
+    find: "const inherited = isHidden ? 'none' : isLimited",
+    replace: 'const inherited = isLimited',
   },
   {
     id: 'grant-view-edits',
@@ -52,8 +54,8 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'grant-opens-older-history',
     what: 'A grant covers versions that were gone before it was made.',
     file: `${sharing}/grant-resolver.ts`,
-    find: '({ since }) => since < until',
-    replace: '() => true',
+    find: 'grant.since < until && ',
+    replace: '',
   },
   {
     id: 'grant-opens-siblings',
@@ -68,6 +70,48 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     file: 'src/roles/tracker/s3/key-resolver.ts',
     find: 'return this.#permissions?.withGrant(node.ino, node) ?? node;',
     replace: 'return node;',
+  },
+  {
+    id: 'own-file-leaves-no-trace',
+    what: "An editor's own file is renamed out of a shared folder, and is not in the owner's trash.",
+    file: `${sharing}/crossing.ts`,
+    find: "if (inode.uid !== user.uid || hasOthers(user, crossing.left)) return 'copy';",
+    replace: "if (inode.uid !== user.uid) return 'copy';",
+  },
+  {
+    id: 'hard-link-outlasts-grant',
+    what: "A hard link can cross the boundary of another user's folder.",
+    file: `${sharing}/crossing.ts`,
+    find: ' || hasOthers(user, [...crossing.left, ...crossing.entered])',
+    replace: '',
+  },
+  {
+    id: 'group-leaver-keeps-files',
+    what: 'A user who leaves a group can still change their files in a bucket that is shared with it.',
+    file: `${sharing}/former-editors.ts`,
+    find: 'left.includes(gid) ? [before.uid] : []',
+    replace: '[]',
+  },
+  {
+    id: 'former-editor-pays',
+    what: "A former editor's files still count against that editor's quota.",
+    file: `${accounts}/heirs.ts`,
+    find: '?.uid ?? 0, uids, editors });',
+    replace: '?.uid ?? 0, uids: [], editors });',
+  },
+  {
+    id: 'restore-takes-over',
+    what: 'A restored folder belongs to the user who restored it.',
+    file: 'src/storage/meta/access/restore-plan.ts',
+    find: 'const { uid, gid, mode } = gainsRight ? current : node;',
+    replace: 'const { uid, gid, mode } = { ...(gainsRight ? current : node), uid: actor.uid };',
+  },
+  {
+    id: 'purge-in-shared-folder',
+    what: "An editor can permanently delete their own file from the trash of another user's folder.",
+    file: `${accounts}/purge.ts`,
+    find: 'context.level < 6 ? [] : lastNamesOf(draft, ino)',
+    replace: '[]',
   },
 ];
 

@@ -16,8 +16,8 @@ export const leaseBugs: readonly PlantedBug[] = [
     id: 'group-told-twice',
     what: 'A batch that conflicts with a lease is not rolled back, and is applied again on retry.',
     file: 'src/storage/meta/core/whole-batch.ts',
-    find: '    draft.rollbackHeld();\n',
-    replace: '',
+    find: 'throw error;\n    draft.rollbackHeld();\n',
+    replace: 'throw error;\n',
     detectors: ['cluster simulator', 'test/meta/tree-footprint.test.ts'],
   },
   {
