@@ -6,6 +6,7 @@ import * as assert from 'uvu/assert';
 import type { LogIndex } from '../../../src/base/ids.ts';
 import type { Requester } from '../../../src/model/access.ts';
 import type { Operation } from '../../../src/model/operation.ts';
+import { s3Attributes, toAttribute } from '../../../src/model/s3.ts';
 import { TreeRestorer } from '../../../src/roles/tracker/sharing/tree-restorer.ts';
 import { KeyedClient } from '../keyed-world.ts';
 import { audit } from '../state-audit.ts';
@@ -279,6 +280,23 @@ test('a restore in place gives back all owners and modes, also of files that the
     await world.must(cy, put(`${team}/trip/day/photo`));
     assert.is(await ownerOf(`${team}/trip/day/photo`), 'ann', 'editors still write in place');
   }
+});
+
+test("an editor's tree carries no object lock into a bucket", async () => {
+  await world.must(root, mkdir('/s3', 0o1777));
+  await world.must(ann, mkdir('/s3/b', 0o2771));
+  await grant('ben', 'edit', '/s3/b');
+  const lock = toAttribute(s3Attributes.lock, 'COMPLIANCE 32472144000000 NONE');
+  await world.must(ben, mkdir('/home/ben/d'), put('/home/ben/d/f'), {
+    kind: 'set-extended',
+    path: '/home/ben/d/f',
+    follow: 'never',
+    ...lock,
+  });
+
+  await world.must(ben, mv('/home/ben/d', '/s3/b/d'));
+
+  assert.is((await stat('/s3/b/d/f')).extended, undefined);
 });
 
 test('what comes back into a private bucket keeps its mode', async () => {

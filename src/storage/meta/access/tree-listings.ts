@@ -3,6 +3,7 @@
 
 import type { Ino } from '../../../base/ids.ts';
 import type { DirectoryEntry } from '../../../model/node-info.ts';
+import { hasAttribute, s3Attributes } from '../../../model/s3.ts';
 import { rowsOf } from '../claims/rows-of.ts';
 import { describe } from '../core/namespace/describe.ts';
 import { readUtf8, u64 } from '../core/records/key.ts';
@@ -29,6 +30,8 @@ export async function isOwnTree(
     for await (const { node } of entriesOf(view, directory)) {
       const { ino } = node;
       if (node.uid !== uid) return false;
+      // Only a copy sheds an object lock, which must not enter another user's bucket.
+      if (purpose === 'move' && node.kind === 'file' && hasAttribute(node, s3Attributes.lock)) return false;
       if (node.kind !== 'directory') {
         const unseen = (unseenNames.get(ino) ?? view.get(namesTable, ino)?.length ?? 1) - 1;
         if (unseen === 0) unseenNames.delete(ino);

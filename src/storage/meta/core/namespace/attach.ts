@@ -3,6 +3,8 @@
 
 import type { Ino, LogIndex } from '../../../../base/ids.ts';
 import type { NodeVersion, Operation, Outcome } from '../../../../model/operation.ts';
+import { hasAttribute, s3Attributes } from '../../../../model/s3.ts';
+import { withAttributes } from '../s3/system-attributes.ts';
 import { allocate } from '../allocate.ts';
 import { type Context, now, refusal } from '../context.ts';
 import { type InodeDraft, insertInode } from '../history/history.ts';
@@ -22,7 +24,7 @@ type CopyNode = Extract<Operation, { kind: 'copy-node' }>;
 
 /** Shares the bytes of the version that is copied. */
 export function copyNode(context: Context, { source, into, times }: CopyNode, ownership?: Pick<Inode, 'uid' | 'gid' | 'mode'>): Outcome & { readonly ok: true; readonly ino: Ino } {
-  const version = mustVersion(context, source);
+  const version = withoutLock(context, mustVersion(context, source));
   const inode = withoutShortRule(context, { ...asCopiedBy(context.actor, version), ...ownership, ...originOf(context, source.ino, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs });
   const ino = into === undefined ? createTop(context, inode) : addBelow(context, inode, into, () =>
     createNode(context, { parent: into.directory, name: into.name }, { path: into.name, inode, content: 'shared', group: 'own' }));
@@ -49,6 +51,12 @@ export function linkNode(context: Context, { source, into }: CopyNode): Outcome 
   });
   context.touched = new Map();
   return { ok: true, index: context.index, ino, version };
+}
+
+/** A user's copy could otherwise carry a lock into another user's bucket, inside a tree. */
+function withoutLock({ level, actor }: Context, version: Inode): Inode {
+  const isLocked = level >= 6 && (actor?.uid ?? 0) !== 0 && version.kind === 'file' && hasAttribute(version, s3Attributes.lock);
+  return isLocked ? withAttributes(version, [{ name: s3Attributes.lock }]) : version;
 }
 
 /** In a copy that keeps the owners, former editors still own files. Grants follow a restored directory only once it is attached. */
