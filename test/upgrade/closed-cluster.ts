@@ -38,73 +38,76 @@ export async function upgradeClosedCluster({ folder, older, say }: ClosedUpgrade
     }).done;
     assert.equal(code, 0, stderr);
   };
-  await withCluster({ folder, basePort, gateways: 2, s3: 1, capacity: '1G', prepare }, async (cluster) => {
-    const oldLevel = Number((await cluster.must(['config', 'get', 'format-level'])).stdout);
-    const { mustWork, mustBeProtected } = await storeAtOldLevel(cluster);
-    const features = { ...featuresOfRoot(cluster), ...(await featuresOfUsers(cluster, older)) };
-    const shells = [older, cluster.program].map(
-      (program) =>
-        async (args: readonly string[], stdin = '') =>
-          (await cluster.must(args, { program, stdin })).stdout,
-    );
-    const workloads = shells.map((shell, at) => new BackgroundWorkload(at === 0 ? 'older' : 'newer', shell));
-    const upgraded = new Set<string>();
-    const upgrade = async (...nodes: readonly string[]): Promise<void> => {
-      for (const node of nodes) {
-        for (const verb of ['stop', 'start'] as const) assert.equal((await cluster.cluster(verb, node)).code, 0);
-        await cluster.comesToSay(['repair', '--wait', '--quiet', '--timeout', '180s'], 0, /^/);
-        upgraded.add(node);
-        await mustWork();
-        say(`${node}: upgraded; keys, links and buckets work`);
-      }
-    };
-    const raise = ['config', 'set', 'format-level', String(supportedLevel)];
-    for (const workload of workloads) workload.start();
-    try {
-      await withEnvironment(cluster, async (stage) => {
-        let seed = 0;
-        const useEverything = async (title: string, leader: string, level: Round['level'] = 'old'): Promise<void> => {
-          while ((await cluster.leader()) !== leader) await cluster.run(['tracker', 'transfer', leader]);
-          seed += 1;
-          say(
-            `${title}:\n${await tryFeatures(features, { name: `round${seed}`, level, leader: upgraded.has(leader) ? 'new' : 'old' })}`,
-          );
-          say(`  ${await runRandomSteps(stage, [seed])}`);
-        };
-        await upgrade('seeder-1', 'seeder-2', 'seeder-3', 'gateway-1', 's3-1');
-        await useEverything('three old trackers', 'tracker-1');
-        await upgrade('tracker-1');
-        await useEverything('a new leader and two old trackers', 'tracker-1');
-        await upgrade('tracker-2');
-        await useEverything('an old leader and two new trackers', 'tracker-3');
-        assert.match(
-          (await cluster.run(raise)).stderr,
-          /format.level|tracker-3/,
-          'an old tracker must prevent a higher level',
-        );
-        await upgrade('tracker-3');
-        if (oldLevel < 5) await mustRefuseLevel5(cluster, /format.level/);
-        await cluster.must(raise);
-        await mustWork();
-        await useEverything(`level ${oldLevel} raised to ${supportedLevel}`, 'tracker-1', 'newest');
-        await upgrade('gateway-2');
-      });
-    } finally {
-      await Promise.all(workloads.map((workload) => workload.stop()));
-    }
-    for (const [at, workload] of workloads.entries())
-      say(
-        `all writes of the ${at === 0 ? 'older' : 'newer'} client are intact: ${(await Promise.all(shells.map((shell) => workload.check(shell))))[0]}`,
+  await withCluster(
+    { folder, basePort, gateways: 2, s3: 1, capacity: '1G', shell: 'in-process', prepare },
+    async (cluster) => {
+      const oldLevel = Number((await cluster.must(['config', 'get', 'format-level'])).stdout);
+      const { mustWork, mustBeProtected } = await storeAtOldLevel(cluster);
+      const features = { ...featuresOfRoot(cluster), ...(await featuresOfUsers(cluster, older)) };
+      const shells = [older, cluster.program].map(
+        (program) =>
+          async (args: readonly string[], stdin = '') =>
+            (await cluster.must(args, { program, stdin, timeoutMs: 120_000 })).stdout,
       );
-    await cluster.must(['grant', 'view', '/home/alice/shared', 'ben']);
-    assert.equal(await new ShellUser(cluster, 'ben').script('cat /home/alice/shared/file'), 'first\n');
-    // 6 bytes in her home, and 16 in her bucket.
-    assert.match((await cluster.must(['user', 'usage'])).stdout, /^alice +22 /m);
-    await mustBeProtected();
-    say(
-      `the directories, links, keys and buckets of level ${oldLevel} work, and the rules of the new level protect them`,
-    );
-  });
+      const workloads = shells.map((shell, at) => new BackgroundWorkload(at === 0 ? 'older' : 'newer', shell));
+      const upgraded = new Set<string>();
+      const upgrade = async (...nodes: readonly string[]): Promise<void> => {
+        for (const node of nodes) {
+          for (const verb of ['stop', 'start'] as const) assert.equal((await cluster.cluster(verb, node)).code, 0);
+          await cluster.comesToSay(['repair', '--wait', '--quiet', '--timeout', '180s'], 0, /^/);
+          upgraded.add(node);
+          await mustWork();
+          say(`${node}: upgraded; keys, links and buckets work`);
+        }
+      };
+      const raise = ['config', 'set', 'format-level', String(supportedLevel)];
+      for (const workload of workloads) workload.start();
+      try {
+        await withEnvironment(cluster, async (stage) => {
+          let seed = 0;
+          const useEverything = async (title: string, leader: string, level: Round['level'] = 'old'): Promise<void> => {
+            while ((await cluster.leader()) !== leader) await cluster.run(['tracker', 'transfer', leader]);
+            seed += 1;
+            say(
+              `${title}:\n${await tryFeatures(features, { name: `round${seed}`, level, leader: upgraded.has(leader) ? 'new' : 'old' })}`,
+            );
+            say(`  ${await runRandomSteps(stage, [seed])}`);
+          };
+          await upgrade('seeder-1', 'seeder-2', 'seeder-3', 'gateway-1', 's3-1');
+          await useEverything('three old trackers', 'tracker-1');
+          await upgrade('tracker-1');
+          await useEverything('a new leader and two old trackers', 'tracker-1');
+          await upgrade('tracker-2');
+          await useEverything('an old leader and two new trackers', 'tracker-3');
+          assert.match(
+            (await cluster.run(raise)).stderr,
+            /format.level|tracker-3/,
+            'an old tracker must prevent a higher level',
+          );
+          await upgrade('tracker-3');
+          if (oldLevel < 5) await mustRefuseLevel5(cluster, /format.level/);
+          await cluster.must(raise);
+          await mustWork();
+          await useEverything(`level ${oldLevel} raised to ${supportedLevel}`, 'tracker-1', 'newest');
+          await upgrade('gateway-2');
+        });
+      } finally {
+        await Promise.all(workloads.map((workload) => workload.stop()));
+      }
+      for (const [at, workload] of workloads.entries())
+        say(
+          `all writes of the ${at === 0 ? 'older' : 'newer'} client are intact: ${(await Promise.all(shells.map((shell) => workload.check(shell))))[0]}`,
+        );
+      await cluster.must(['grant', 'view', '/home/alice/shared', 'ben']);
+      assert.equal(await new ShellUser(cluster, 'ben').script('cat /home/alice/shared/file'), 'first\n');
+      // 6 bytes in her home, and 16 in her bucket.
+      assert.match((await cluster.must(['user', 'usage'])).stdout, /^alice +22 /m);
+      await mustBeProtected();
+      say(
+        `the directories, links, keys and buckets of level ${oldLevel} work, and the rules of the new level protect them`,
+      );
+    },
+  );
 }
 
 async function mustRefuseLevel5(cluster: LiveCluster, reason: RegExp): Promise<void> {

@@ -102,7 +102,7 @@ export async function featuresOfUsers(cluster: LiveCluster, older: string): Prom
     'an off-site backup': async ({ name }) => {
       await saveSecret(cluster);
       await root(
-        `backup add ${name} ${cluster.path(`backup-${name}`)}; backup now ${name}; backup verify ${name}; backup remove ${name} --yes`,
+        `backup add ${name} ${cluster.path(`backup-${name}`)}; backup now ${name}; backup verify ${name}; backup remove ${name}`,
       );
       return undefined;
     },
