@@ -47,6 +47,7 @@ const schemaOverrides = {
   setAlarms: ['alarmSettings', 'empty'],
   openId: ['', 'openIdConfiguration'],
   setOpenId: ['openIdConfiguration', 'empty'],
+  path: ['inoPathQuery', 'inoPathAnswer'],
   linkToken: ['removeLinkRequest', 'linkTokenAnswer'],
 };
 /** Schemas that several messages share are printed once, under these names. */
