@@ -90,7 +90,11 @@ function originalsOf(current: BackupTarget, bucket: RemoteBucket): BackupTarget 
   };
   return {
     ...current,
-    list: (area, signal) => listVersions(area, signal).catch(orCurrent(() => current.list(area, signal))),
+    // Only a listing leads to a hidden pack, so its absence needs a second one too.
+    list: async (area, signal) => {
+      const list = () => listVersions(area, signal).catch(orCurrent(() => current.list(area, signal)));
+      return new Map([...(await list()), ...(area === 'packs' ? await list() : [])]);
+    },
     get: (name, range, signal) => {
       const [key, getCurrent] = [prefix + name, () => current.get(name, range, signal)];
       const versionId = versionIds.get(key);

@@ -165,6 +165,14 @@ test('a backup behind delete markers is continued with its key, and after its la
   );
 });
 
+test('one failed listing of versions hides no pack', async () => {
+  const site = await twoPoints(30);
+  for (const key of site.bucket.keys()) site.bucket.write(key);
+  let refusals = 0;
+  const refuse = ({ path }: OutboundRequest) => /packs.*versions/.test(path) && refusals++ === 0 && answerOf(404, '');
+  assert.equal(await whileAnswering(site, refuse, () => site.restore()), [3, 4]);
+});
+
 test('a key that may not read versions still restores the current objects', async () => {
   const site = await twoPoints(30);
   const refuse = reading(/[?&]version/, refusal(403, 'AccessDenied'));
