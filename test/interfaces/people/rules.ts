@@ -186,6 +186,12 @@ function* gains({ world, step, before, after }: Change): Iterable<string> {
           yield `${person.name} gained the right to ${right} ${describe(entry)}`;
       }
   if (by === undefined || /^(?:write|upload|chmod|grant)/.test(step.kind)) return;
+  // A second name outside another user's folder would outlast a revocation.
+  const othersAround = (entry: Entry | undefined): string =>
+    foldersAround(ledger, entry).flatMap(({ uid, identity }) => (uid === by.uid ? [] : [identity])).join();
+  const [from, to] = [step.source?.entry, after.entries.get(step.path ?? '')];
+  if (step.kind === 'link' && othersAround(from) !== othersAround(to))
+    yield `the hard link ${step.path} crosses the edge of another user's folder`;
   const known = world.history.flatMap((tree) =>
     entriesIn(tree).filter(
       (entry) =>
