@@ -188,7 +188,9 @@ function* gains({ world, step, before, after }: Change): Iterable<string> {
   if (by === undefined || /^(?:write|upload|chmod|grant)/.test(step.kind)) return;
   // A second name outside another user's folder would outlast a revocation.
   const othersAround = (entry: Entry | undefined): string =>
-    foldersAround(ledger, entry).flatMap(({ uid, identity }) => (uid === by.uid ? [] : [identity])).join();
+    foldersAround(ledger, entry)
+      .flatMap(({ uid, identity }) => (uid === by.uid ? [] : [identity]))
+      .join();
   const [from, to] = [step.source?.entry, after.entries.get(step.path ?? '')];
   if (step.kind === 'link' && othersAround(from) !== othersAround(to))
     yield `the hard link ${step.path} crosses the edge of another user's folder`;
@@ -229,7 +231,13 @@ function inheritsHistory(
 ): boolean {
   const ledger = { ...tree.ledger, team };
   const owners = [person, ...removed].map(({ uid }) => uid);
-  return grantedLevel(ledger, person, entry) !== undefined || chainOf(entry).some(({ uid }) => owners.includes(uid));
+  // A namesake did not exist yet, so nothing was observed.
+  const wasPublic = !entry.rights.has(person.uid) && modesAllow(ledger, person, entry.parent ?? entry, 4);
+  return (
+    wasPublic ||
+    grantedLevel(ledger, person, entry) !== undefined ||
+    chainOf(entry).some(({ uid }) => owners.includes(uid))
+  );
 }
 
 /** An upper bound: it ignores what keeps a grant from covering an entry. */
