@@ -4,6 +4,7 @@
 import { strict as assert } from 'node:assert';
 import { mkdirSync } from 'node:fs';
 import { link, open, unlink } from 'node:fs/promises';
+import { constants } from 'node:os';
 import type { ShellHost } from '../access/shell-user.ts';
 import { pause } from '../cluster/live-cluster.ts';
 import { whyNoMount } from '../support/mounted-cluster.ts';
@@ -107,7 +108,10 @@ export function featuresOfRoot(host: ShellHost): Record<string, Feature> {
         await append('first\n');
         await script(`mv ${top}/folder ${top}/moved`);
         await append('second\n');
+      }).catch((error: NodeJS.ErrnoException) => {
+        if (round.leader === 'new' || error.errno !== -constants.errno.ESTALE) throw error;
       });
+      if (top === undefined) return 'fsync reports ESTALE, because the old leader cannot find a file by its inode';
       assert.equal(await script(`cat ${top}/moved/log`), 'first\nsecond\n');
       return undefined;
     },

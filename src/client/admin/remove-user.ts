@@ -1,7 +1,7 @@
 // Removes a user and disposes of their files. The account is disabled first and removed last, so an interrupted removal
 // locks the user out and can be repeated.
 
-import { OffshoreError } from '../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { countText, listText } from '../../base/human-format.ts';
 import { limits } from '../../base/limits.ts';
 import { homesPath } from '../../model/access.ts';
@@ -39,7 +39,16 @@ export async function removeUserAndFiles(
       { message: 'Files cannot be transferred to the user who is being removed' },
     );
   // This fails for the built-in users and below format level 5, before anything has changed.
-  await files.access.changeUser({ kind: 'reset', name }, signal);
+  await files.access.changeUser({ kind: 'reset', name }, signal).catch(async (cause: unknown) => {
+    // Trackers that predate level 5 call this request malformed.
+    if (!isOffshoreError(cause, 'bad-request') || (await files.formatLevel(signal)) >= 5) throw cause;
+    const hint = 'Upgrade all trackers, then run: offshore config set format-level 5';
+    throw new OffshoreError(
+      'version-unsupported',
+      { hint },
+      { cause, message: 'Removing a user requires format level 5' },
+    );
+  });
   await files.access.changeUser({ kind: 'state', name, state: 'off' }, signal);
   const run = async (operations: readonly Operation[]): Promise<void> => {
     for (const outcome of await files.run(operations, options))
