@@ -75,6 +75,7 @@ export class RandomSteps {
     const { size } = this.#world.handles;
     const roll = randomInt(this.#rng, 1, 100);
     if (size === 0 || (roll <= 14 && size < handlesMax)) yield* this.#open();
+    else if (roll <= 19) yield* this.#writeFromBothMounts();
     else if (roll <= 54) yield this.#useHandle();
     else if (roll <= 62) yield* this.#useCwd();
     else yield* this.#changeName();
@@ -117,6 +118,17 @@ export class RandomSteps {
     }
     const handle = [...this.#world.handles].at(-1);
     if (handle !== undefined && handle.access !== 'read' && !this.#oneIn(4)) yield this.#write(handle);
+  }
+
+  /** The other mount publishes a write while one is still buffered here, so the two must be merged. */
+  *#writeFromBothMounts(): Generator<Step> {
+    const handle = this.#pick([...this.#world.handles]);
+    const [at] = this.#world.placesOf(handle.file);
+    if (at === undefined || handle.access === 'read') return;
+    const by = this.#pick(this.#world.processes.filter(({ client }) => client !== handle.process.client));
+    yield { kind: 'open', by, at, file: handle.file, access: 'write' };
+    const other = [...this.#world.handles].at(-1) ?? handle;
+    yield* [this.#write(handle), this.#write(other), { kind: 'close', handle: other }];
   }
 
   #useHandle(): Step {
