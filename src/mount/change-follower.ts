@@ -62,7 +62,7 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
     else table.displace(known);
   }
   if (node === undefined) return;
-  if (what === 'rename' && table.pathOf(node) === undefined) node.lastPath = paths[1];
+  if (what === 'rename' && table.pathOf(node) === undefined) node.lastPath = paths[1] ?? node.lastPath;
   // It was removed here, and has a name again.
   if (node.info.links === 0 && (what === 'link' || what === 'attach' || what === 'take-back')) node.info = { ...node.info, links: 1 };
 }

@@ -15,7 +15,7 @@ export interface LocatorDeps {
   readonly table: NodeTable;
   readonly remote: Pick<MountFiles, 'stat'>;
   readonly locate: (
-    info: NodeInfo,
+    node: KernelNode,
     signal: AbortSignal,
   ) => Promise<{ readonly path?: string; readonly removed?: true }>;
   readonly forgetName: (place: Place) => void;
@@ -78,20 +78,20 @@ export class Locator {
     const { table, locate, forgetName } = this.#deps;
     if (node === table.root) return table.rootPath;
     if (node.info.links === 0) throw nameless(node.info.kind === 'directory' ? 'not-found' : 'changed', 'removed');
-    const lastPath = table.pathOf(node) ?? node.lastPath;
+    const lastPath = table.lastPathOf(node);
     const others = node.places.flatMap(({ parent, name }) => {
       const directory = table.pathOf(parent);
       return directory === undefined ? [] : [joinPath(directory, name)];
     });
     let code: ErrorCodeName | undefined;
     let isGone = false;
-    for (const path of new Set([...(lastPath === undefined ? [] : [lastPath]), ...others])) {
+    for (const path of new Set([lastPath, ...others])) {
       const failure = await this.#adopt(node, path, signal);
       if (failure === undefined) return path;
       code ??= failure;
     }
     for (let moves = 0, last: string | undefined; moves < limits.mountMovesFollowedMax; moves += 1) {
-      const { path, removed } = await locate(node.info, signal);
+      const { path, removed } = await locate(node, signal);
       isGone = removed === true;
       if (path === undefined || path === last) break;
       if ((await this.#adopt(node, path, signal)) === undefined) return path;

@@ -44,6 +44,7 @@ function newCalls(): {
     table,
     deps: { remote, clock: new ManualClock(), device, warn: () => undefined },
     forgetPages: async () => undefined,
+    waitForWatch: async () => undefined,
     locator: { at: async () => undefined },
   };
   return { calls: new LockCalls(context as unknown as MountContext, closedFiles), remote, a: a ?? 0, b: b ?? 0 };

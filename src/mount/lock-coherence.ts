@@ -1,9 +1,6 @@
 // The cache coherence that a cluster lock guarantees: a new holder sees everything that was published before the lock
 // was released, and writes made under the lock are published before another machine acquires it.
 
-import { sleep } from '../async/sleep.ts';
-import { OffshoreError } from '../base/errors.ts';
-import { limits } from '../base/limits.ts';
 import type { KernelNode } from './core/node-table.ts';
 import type { FileCalls } from './file-calls.ts';
 import { ignoreNameless } from './locator.ts';
@@ -22,7 +19,7 @@ export class LockCoherence {
   async catchUp(locked: ReadonlySet<KernelNode>, signal: AbortSignal): Promise<void> {
     // If the last holder has died, this read makes the leader replay its journal.
     await Promise.all([...locked].map((node) => this.#triggerReplay(node, signal)));
-    await this.#waitForInvalidations(signal);
+    await this.#context.waitForWatch(signal);
     // A file that a program is writing without a lock keeps its local state until the write is complete.
     const written = [...this.#files.all].filter(({ writers, isAhead }) => writers > 0 && !isAhead);
     await Promise.all(
@@ -57,21 +54,5 @@ export class LockCoherence {
   async #triggerReplay(node: KernelNode, signal: AbortSignal): Promise<void> {
     const { locator } = this.#context;
     await locator.at(node, (path) => locator.statAt(node, path, signal), signal).catch(ignoreNameless);
-  }
-
-  /** Waits until the kernel has been notified of every change committed so far. */
-  async #waitForInvalidations(signal: AbortSignal): Promise<void> {
-    const { remote, clock } = this.#context.deps;
-    let newest = 0;
-    for await (const { index } of remote.history.log({ each: 'change' }, signal)) {
-      newest = index;
-      break;
-    }
-    const deadlineMs = clock.monotonicMs() + limits.mountHearMsMax;
-    while (this.#context.heardTo < newest) {
-      if (clock.monotonicMs() >= deadlineMs)
-        throw new OffshoreError('timeout', { heardTo: this.#context.heardTo, newest });
-      await sleep(limits.watchPollMs, clock, signal);
-    }
   }
 }

@@ -1,5 +1,6 @@
 // What the parts of one mount share, and the little that all of them decide alike.
 
+import { sleep } from '../async/sleep.ts';
 import type { Clock } from '../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../base/ids.ts';
@@ -86,10 +87,14 @@ export class MountContext {
     this.held = options.writes === 'synced' ? undefined : this.#hold(deps);
     this.deps = this.held === undefined ? deps : { ...deps, remote: this.held };
     this.direct = deps.remote;
-    const locate: LocatorDeps['locate'] = async (info, signal) => {
+    const locate: LocatorDeps['locate'] = async (node, signal) => {
       // The trackers must know this mount's own moves first.
       await this.held?.flushGroups();
-      return await deps.remote.inodes?.locate(info, table.rootPath, signal) ?? {};
+      const found = await deps.remote.inodes?.locate(node.info, table.rootPath, signal) ?? {};
+      if (found !== 'unsupported') return found;
+      // With old trackers, only the watch knows of a move.
+      await this.waitForWatch(signal);
+      return { path: table.lastPathOf(node) };
     };
     this.locator = new Locator({ table, remote: this.deps.remote, locate, signal: this.forever, forgetName: (place) => void this.forgetName(place) });
     this.#runs = new ProgramRuns(deps);
@@ -190,6 +195,22 @@ export class MountContext {
       else if (i < needed) throw new OffshoreError(outcome.code, outcome.details);
     }
     return outcomes;
+  }
+
+  /** Waits until the kernel has been notified of every change committed so far. */
+  async waitForWatch(signal: AbortSignal): Promise<void> {
+    const { remote, clock } = this.deps;
+    let newest = 0;
+    for await (const { index } of remote.history.log({ each: 'change' }, signal)) {
+      newest = index;
+      break;
+    }
+    const deadlineMs = clock.monotonicMs() + limits.mountHearMsMax;
+    while (this.heardTo < newest) {
+      if (clock.monotonicMs() >= deadlineMs)
+        throw new OffshoreError('timeout', { heardTo: this.heardTo, newest });
+      await sleep(limits.watchPollMs, clock, signal);
+    }
   }
 
   /** What was not told yet has no index. */

@@ -129,8 +129,10 @@ skipGroupIf(missingForMount(), () => {
     await root.script('mkdir -m 711 /drop\nmkdir /drop/secret-name\necho x > offshore:/drop/secret-name/f');
     const client = processClient(mounted.cluster.trackerUrls, { credential: bob.credential });
     const roots = processClient(mounted.cluster.trackerUrls, { credential: root.credential });
-    const pathOf = async (path: string): Promise<string | undefined> =>
-      (await client.files.inodes?.locate(await roots.files.stat(path, 'never', signal), '/', signal))?.path;
+    const pathOf = async (path: string): Promise<string | undefined> => {
+      const found = await client.files.inodes?.locate(await roots.files.stat(path, 'never', signal), '/', signal);
+      return typeof found === 'object' ? found.path : 'unsupported';
+    };
     assert.is(await pathOf('/home/alice/team/back'), '/home/alice/team/back');
     assert.is(await pathOf('/home/alice/own'), undefined);
     assert.is(await pathOf('/drop/secret-name/f'), undefined);

@@ -1,5 +1,5 @@
 // Requests by inode number, for a mount whose open files have changed or lost their names. Trackers of release 0.2.0
-// and earlier know only paths: `locate` then finds nothing, and `open` uses the path.
+// and earlier know only paths: `open` then uses the path.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
@@ -20,11 +20,12 @@ export class Inodes {
     { ino, version }: Pick<NodeInfo, 'ino' | 'version'>,
     near: string,
     signal: AbortSignal,
-  ): Promise<Omit<InoPathAnswer, 'index'>> {
+  ): Promise<Omit<InoPathAnswer, 'index'> | 'unsupported'> {
     try {
       return await this.#deps.trackers.read('path', { ino, near, version: Math.floor(version) }, inoPathAnswer, signal);
     } catch (error) {
-      if (isOffshoreError(error, 'no-such-route') || isOffshoreError(error, 'pruned')) return {};
+      if (isOffshoreError(error, 'no-such-route')) return 'unsupported';
+      if (isOffshoreError(error, 'pruned')) return {};
       throw error;
     }
   }

@@ -26,7 +26,7 @@ export interface KernelNode {
   /** The path of a file that was found where the kernel has no name for it. It takes precedence over `places`. */
   foundAt: string | undefined;
   /** Where to look first for a node that has no path. */
-  lastPath: string | undefined;
+  lastPath: string;
   /** Another client has changed it since `info` was read. Only a file with unpublished writes needs to know. */
   isOutdated: boolean;
   readonly places: Place[];
@@ -90,7 +90,7 @@ export class NodeTable {
     const node = parent.children.get(name);
     if (node === undefined) return undefined;
     parent.children.delete(name);
-    node.lastPath = node.foundAt ?? node.path ?? node.lastPath;
+    node.lastPath = node.foundAt ?? joinPath(this.lastPathOf(parent), name);
     node.foundAt = undefined;
     const at = placeAmong(node, { parent, name });
     if (at >= 0) node.places.splice(at, 1);
@@ -102,8 +102,9 @@ export class NodeTable {
 
   /** None of its names is known to lead to it any more. */
   displace(node: KernelNode): void {
-    node.lastPath = this.pathOf(node) ?? node.lastPath;
+    const lastPath = this.lastPathOf(node);
     for (const place of node.places.splice(0)) if (place.parent.children.get(place.name) === node) this.leave(place);
+    node.lastPath = lastPath;
     this.foundAt(node, undefined);
   }
 
@@ -155,9 +156,10 @@ export class NodeTable {
     return node.path;
   }
 
-  /** For messages, and for requests that need a path though they name the inode. */
+  /** The best guess, also for a node that has no path. */
   lastPathOf(node: KernelNode): string {
-    return this.pathOf(node) ?? node.lastPath ?? joinPath(this.rootPath, 'removed-file');
+    const place = node.places.at(-1);
+    return this.pathOf(node) ?? (place === undefined ? node.lastPath : joinPath(this.lastPathOf(place.parent), place.name));
   }
 
   /** Where a path would be, if the kernel knows its directory. */
@@ -208,5 +210,5 @@ function placeAmong({ places }: KernelNode, { parent, name }: Place): number {
 }
 
 function newNode(id: number, info: NodeInfo): KernelNode {
-  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, foundAt: undefined, lastPath: undefined, isOutdated: false, places: [], children: new Map() };
+  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, foundAt: undefined, lastPath: '/', isOutdated: false, places: [], children: new Map() };
 }
