@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { toBase64 } from '../../src/base/base64.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
+import { ShellUser } from '../access/shell-user.ts';
 import { saveSecret } from '../backup/targets.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
 import { writePins } from '../formats/write-pins.ts';
@@ -80,6 +81,8 @@ trash purge /home/carol --yes
 secret rotate --yes
 webhook add primary http://127.0.0.1:1/events
 backup skip /granted/deep
+mkdir -p /home/alice/team/trip
+echo photo > offshore:/home/alice/team/trip/photo
 `;
 
 /** What the shell does not ask for in one operation. */
@@ -123,6 +126,7 @@ user ls | grep -v root
 stat -c '%n %U:%G %a' /home/alice /tree/copied
 grant ls
 user usage
+stat -c '%n %U' /home/dave/trip/photo /home/alice/team/left
 s3 ls
 webhook ls
 backup ls | grep skipped
@@ -143,6 +147,11 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   await writeFile(cluster.path('write.txt'), write.trimStart());
   await writeFile(cluster.path('read.txt'), read.trimStart());
   await cluster.must(['shell', '--fail-fast', '-f', 'write.txt']);
+  // A move across a boundary, and a former editor whose file counts against the folder's owner.
+  const dave = await ShellUser.add(cluster, 'dave');
+  await cluster.must(['shell', '--fail-fast', '-c', 'user usage; grant edit /home/alice/team dave']);
+  await dave.script('mv /home/alice/team/trip /home/dave\necho left > offshore:/home/alice/team/left');
+  await cluster.must(['grant', 'remove', '/home/alice/team', 'dave']);
   const { files, close } = processClient(cluster.trackerUrls);
   const [done] = await files.run([together], { signal: new AbortController().signal });
   await close();
@@ -180,5 +189,6 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);
   await writeFile(parts.journaled, `${JSON.stringify(journaled, undefined, 2)}\n`);
 });
-await writePins(fixture);
+// Pins close a level.
+if (!version.endsWith('-dev')) await writePins(fixture);
 process.stdout.write(`${fixture}: review printed.txt, then commit the fixture\n`);
