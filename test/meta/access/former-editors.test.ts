@@ -195,6 +195,8 @@ test("a file that root puts into another user's private directory counts against
   assert.equal(usage(ben, cy), [0, 100]);
   await world.must(cy, set('/home/cy', { mode: 0o755 }));
   assert.equal(usage(ben, cy), [100, 0]);
+  await world.must(cy, set('/home/cy', { mode: 0o750 }));
+  assert.equal(usage(ben, cy), [0, 100]);
 });
 
 test("a user cannot purge his own file from another user's trash", async () => {

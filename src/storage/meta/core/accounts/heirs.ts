@@ -1,9 +1,9 @@
 // Decides whose quota a file counts against (format level 6). It is the owner's, unless the file is in a shared or
-// private directory in which the owner can delete nothing. The directory's owner, its *heir*, then pays for it.
+// closed directory in which the owner can delete nothing. The directory's owner, its *heir*, then pays for it.
 
 import type { Ino } from '../../../../base/ids.ts';
 import type { Actor } from '../../../../model/access.ts';
-import { canModify, isGrantee, isPrivate } from '../../../../model/permission.ts';
+import { canModify, isGrantee } from '../../../../model/permission.ts';
 import { reserved } from '../../../../model/s3.ts';
 import { PermissionChecker } from '../access/permission-checker.ts';
 import { userTable } from '../access/records.ts';
@@ -84,9 +84,8 @@ function otherOwnersIn(rows: Rows, directory: Ino): readonly PermissionChecker[]
 function canExclude(rows: Rows, directory: Ino): boolean {
   const inode = rows.get(inodeTable, directory);
   if (inode === undefined) return false;
-  return (
-    isPrivate(inode) || rows.get(grantTable, directory) !== undefined || bucketOfHidden(rows, directory) !== undefined
-  );
+  const isClosed = (inode.mode & 0o001) === 0;
+  return isClosed || rows.get(grantTable, directory) !== undefined || bucketOfHidden(rows, directory) !== undefined;
 }
 
 /** Undefined unless the directory holds the older versions or the uploads of a bucket. */
