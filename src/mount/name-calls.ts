@@ -97,7 +97,9 @@ export class NameCalls {
     const hadName = table.pathOf(node) !== undefined;
     if (open?.isAhead === true && hadName && !node.isOutdated) return this.#attributesOfWritten(open);
     node.isOutdated = false;
-    const info = await locator.at(node, (path) => locator.statAt(node, path, signal), signal).catch(ignoreNameless);
+    // ESTALE would reach a program that has the directory open, such as in opendir(3).
+    const isDenied = (error: unknown): boolean => open === undefined && hadName && isOffshoreError(error, 'permission-denied');
+    const info = await locator.at(node, (path) => locator.statAt(node, path, signal), signal).catch((error: unknown) => (isDenied(error) ? Promise.reject(error) : ignoreNameless(error)));
     // Programs may stand in a directory that was removed. If that is news, the kernel may have come by the name, and must look again.
     if (info === undefined && (open !== undefined || !hadName)) return { info: { ...this.#attributes.infoOf(node), links: 0 }, attributesMs: 0 };
     if (info !== undefined && await this.#files.meet(node, info, signal)) {

@@ -89,8 +89,12 @@ export class WriteBack {
     const path = table.lastPathOf(this.#file.node);
     const [, , bucket, name] = path.split('/');
     if (!isInBuckets(path) || name === undefined) return false;
-    const info = await deps.remote.stat(`/${bucketsName}/${bucket}`, 'never', forever).catch(ignoreOffshoreError);
-    // A user who cannot list the bucket does not see its settings.
-    return info !== undefined && (info.children === undefined || hasAttribute(info, s3Attributes.lock));
+    // A user who cannot list the bucket does not see its settings. Its parent is marked if any bucket has object lock.
+    for (const directory of [`/${bucketsName}/${bucket}`, `/${bucketsName}`]) {
+      const info = await deps.remote.stat(directory, 'never', forever).catch(ignoreOffshoreError);
+      if (info === undefined) return false;
+      if (info.children !== undefined) return hasAttribute(info, s3Attributes.lock);
+    }
+    return true;
   }
 }

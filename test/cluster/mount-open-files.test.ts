@@ -149,6 +149,23 @@ skipGroupIf(missingForMount(), () => {
     assert.is(await root.script('cat /home/alice/team/report'), 'granted');
   });
 
+  test('after a revocation, an open directory fails with EACCES', async () => {
+    await root.script('mkdir -p /home/alice/second/inner\ngrant view /home/alice/second bob');
+    const directory = await open(`${bobs}/home/alice/second/inner`);
+    await root.script('grant remove /home/alice/second bob');
+    await sleep(limits.grantCacheMs + 200);
+    assert.is(await codeOf(directory.stat()), 'EACCES');
+    await directory.close();
+  });
+
+  test("an open file is written back for the editor of a bucket's inner folder", async () => {
+    await root.script('mkdir -p /s3/logs/bob\nchmod 2771 /s3/logs\ngrant edit /s3/logs/bob bob');
+    const file = await open(`${bobs}/s3/logs/bob/log`, 'w');
+    await file.write('line');
+    await until('it is published', async () => (await root.script('cat /s3/logs/bob/log')) === 'line');
+    await file.close();
+  });
+
   test('in a bucket with object lock, a slowly written file is published once, whole', async () => {
     const client = processClient(mounted.cluster.trackerUrls, { credential: root.credential });
     await root.script('mkdir -p /s3/vault');

@@ -30,10 +30,13 @@ export class InProcessNetwork {
 }
 
 async function deliver(app: App, message: Message, signal: AbortSignal): Promise<Answer> {
+  // Node.js 26 takes no `Canceller` here.
+  const controller = new AbortController();
+  signal.addEventListener('abort', () => controller.abort(signal.reason), { once: true });
   const response = await app.fetch(new Request(message.to + message.path, {
     method: message.method,
     headers: { ...message.headers, ...(message.body.length === 0 ? {} : { 'content-length': String(totalBytes(message.body)) }) },
-    signal,
+    signal: controller.signal,
     ...(message.body.length === 0 ? {} : { body: concatBytes(message.body) as Uint8Array<ArrayBuffer> }),
   }));
   const body = new Uint8Array(await response.arrayBuffer());
