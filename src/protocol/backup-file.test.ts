@@ -52,4 +52,17 @@ test('any flipped bit is damage', async () => {
   }
 });
 
+test('the source is closed when damage ends the reading early', async () => {
+  let isClosed = false;
+  async function* source(): AsyncGenerator<Uint8Array> {
+    try {
+      for (;;) yield new Uint8Array(64);
+    } finally {
+      isClosed = true;
+    }
+  }
+  await readBackup(source(), nodeSha256).next().catch(() => undefined);
+  assert.ok(isClosed);
+});
+
 test.run();

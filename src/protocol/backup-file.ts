@@ -73,7 +73,7 @@ export type BackupPart =
 
 /** Throws `backup-damaged` as soon as something is wrong; only after `end` is it known that nothing was. */
 export async function* readBackup(chunks: AsyncIterable<Uint8Array>, sha256: Sha256): AsyncGenerator<BackupPart, void, undefined> {
-  const input = new ExactInput(chunks);
+  await using input = new ExactInput(chunks);
   if (toHex(await input.take(magic.length)) !== toHex(magic)) throw damaged('it is not an OFFSHORE backup');
   let digest = sha256([magic]);
   for (let at = 0; ; at += 1) {
@@ -121,6 +121,11 @@ class ExactInput {
       this.#rest = this.#rest.subarray(part.length);
     }
     return taken;
+  }
+
+  /** Closes the source, such as a file that was not read to its end. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#chunks.return?.();
   }
 
   async mustEnd(): Promise<void> {
