@@ -100,9 +100,10 @@ async function tryChown(target: AttributeTarget, uid: number, gid: number): Prom
 
 /**
  * Node.js passes seconds as a double and truncates them to microseconds, so a small offset keeps .238 from becoming
- * .237999. It would treat a negative number as "now", so times before 1970 are passed as a Date.
+ * .237999. Newer versions keep that offset, so whole seconds get none. Node.js would treat a negative number as "now",
+ * so times before 1970 are passed as a Date.
  */
 function setTimes(target: AttributeTarget, ms: number): Promise<void> {
-  const time = ms < 0 ? new Date(ms) : ms / 1000 + 3e-7;
+  const time = ms < 0 ? new Date(ms) : ms / 1000 + (ms % 1000 === 0 ? 0 : 3e-7);
   return target.utimes(time, time);
 }
