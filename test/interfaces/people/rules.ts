@@ -179,6 +179,8 @@ function* gains({ world, step, before, after }: Change): Iterable<string> {
         if (!namesOf(after, entry).some((name) => isEntitled(ledger, person, right, name)))
           yield `${person.name} can ${right} ${describe(entry)}, with neither a grant nor the mode`;
         if (by === undefined || !relocations.test(step.kind)) continue;
+        // No user may write an older version, and the undo of a deletion through S3 makes it current again.
+        if (right === 'write' && namesOf(before, entry).some(({ path }) => path.includes('/.s3~versions/'))) continue;
         const had = (who: Person): boolean => namesOf(before, entry).some((each) => can(who, right, each));
         // A user can pass on a right, and can open what the file's own mode allows, as on any file system.
         const isPassedOn = person !== by && (had(by) || (modeBits(ledger, person, entry) & bits) !== 0);
