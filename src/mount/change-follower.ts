@@ -41,7 +41,13 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   const moved = from?.parent.children.get(from.name);
   // A change of attributes leaves names as they are. Linux before 6.2 would take a working directory for deleted.
   const isNamed = !what.startsWith('set-');
-  for (const place of isNamed ? places : []) if (place?.parent.children.has(place.name) === true) void context.forgetName(place);
+  for (const place of isNamed ? places : []) {
+    const named = place?.parent.children.get(place.name);
+    if (place === undefined || named === undefined) continue;
+    void context.forgetName(place);
+    // A file that another one replaces loses a link.
+    if (named.ino !== ino) void context.attributes.invalidate(named);
+  }
   // Not only the directory of the name: those above it may be new too, and are entries of the last one that is known.
   for (const path of paths) void context.attributes.invalidate(table.nearest(path));
   const node = table.ofIno(ino);

@@ -124,7 +124,7 @@ export class Locator {
 
   /** With the directories above it, so that changes at its new path reach it. The mount does not watch other paths. */
   async #enterDirectory(path: string, info: NodeInfo, signal: AbortSignal): Promise<void> {
-    const { table, remote } = this.#deps;
+    const { table, remote, forgetName } = this.#deps;
     if (path === table.rootPath || !isWithin(path, table.rootPath)) throw new OffshoreError('not-found', { path });
     const chain = [{ name: baseName(path), info }];
     for (let above = parentOf(path); above !== table.rootPath; above = parentOf(above))
@@ -133,7 +133,13 @@ export class Locator {
     // Directories may have been moved between the requests.
     if (inos.size <= chain.length || chain.some((each) => each.info.kind !== 'directory'))
       throw new OffshoreError('changed', { path });
-    chain.reduce((parent, each) => table.enter({ parent, name: each.name }, each.info), table.root);
+    let parent = table.root;
+    for (const { name, info } of chain) {
+      // The watch reports the move later, when the table no longer has the old names that the kernel must forget.
+      if (parent.children.get(name)?.ino !== info.ino)
+        for (const place of [{ parent, name }, ...(table.ofIno(info.ino)?.places ?? [])]) forgetName(place);
+      parent = table.enter({ parent, name }, info);
+    }
   }
 }
 

@@ -2,27 +2,41 @@
 // and never has a name in a directory, where it could be mistaken for the file or block an `rmdir`.
 
 import { mustExist } from '../base/assert.ts';
-import { ignoreOffshoreError } from '../base/errors.ts';
 import { baseName, joinPath } from '../base/fs-path.ts';
 import type { FileDraft, RemoteFiles } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { FileContent, Outcome } from '../model/operation.ts';
-import { parentOf } from './leased/core/paths.ts';
+import { isWrongPath, parentOf } from './leased/core/paths.ts';
+
+interface UnsavedFile {
+  readonly lastPath: string;
+  readonly info: NodeInfo;
+  readonly draft: FileDraft;
+}
 
 /** Characters of the old name that fit beside the suffix, at four bytes each. */
 const nameCharactersMax = 56;
 
 /** Returns its path for `trash restore`, in the nearest directory that still exists. */
-export async function salvage(
-  { lastPath, info, draft }: { readonly lastPath: string; readonly info: NodeInfo; readonly draft: FileDraft },
+export async function salvage(file: UnsavedFile, remote: RemoteFiles, signal: AbortSignal): Promise<string> {
+  for (let directory = parentOf(file.lastPath); directory !== '/'; directory = parentOf(directory)) {
+    try {
+      const { kind } = await remote.stat(directory, 'never', signal);
+      if (kind === 'directory') return await saveIn(directory, file, remote, signal);
+    } catch (error) {
+      // The directory may also go during the upload: `rm -r` removes it right after the file.
+      if (!isWrongPath(error)) throw error;
+    }
+  }
+  return saveIn('/', file, remote, signal);
+}
+
+async function saveIn(
+  directory: string,
+  { lastPath, info, draft }: UnsavedFile,
   remote: RemoteFiles,
   signal: AbortSignal,
 ): Promise<string> {
-  let directory = parentOf(lastPath);
-  while (directory !== '/') {
-    if ((await remote.stat(directory, 'never', signal).catch(ignoreOffshoreError))?.kind === 'directory') break;
-    directory = parentOf(directory);
-  }
   const name = [...baseName(lastPath)].slice(0, nameCharactersMax).join('');
   const path = joinPath(directory, `${name}.unsaved-${info.ino}`);
   const isRoot = ((await remote.access.me(signal))?.uid ?? 0) === 0;

@@ -1,0 +1,77 @@
+// Another client's change meets a mount at the worst moment.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { seededRng } from '../../src/base/rng.ts';
+import type { Operation } from '../../src/model/operation.ts';
+import { followChanges } from '../../src/mount/change-follower.ts';
+import { invalidateInode, invalidateName } from '../../src/mount/core/answer.ts';
+import { NodeTable } from '../../src/mount/core/node-table.ts';
+import type { KernelDevice } from '../../src/mount/device.ts';
+import { MountContext } from '../../src/mount/mount-context.ts';
+import { setUpMount } from './mount-fixture.ts';
+
+const { signal } = new AbortController();
+const move = (from: string, to: string): Operation => ({ kind: 'rename', from, to, replace: 'allowed' });
+
+/** A mount whose kernel has cached `/d/large`. */
+async function setUp() {
+  const { script, files, clock, play } = await setUpMount();
+  const stat = (path: string) => play(() => files.stat(path, 'never', signal));
+  const table = new NodeTable(await stat('/'));
+  const directory = table.enter({ parent: table.root, name: 'd' }, await stat('/d'));
+  const file = table.enter({ parent: directory, name: 'large' }, await stat('/d/large'));
+  const notices: string[] = [];
+  const device = { notify: async (notice: unknown) => void notices.push(JSON.stringify(notice)) } as KernelDevice;
+  const deps = {
+    remote: files,
+    device,
+    clock,
+    rng: seededRng(1),
+    machineOf: () => '0123456789',
+    warn: () => undefined,
+  };
+  const context = new MountContext({ cacheMs: 30_000 }, table, deps);
+  context.attributes.admit(file, context.attributes.epoch);
+  const wasTold = (notice: unknown) => notices.includes(JSON.stringify(notice));
+  const elsewhere = (...operations: Operation[]) => script.play(script.client().run(operations, { signal }));
+  return { script, play, context, directory, file, wasTold, elsewhere };
+}
+
+test('the kernel forgets the old name of a directory that is found before the watch reports its move', async () => {
+  const { play, context, directory, wasTold, elsewhere } = await setUp();
+  await elsewhere(move('/d', '/e'));
+  await play(() => context.locator.at(directory, (path) => context.locator.statAt(directory, path)));
+  await context.told;
+  assert.is(context.table.pathOf(directory), '/e');
+  assert.ok(wasTold(invalidateName(context.table.root.id, 'd', context.kernelMinor)));
+});
+
+test('the kernel forgets the link count of a file that another one replaces', async () => {
+  const { script, context, file, wasTold, elsewhere } = await setUp();
+  const stopped = new AbortController();
+  void followChanges(context, stopped.signal);
+  await script.pass(1000);
+  const content = { kind: 'inline', bytes: Buffer.from('new') } as const;
+  await elsewhere(
+    { kind: 'publish', path: '/d/new', content, attributes: {}, parents: 'make' },
+    move('/d/new', '/d/large'),
+  );
+  await script.pass(1000);
+  stopped.abort();
+  assert.ok(wasTold(invalidateInode(file.id, undefined)));
+});
+
+test('the writes to a removed file reach the trash even if its directory is removed meanwhile', async () => {
+  const { script, mount, files, play } = await setUpMount();
+  const remove = (path: string) => script.client().run([{ kind: 'remove', path, what: 'tree' }], { signal });
+  const file = await play(() => mount.open('large'));
+  await play(() => remove('/d/large'));
+  await play(() => file.write(0, Buffer.from('mine')));
+  const upload = files.upload.bind(files);
+  files.upload = (source, path, options) => remove('/d').then(() => upload(source, path, options));
+  await play(file.close);
+  assert.match(mount.warnings.join(), `trash restore /large.unsaved-${file.ino}`);
+});
+
+test.run();
