@@ -41,7 +41,7 @@ async function loadHelpModules() {
     export { allCommands } from './src/shell/all-commands.ts';
     export { helpText } from './src/shell/framework/command-help.ts';
     export { topicNames, topicText } from './src/shell/commands/session/help.ts';`;
-  const options = { bundle: true, write: false, format: 'cjs', platform: 'node', logLevel: 'silent' };
+  const options = { bundle: true, write: false, format: 'cjs', platform: 'node', target: 'node20', logLevel: 'silent' };
   const {
     outputFiles: [{ text }],
   } = await esbuild.build({ stdin: { contents, resolveDir: root }, ...options });
