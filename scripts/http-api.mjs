@@ -88,6 +88,6 @@ async function compiled() {
     export { routes } from './src/protocol/routes.ts';
     export { errorCodes } from './src/base/error-codes.ts';
     export { markdownTable } from './test/support/page-table.ts';`;
-  const { outputFiles: [{ text }] } = await esbuild.build({ stdin: { contents, resolveDir: root }, bundle: true, write: false, format: 'esm', platform: 'node', logLevel: 'silent' });
+  const { outputFiles: [{ text }] } = await esbuild.build({ stdin: { contents, resolveDir: root }, bundle: true, write: false, format: 'esm', platform: 'node', target: 'node20', logLevel: 'silent' });
   return import(`data:text/javascript;base64,${Buffer.from(text).toString('base64')}`);
 }
