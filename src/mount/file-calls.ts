@@ -242,9 +242,8 @@ export class FileCalls {
 
   /** The next look at the name gives another node. */
   #succeed(node: KernelNode): void {
-    const [place] = node.places;
     this.#context.table.succeed(node);
-    if (place !== undefined) void this.#context.forgetName(place);
+    for (const place of node.places) void this.#context.forgetName(place);
   }
 
   async #readsOn(file: OpenFile, signal: AbortSignal): Promise<boolean> {

@@ -8,7 +8,9 @@ import { followChanges } from '../../src/mount/change-follower.ts';
 import { invalidateInode, invalidateName } from '../../src/mount/core/answer.ts';
 import { NodeTable } from '../../src/mount/core/node-table.ts';
 import type { KernelDevice } from '../../src/mount/device.ts';
+import { FileCalls } from '../../src/mount/file-calls.ts';
 import { MountContext } from '../../src/mount/mount-context.ts';
+import { ReadBlocks } from '../../src/mount/read-blocks.ts';
 import { setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
@@ -72,6 +74,21 @@ test('the writes to a removed file reach the trash even if its directory is remo
   files.upload = (source, path, options) => remove('/d').then(() => upload(source, path, options));
   await play(file.close);
   assert.match(mount.warnings.join(), `trash restore /large.unsaved-${file.ino}`);
+});
+
+test('the kernel forgets every name of a file whose content is replaced while it is read', async () => {
+  const { play, context, directory, file, wasTold, elsewhere } = await setUp();
+  context.table.enter({ parent: directory, name: 'link' }, file.info);
+  await elsewhere({ kind: 'link', from: '/d/large', to: '/d/link', replace: 'never' });
+  const files = new FileCalls(context, new ReadBlocks(signal));
+  const how = { access: 'read', writes: 'placed', content: 'kept', existing: 'taken' } as const;
+  await play(() => files.open(file, how, signal));
+  const content = { kind: 'inline', bytes: Buffer.from('new') } as const;
+  await elsewhere({ kind: 'publish', path: '/d/large', content, attributes: {}, parents: 'make' });
+  await play(() => files.open(file, how, signal).catch(() => undefined));
+  await context.told;
+  for (const name of ['large', 'link'])
+    assert.ok(wasTold(invalidateName(directory.id, name, context.kernelMinor)), name);
 });
 
 test.run();
