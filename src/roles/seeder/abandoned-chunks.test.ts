@@ -5,7 +5,7 @@ import { AbandonedChunks } from './abandoned-chunks.ts';
 
 const name = { classCode: 3, chunk: 'ab'.repeat(32) } as Parameters<AbandonedChunks['take']>[0];
 
-test('a chunk that is stored anew between two condemnations survives the second, but not a third', () => {
+test('a chunk that is stored again between two condemnations survives the second, but not a third', () => {
   const chunks = new AbandonedChunks({ clock: { monotonicMs: () => 0 } as Clock });
   chunks.abandon(name);
   assert.is(chunks.take(name), 'abandoned');

@@ -48,7 +48,7 @@ export class AbandonedChunks {
 
   /**
    * For a chunk that the log has condemned. A rescue applies to one condemnation. An abandoned chunk keeps its mark: a
-   * slower seeder's report may condemn it again, after another upload has stored it anew.
+   * slower seeder's report may condemn it again, after another upload has stored it again.
    */
   take(name: ChunkName): AbandonState | undefined {
     const mark = this.#marks.get(formatChunkName(name));

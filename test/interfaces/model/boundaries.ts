@@ -27,7 +27,7 @@ export function boundariesOnlyIn(state: State, chain: readonly Node[], other: re
   return boundariesIn(state, chain).filter((node) => !common.includes(nameOf(node)));
 }
 
-/** What a shared directory of the user contains moves with it, whoever owns it. */
+/** What a shared directory of the user contains moves with it, regardless of its owner. */
 export function isAllOwn(view: AccountView, node: Node): boolean {
   const { state, account } = view;
   return (

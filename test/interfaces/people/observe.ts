@@ -105,7 +105,7 @@ async function observeRights({ tmp, roots }: World, person: Person, tree: Tree, 
     if (outcome.details['refused'] === 1 || (right === 'read' && /quota/.test(outcome.code)))
       entry.rights.get(uid)?.add(right);
   }
-  // Older versions of objects are managed through S3, where whoever can list one can also delete it.
+  // Older versions of objects are managed through S3, where a user who can list one can also delete it.
   const versions = entries.filter(({ path, isFile }) => isFile && path.includes('/.s3~versions/'));
   const listed = versions.length === 0 ? [] : await person.s3.versions(roots[1] ?? '').catch(() => []);
   for (const { name, rights } of versions)

@@ -79,7 +79,7 @@ function choose<Value>({ world }: StepContext, values: readonly Value[], isPrefe
   return value;
 }
 
-/** Prefers what is in, or belongs to, somebody else; a daring person prefers the folders that they have left. */
+/** Prefers what is in, or belongs to, another user; a daring person prefers the folders that they have left. */
 function chooseEntry(
   context: StepContext,
   right: Right,
