@@ -127,13 +127,13 @@ export class FileCalls {
     if (file?.isAhead === true || info.version < old.version) return true;
     // For the kernel a node has one type for good: it answers EIO ever after when a pipe became a file.
     if (programKindOf(info) !== programKindOf(old)) {
-      this.#succeed(node);
+      this.#context.table.succeed(node);
       return false;
     }
     const isReplaced = info.kind === 'file' && info.contentId !== old.contentId;
     if (isReplaced && file !== undefined && file.readers > 0 && file.writers === 0 && file.shown !== undefined) {
       if (!await this.#readsOn(file, signal)) {
-        this.#succeed(node);
+        this.#context.table.succeed(node);
         return false;
       }
       // The last page has zeros behind the old end.
@@ -238,12 +238,6 @@ export class FileCalls {
     const isSameNode = await this.meet(node, info, signal);
     if (node.info.version !== version) await this.#context.attributes.invalidate(node);
     return isSameNode;
-  }
-
-  /** The next look at the name gives another node. */
-  #succeed(node: KernelNode): void {
-    this.#context.table.succeed(node);
-    for (const place of node.places) void this.#context.forgetName(place);
   }
 
   async #readsOn(file: OpenFile, signal: AbortSignal): Promise<boolean> {

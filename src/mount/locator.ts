@@ -7,7 +7,7 @@ import { baseName, joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import { LruCache } from '../base/lru-cache.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
+import type { KernelNode, NodeTable } from './core/node-table.ts';
 import { isWithin, isWrongPath, parentOf } from './leased/core/paths.ts';
 import type { MountFiles } from './leased/leased-files.ts';
 
@@ -18,7 +18,6 @@ export interface LocatorDeps {
     node: KernelNode,
     signal: AbortSignal,
   ) => Promise<{ readonly path?: string; readonly removed?: true }>;
-  readonly forgetName: (place: Place) => void;
   readonly signal: AbortSignal;
 }
 
@@ -75,7 +74,7 @@ export class Locator {
   }
 
   async #mustFind(node: KernelNode, signal: AbortSignal): Promise<string> {
-    const { table, locate, forgetName } = this.#deps;
+    const { table, locate } = this.#deps;
     if (node === table.root) return table.rootPath;
     if (node.info.links === 0) throw nameless(node.info.kind === 'directory' ? 'not-found' : 'changed', 'removed');
     const lastPath = table.lastPathOf(node);
@@ -100,7 +99,6 @@ export class Locator {
     // A lookup may have found it meanwhile.
     const path = table.pathOf(node);
     if (path !== undefined && path !== lastPath) return path;
-    for (const place of node.places) forgetName(place);
     table.displace(node);
     // ESTALE makes the kernel look for whatever has the name now.
     const isPassedOn = code === 'permission-denied' || (code === 'not-found' && node.info.kind === 'directory');
@@ -124,7 +122,7 @@ export class Locator {
 
   /** With the directories above it, so that changes at its new path reach it. The mount does not watch other paths. */
   async #enterDirectory(path: string, info: NodeInfo, signal: AbortSignal): Promise<void> {
-    const { table, remote, forgetName } = this.#deps;
+    const { table, remote } = this.#deps;
     if (path === table.rootPath || !isWithin(path, table.rootPath)) throw new OffshoreError('not-found', { path });
     const chain = [{ name: baseName(path), info }];
     for (let above = parentOf(path); above !== table.rootPath; above = parentOf(above))
@@ -135,9 +133,7 @@ export class Locator {
       throw new OffshoreError('changed', { path });
     let parent = table.root;
     for (const { name, info } of chain) {
-      // The watch reports the move later, when the table no longer has the old names that the kernel must forget.
-      if (parent.children.get(name)?.ino !== info.ino)
-        for (const place of [{ parent, name }, ...(table.ofIno(info.ino)?.places ?? [])]) forgetName(place);
+      if (parent.children.get(name)?.ino !== info.ino) table.evict({ parent, name });
       parent = table.enter({ parent, name }, info);
     }
   }

@@ -83,6 +83,7 @@ export class MountContext {
   constructor(options: MountOptions, table: NodeTable, deps: MountDeps) {
     this.#options = options;
     this.table = table;
+    table.onEvicted = (place) => void this.forgetName(place);
     this.attributes = new AttributeCache(deps.device);
     this.held = options.writes === 'synced' ? undefined : this.#hold(deps);
     this.deps = this.held === undefined ? deps : { ...deps, remote: this.held };
@@ -96,7 +97,7 @@ export class MountContext {
       await this.waitForWatch(signal);
       return { path: table.lastPathOf(node) };
     };
-    this.locator = new Locator({ table, remote: this.deps.remote, locate, signal: this.forever, forgetName: (place) => void this.forgetName(place) });
+    this.locator = new Locator({ table, remote: this.deps.remote, locate, signal: this.forever });
     this.#runs = new ProgramRuns(deps);
   }
 

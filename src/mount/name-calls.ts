@@ -176,8 +176,7 @@ export class NameCalls {
     if (moved !== undefined && ino !== undefined && ino !== moved.ino) {
       // It was copied and removed, as between two file systems.
       table.displace(moved);
-      table.leave(to);
-      void this.#context.forgetName(to);
+      table.evict(to);
     // The change may have been heard of before it was answered: then the node has left already.
     } else if (from.parent.children.get(from.name) === moved) table.move(from, to);
     else if (moved !== undefined && !table.hasSuccessor(moved)) table.enter(to, moved.info);

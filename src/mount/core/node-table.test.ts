@@ -30,6 +30,21 @@ test('a directory that is found under another name takes the paths below it alon
   assert.is(table.pathOf(file), '/b/f');
 });
 
+test('every name that is dropped without the kernel is reported, and no other', () => {
+  const { table, directory, file } = newTable();
+  const evicted: string[] = [];
+  table.onEvicted = ({ name }) => evicted.push(name);
+  table.enter({ parent: directory, name: 'link' }, infoOf(3));
+  table.enter({ parent: directory, name: 'removed' }, infoOf(3));
+  table.leave({ parent: directory, name: 'removed' });
+  table.forget(table.enter({ parent: directory, name: 'forgotten' }, infoOf(4)).id, 0);
+  assert.equal(evicted, []);
+  table.succeed(file);
+  table.enter({ parent: table.root, name: 'moved' }, infoOf(2, 'directory'));
+  table.displace(directory);
+  assert.equal(evicted, ['f', 'link', 'a', 'moved']);
+});
+
 test('two names that are exchanged take what is below them along', () => {
   const { table, directory, file } = newTable();
   const other = table.enter({ parent: table.root, name: 'b' }, infoOf(4));

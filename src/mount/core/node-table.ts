@@ -47,6 +47,8 @@ export class NodeTable {
   #last = rootId;
   /** Rises whenever a known node gains a place or a directory loses one, which ends all cached paths. */
   #epoch = 1;
+  /** Gets each name that the table drops while the kernel may still have it. */
+  onEvicted: (place: Place) => void = () => undefined;
 
   constructor(root: NodeInfo, rootPath = '/') {
     this.rootPath = rootPath;
@@ -85,7 +87,7 @@ export class NodeTable {
     return node;
   }
 
-  /** The name leads nowhere any more. */
+  /** The name leads nowhere any more, and the kernel knows that: it asked, or made the change. Otherwise use `evict`. */
   leave({ parent, name }: Place): KernelNode | undefined {
     const node = parent.children.get(name);
     if (node === undefined) return undefined;
@@ -100,10 +102,16 @@ export class NodeTable {
     return node;
   }
 
+  /** The name may lead elsewhere now, and the kernel must look it up again. */
+  evict(place: Place): KernelNode | undefined {
+    this.onEvicted(place);
+    return this.leave(place);
+  }
+
   /** None of its names is known to lead to it any more. */
   displace(node: KernelNode): void {
     const lastPath = this.lastPathOf(node);
-    for (const place of node.places.splice(0)) if (place.parent.children.get(place.name) === node) this.leave(place);
+    for (const place of node.places.splice(0)) if (place.parent.children.get(place.name) === node) this.evict(place);
     node.lastPath = lastPath;
     this.foundAt(node, undefined);
   }
@@ -128,8 +136,8 @@ export class NodeTable {
   /** From now on the inode is another node for the kernel. This one stays what it was for those who have it open. */
   succeed(node: KernelNode): void {
     assert(node !== this.root, 'the root stays');
-    if (this.#byIno.get(node.ino) === node) this.#byIno.delete(node.ino);
-    for (const { parent, name } of node.places) if (parent.children.get(name) === node) parent.children.delete(name);
+    this.#unregister(node);
+    for (const place of node.places) this.onEvicted(place);
   }
 
   hasSuccessor(node: KernelNode): boolean {
@@ -142,7 +150,7 @@ export class NodeTable {
     node.lookups -= lookups;
     // After a move by another client, the kernel may hold a node but not its new directory.
     if (node.lookups > 0 || node.children.size > 0) return;
-    this.succeed(node);
+    this.#unregister(node);
     this.#byId.delete(id);
     for (const { parent } of node.places) this.forget(parent.id, 0);
   }
@@ -172,6 +180,11 @@ export class NodeTable {
   /** The last directory on the way to a path that the kernel knows. */
   nearest(path: string): KernelNode {
     return this.#follow(path).directory;
+  }
+
+  #unregister(node: KernelNode): void {
+    if (this.#byIno.get(node.ino) === node) this.#byIno.delete(node.ino);
+    for (const { parent, name } of node.places) if (parent.children.get(name) === node) parent.children.delete(name);
   }
 
   #walkUp(node: KernelNode): string | undefined {
