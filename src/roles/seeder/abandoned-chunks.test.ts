@@ -1,16 +1,20 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Clock } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
 import { AbandonedChunks } from './abandoned-chunks.ts';
 
-const name = { classCode: 3, chunk: 'ab'.repeat(32) } as Parameters<AbandonedChunks['take']>[0];
+const name = { classCode: 3, chunk: 'ab'.repeat(32) } as Parameters<AbandonedChunks['stateOf']>[0];
 
-test('a chunk that is stored again between two condemnations survives the second, but not a third', () => {
-  const chunks = new AbandonedChunks({ clock: { monotonicMs: () => 0 } as Clock });
+test('a rescued chunk survives the report of every seeder, until its mark expires', () => {
+  let nowMs = 0;
+  const chunks = new AbandonedChunks({ clock: { monotonicMs: () => nowMs } as Clock });
   chunks.abandon(name);
-  assert.is(chunks.take(name), 'abandoned');
+  assert.is(chunks.stateOf(name), 'abandoned');
   chunks.rescue(name);
-  assert.equal([chunks.take(name), chunks.take(name)], ['rescued', undefined]);
+  assert.equal([chunks.stateOf(name), chunks.stateOf(name)], ['rescued', 'rescued']);
+  nowMs = limits.abandonedMsMax;
+  assert.is(chunks.stateOf(name), undefined);
 });
 
 test.run();

@@ -46,13 +46,9 @@ export class AbandonedChunks {
     for (const event of events) if (event.liveness === 'live') this.#marks.delete(formatChunkName(event));
   }
 
-  /**
-   * For a chunk that the log has condemned. A rescue applies to one condemnation. An abandoned chunk keeps its mark: a
-   * slower seeder's report may condemn it again, after another upload has stored it again.
-   */
-  take(name: ChunkName): AbandonState | undefined {
+  /** For a chunk that the log has condemned. The mark stays, because each seeder's report may condemn it again. */
+  stateOf(name: ChunkName): AbandonState | undefined {
     const mark = this.#marks.get(formatChunkName(name));
-    if (mark?.state === 'rescued') this.#marks.delete(formatChunkName(name));
     return mark !== undefined && mark.untilMs > this.#clock.monotonicMs() ? mark.state : undefined;
   }
 }

@@ -20,7 +20,7 @@ export interface CollectorDeps {
   readonly store: ChunkStore;
   readonly layout: Pick<LayoutView, 'current'>;
   readonly trackers: Pick<Trackers, 'verdicts' | 'strays'>;
-  readonly abandoned: Pick<AbandonedChunks, 'take'>;
+  readonly abandoned: Pick<AbandonedChunks, 'stateOf'>;
   readonly upkeep: Upkeep;
   readonly pace: Pace;
   readonly clock: Clock;
@@ -99,7 +99,7 @@ export class Collector {
   /** A rescued chunk gets the condemnation as its stamp, which makes it fresh again. Nothing is awaited between reading the marks and queueing the deletions. */
   async #deleteCondemned(keys: readonly ChunkKey[], index: LogIndex): Promise<readonly boolean[]> {
     const { store, abandoned } = this.#deps;
-    const marks = keys.map((key) => abandoned.take(key) ?? 'condemned');
+    const marks = keys.map((key) => abandoned.stateOf(key) ?? 'condemned');
     const went = await Promise.all([...new Set(marks)].map(async (mark) => {
       const marked = keys.filter((_, i) => marks[i] === mark);
       if (mark !== 'rescued') return store.quarantine(marked, index, mark);
