@@ -1,15 +1,16 @@
 // Generates docs/commands.md for `npm run docs`, from the help text of each command and topic.
 
-import { createRequire } from 'node:module';
-import * as esbuild from 'esbuild';
-import { root } from './source-files.mjs';
+import { loadTypeScript } from './load-typescript.mjs';
 
 /** Code blocks in a page can scroll, so this is a little wider than a terminal. */
 const width = 100;
 
 /** The whole page. */
 export async function commandsPage() {
-  const { allCommands, helpText, topicNames, topicText } = await loadHelpModules();
+  const { allCommands, helpText, topicNames, topicText } = await loadTypeScript(`
+    export { allCommands } from './src/shell/all-commands.ts';
+    export { helpText } from './src/shell/framework/command-help.ts';
+    export { topicNames, topicText } from './src/shell/commands/session/help.ts';`);
   const { classes } = allCommands();
   const categories = [...new Set(classes.map(({ help }) => help.category))];
   const titleOf = ({ names }) => `\`${names[0]}\``;
@@ -33,19 +34,4 @@ ${topicNames
   .map(topic)
   .join('')}
 ${categories.map((category) => `## ${category}\n${inCategory(category).map(command).join('')}`).join('\n')}`;
-}
-
-/** Compiles and loads the TypeScript modules. */
-async function loadHelpModules() {
-  const contents = `
-    export { allCommands } from './src/shell/all-commands.ts';
-    export { helpText } from './src/shell/framework/command-help.ts';
-    export { topicNames, topicText } from './src/shell/commands/session/help.ts';`;
-  const options = { bundle: true, write: false, format: 'cjs', platform: 'node', target: 'node20', logLevel: 'silent' };
-  const {
-    outputFiles: [{ text }],
-  } = await esbuild.build({ stdin: { contents, resolveDir: root }, ...options });
-  const module = { exports: {} };
-  new Function('module', 'exports', 'require', text)(module, module.exports, createRequire(import.meta.url));
-  return module.exports;
 }

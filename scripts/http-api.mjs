@@ -1,8 +1,8 @@
 // Generates docs/http-api.md for `npm run docs`, from the tables that the program itself uses: src/protocol/routes.ts and src/base/error-codes.ts.
 
-import * as esbuild from 'esbuild';
+import { loadTypeScript } from './load-typescript.mjs';
 import { messageText } from './message-text.mjs';
-import { filesBelow, root } from './source-files.mjs';
+import { filesBelow } from './source-files.mjs';
 
 const groups = [
   { title: 'Every node', roles: 'tracker,seeder,gateway,s3' },
@@ -81,13 +81,12 @@ ${markdownTable(['Code', 'Status', 'Message', 'Retry', 'What to do'], errors)}`;
 }
 
 /** What is written in TypeScript, as values. */
-async function compiled() {
+function compiled() {
   const messages = [...filesBelow('src/protocol', ['-api.ts']), 'src/protocol/schema/node-info.ts', 'src/protocol/schema/values.ts'];
   const contents = `
     ${messages.map((path) => `export * from './${path}';`).join('\n')}
     export { routes } from './src/protocol/routes.ts';
     export { errorCodes } from './src/base/error-codes.ts';
     export { markdownTable } from './test/support/page-table.ts';`;
-  const { outputFiles: [{ text }] } = await esbuild.build({ stdin: { contents, resolveDir: root }, bundle: true, write: false, format: 'esm', platform: 'node', target: 'node20', logLevel: 'silent' });
-  return import(`data:text/javascript;base64,${Buffer.from(text).toString('base64')}`);
+  return loadTypeScript(contents);
 }

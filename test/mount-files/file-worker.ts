@@ -83,6 +83,8 @@ export class FileWorker {
     if (numbers === undefined) throw new Error(`unknown system call numbers for ${process.arch}`);
     this.#child = spawn('perl', ['-e', program, ...numbers.map(String)], { cwd: directory });
     this.#child.stdout.on('data', (part: Buffer) => this.#receive(part));
+    // A worker that is killed during a call is reported by its exit.
+    this.#child.stdin.on('error', () => undefined);
     this.#child.stderr.pipe(process.stderr);
     this.#child.once('exit', (code) =>
       this.#pending?.reject(new Error(`the worker exited with ${code} during a call`)),

@@ -63,15 +63,7 @@ export class AccessWorld {
       firstKey: generateKey('root'),
     });
     for (const name of ['ann', 'ben', 'cy']) {
-      await world.mustChange(root, { kind: 'add-user', name, groups: name === 'cy' ? [] : ['staff'] });
-      await world.mustChange(root, {
-        kind: 'add-key',
-        key: generateKey(name),
-        user: name,
-        name,
-        use: 'files',
-        scopes: [],
-      });
+      await world.addUser(name, name === 'cy' ? [] : ['staff']);
       const { uid } = world.actor({ kind: 'key', id: name });
       await world.must(root, mkdir(`/home/${name}`, 0o700), set(`/home/${name}`, { uid, gid: uid }));
     }
@@ -115,6 +107,19 @@ export class AccessWorld {
   async mustChange(by: Requester | undefined, change: AccessChange): Promise<void> {
     const code = await this.change(by, change);
     if (code !== 'ok') throw new Error(`${change.kind}: ${code}`);
+  }
+
+  /** The user gets a key whose ID is the name. */
+  async addUser(name: string, groups: readonly string[] = []): Promise<void> {
+    await this.mustChange(root, { kind: 'add-user', name, groups });
+    await this.mustChange(root, {
+      kind: 'add-key',
+      key: generateKey(name),
+      user: name,
+      name,
+      use: 'files',
+      scopes: [],
+    });
   }
 
   async run(by: Requester, operations: readonly Operation[]): Promise<readonly Outcome[]> {

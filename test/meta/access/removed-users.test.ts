@@ -12,7 +12,7 @@ import { vaultTable } from '../../../src/storage/meta/core/accounts/records.ts';
 import { supportedLevel } from '../../../src/storage/meta/core/levels.ts';
 import { reclaimableHistory } from '../../../src/storage/meta/query-reclaimable.ts';
 import { TrackerWorld } from '../../support/tracker-world.ts';
-import { AccessWorld, ann, ben, generateKey, mkdir, mv, put, root } from './access-world.ts';
+import { AccessWorld, ann, ben, mkdir, mv, put, root } from './access-world.ts';
 
 const { signal } = new AbortController();
 
@@ -76,15 +76,7 @@ test('a new user cannot take back a change of a removed user of the same name', 
   await world.must(ben, put('/team/file', { mode: 0o666 }));
   const change = { index: await world.must(ann, mv('/team/file', '/team/renamed')), position: 0 };
   await world.mustChange(root, { kind: 'remove-user', name: 'ann' });
-  await world.mustChange(root, { kind: 'add-user', name: 'ann', groups: ['staff'] });
-  await world.mustChange(root, {
-    kind: 'add-key',
-    key: generateKey('ann'),
-    user: 'ann',
-    name: 'new',
-    use: 'files',
-    scopes: [],
-  });
+  await world.addUser('ann', ['staff']);
 
   const undo = { kind: 'take-back', change, conflicts: 'refuse' } as const;
   assert.equal([await world.code(ann, undo), await world.code(root, undo)], ['permission-denied', 'ok']);

@@ -7,7 +7,7 @@ import type { Operation } from '../../../src/model/operation.ts';
 import { TreeRestorer } from '../../../src/roles/tracker/sharing/tree-restorer.ts';
 import { audit } from '../state-audit.ts';
 import { StateRows } from '../state-rows.ts';
-import { ann, ben, cy, generateKey, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
+import { ann, ben, cy, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
 import { create, denied, grant, ln, ownerOf, stat, team, trashOf, world } from './team-folder.ts';
 
 test.before.each(() => create());
@@ -132,15 +132,7 @@ test("a namesake does not see the paths in a removed user's home", async () => {
     mv('/home/cy/p', '/tmp/p'),
   );
   await world.mustChange(root, { kind: 'remove-user', name: 'cy' });
-  await world.mustChange(root, { kind: 'add-user', name: 'cy', groups: [] });
-  await world.mustChange(root, {
-    kind: 'add-key',
-    key: generateKey('cy'),
-    user: 'cy',
-    name: 'new',
-    use: 'files',
-    scopes: [],
-  });
+  await world.addUser('cy');
   await world.must(root, rm('/home/cy'), mkdir('/home/cy', 0o700), set('/home/cy', { uid: world.actor(cy).uid }));
 
   assert.not.match(JSON.stringify(await world.queries(cy).log({ each: 'change', limit: 100 })), 'secret');

@@ -8,7 +8,7 @@ import { limits } from '../../../src/base/limits.ts';
 import type { Requester } from '../../../src/model/access.ts';
 import { forget } from '../forget.ts';
 import { KeyedClient } from '../keyed-world.ts';
-import { AccessWorld, ann, ben, cy, generateKey, mkdir, mv, put, rm, root, set } from './access-world.ts';
+import { AccessWorld, ann, ben, cy, mkdir, mv, put, rm, root, set } from './access-world.ts';
 
 const folder = '/home/ann/private/team';
 let world: AccessWorld;
@@ -145,15 +145,7 @@ test("a new user with a removed user's name gets neither the grants nor the file
 
   await world.mustChange(root, { kind: 'remove-user', name: 'ben' });
   assert.is(await world.read(ben, '/home/ben/file'), 'key-refused');
-  await world.mustChange(root, { kind: 'add-user', name: 'ben', groups: [] });
-  await world.mustChange(root, {
-    kind: 'add-key',
-    key: generateKey('ben'),
-    user: 'ben',
-    name: 'new',
-    use: 'files',
-    scopes: [],
-  });
+  await world.addUser('ben');
 
   for (const path of [`${folder}/file`, '/home/ben/file']) assert.is(await world.read(ben, path), 'permission-denied');
 });
