@@ -15,6 +15,8 @@ export interface MountRow {
   readonly device: string;
   /** The directory of the file system that is mounted. */
   readonly root: string;
+  /** What is mounted, such as a block device. */
+  readonly source: string;
   readonly flags: readonly string[];
 }
 
@@ -23,7 +25,7 @@ export function listMounts(): readonly MountRow[] {
   const unescaped = (text: string): string => text.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)));
   return readFileSync('/proc/self/mountinfo', 'utf8').trimEnd().split('\n').map((line) => {
     const [, , device = '', root = '', path = '', flags = '', ...rest] = line.split(' ');
-    return { path: unescaped(path), type: rest[rest.indexOf('-') + 1] ?? '', device, root: unescaped(root), flags: flags.split(',') };
+    return { path: unescaped(path), type: rest[rest.indexOf('-') + 1] ?? '', device, root: unescaped(root), source: unescaped(rest[rest.indexOf('-') + 2] ?? ''), flags: flags.split(',') };
   });
 }
 

@@ -3,17 +3,20 @@
 import { realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { ignoreOffshoreError } from '../../base/errors.ts';
+import { disksOf } from '../physical-disks.ts';
 import { diskCallsOf } from './disk-calls.ts';
 
-/** Whether `root` is on the file system of one of `directories`. Undefined while it holds no backup, or does not respond. */
-export function sharesFileSystem(
+/** Whether `root` is on a disk of one of `directories`. Undefined while it holds no backup, or does not respond. */
+export function sharesDisk(
   root: string,
   directories: readonly string[],
   signal: AbortSignal,
 ): Promise<boolean | undefined> {
   const compare = async (): Promise<boolean | undefined> => {
-    const device = await deviceOf(`${root}/README`);
-    return device === undefined ? undefined : (await Promise.all(directories.map(deviceOf))).includes(device);
+    const disksAt = (path: string) => realpath(path).then(disksOf, () => []);
+    const disks = await disksAt(`${root}/README`);
+    const own = (await Promise.all(directories.map(disksAt))).flat();
+    return disks.length === 0 ? undefined : disks.some((disk) => own.includes(disk));
   };
   return diskCallsOf(root)
     .run(0, signal, compare)

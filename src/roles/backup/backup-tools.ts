@@ -19,7 +19,7 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { isBucketUrl } from '../../model/backup.ts';
 import { expectBodies } from '../../platform/expect-bodies.ts';
-import { sharesFileSystem } from '../../platform/outbound/data-disk.ts';
+import { sharesDisk } from '../../platform/outbound/data-disk.ts';
 import type { BackupReader, BackupTools, PointInfo } from '../../shell/cluster/backup-tools.ts';
 import { backupDeps } from './targets.ts';
 
@@ -73,7 +73,7 @@ export function backupTools(hasher: ChunkHasher): BackupTools {
       const { repository, key, secret } = openConfigured(access, backupDeps);
       return readerOf({ key, secret, repository: new RestoreRepository(repository.target, key, backupDeps) });
     },
-    isOnSystemDisk: async (url, signal) => !isBucketUrl(url) && (await sharesFileSystem(url, ['/'], signal)) === true,
+    isOnSystemDisk: async (url, signal) => !isBucketUrl(url) && (await sharesDisk(url, ['/'], signal)) === true,
     openWithSecret: async (address, askSecret, signal) =>
       readerOf(await openWithSecret(address, askSecret, backupDeps, signal)),
     installService: async (...call) => (await import('./backup-service.ts')).installBackupService(...call),

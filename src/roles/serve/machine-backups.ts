@@ -7,7 +7,7 @@ import { limits } from '../../base/limits.ts';
 import { riskTexts } from '../../model/backup.ts';
 import type { Logger } from '../../observe/log.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
-import { sharesFileSystem } from '../../platform/outbound/data-disk.ts';
+import { sharesDisk } from '../../platform/outbound/data-disk.ts';
 import { backupDeps } from '../backup/targets.ts';
 import { withRootClient } from './cluster-connection.ts';
 import type { Machine } from './prepare-machine.ts';
@@ -23,7 +23,7 @@ export async function runMachineBackups(machine: Machine, log: Logger, signal: A
       log.warn('backup.damaged', { target, objects: event.damagedObjects.length, points: event.damagedPoints.length });
   };
   const ownDirectories = ['/', machine.home, ...machine.disks.map(({ directory }) => directory)];
-  const isOnOwnDisk = (url: string, inner: AbortSignal) => sharesFileSystem(url, ownDirectories, inner);
+  const isOnOwnDisk = (url: string, inner: AbortSignal) => sharesDisk(url, ownDirectories, inner);
   while (!signal.aborted && machine.tracker !== 'none') {
     // A rotation of the secret revokes the key, so the runner ends and starts again with the new key.
     await withRootClient(machine, (files) =>
