@@ -227,7 +227,8 @@ export class MountContext {
 
   /** How long the kernel may cache attributes that were read at an epoch of `attributes`. */
   attributesMs(node: KernelNode, epoch: number): number {
-    const cacheMs = node.info.grant === undefined ? this.cacheMs : Math.min(this.cacheMs, limits.grantCacheMs);
+    const { grant, links } = node.info;
+    const cacheMs = Math.min(this.cacheMs, grant === undefined ? Infinity : limits.grantCacheMs, links > 1 ? limits.mountLinkedCacheMs : Infinity);
     return cacheMs > 0 && this.attributes.admit(node, epoch) ? cacheMs : 0;
   }
 

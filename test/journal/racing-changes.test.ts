@@ -64,6 +64,15 @@ test('the kernel forgets the link count of a file that another one replaces', as
   assert.ok(wasTold(invalidateInode(file.id, undefined)));
 });
 
+test('the link count of a file is cached only briefly if another of its names could go with a tree', async () => {
+  const { context, file } = await setUp();
+  const cachedMs = () => context.attributesMs(file, context.attributes.epoch);
+  context.hearing = 'well';
+  assert.is(cachedMs(), 30_000);
+  file.info = { ...file.info, links: 2 };
+  assert.is(cachedMs(), 1000);
+});
+
 test('the writes to a removed file reach the trash even if its directory is removed meanwhile', async () => {
   const { script, mount, files, play } = await setUpMount();
   const remove = (path: string) => script.client().run([{ kind: 'remove', path, what: 'tree' }], { signal });
