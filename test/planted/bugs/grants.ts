@@ -1,5 +1,5 @@
-// Planted bugs in the grants on directories, and in the boundaries of folders. Their only detector is the model test in
-// `test/interfaces`.
+// Planted bugs in the grants on directories, and in the boundaries of folders. Unless a bug names another, their
+// only detector is the model test in `test/interfaces`.
 
 import type { PlantedBug } from '../planted-bug.ts';
 
@@ -7,7 +7,7 @@ const permission = 'src/model/permission.ts';
 const sharing = 'src/storage/meta/core/sharing';
 const accounts = 'src/storage/meta/core/accounts';
 
-const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
+const bugs: readonly (Omit<PlantedBug, 'detectors'> & Partial<PlantedBug>)[] = [
   {
     id: 'grant-opens-private',
     what: 'A grant covers files and directories of mode 600 and 700.',
@@ -84,6 +84,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     file: `${sharing}/crossing.ts`,
     find: ' || hasOthers(user, [...crossing.left, ...crossing.entered])',
     replace: '',
+    detectors: ['test/meta/access/boundaries.test.ts', 'interfaces'],
   },
   {
     id: 'group-leaver-keeps-files',
@@ -115,4 +116,4 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
   },
 ];
 
-export const grantBugs: readonly PlantedBug[] = bugs.map((bug) => ({ ...bug, detectors: ['interfaces'] }));
+export const grantBugs: readonly PlantedBug[] = bugs.map((bug) => ({ detectors: ['interfaces'], ...bug }));
