@@ -34,6 +34,11 @@ export function noteMembers({ folders, team }: Ledger): void {
     for (const id of grants.keys()) for (const uid of id === team.gid ? team.members : [id]) members.add(uid);
 }
 
+export function formerMembersOf({ folders, team }: Ledger, { identity }: Entry): number[] {
+  const { grants, members = [] } = folders.get(identity) ?? {};
+  return [...members].filter((uid) => !grants?.has(uid) && !(grants?.has(team.gid) && team.members.has(uid)));
+}
+
 /** The entry and its ancestors, outermost first. */
 export function chainOf(entry: Entry | undefined): readonly Entry[] {
   return entry === undefined ? [] : [...chainOf(entry.parent), entry];

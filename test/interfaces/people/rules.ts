@@ -163,6 +163,10 @@ function isShut(tree: Observation, person: Person, right: Right, entry: Entry): 
   const leadsToGrant = (each: Entry): boolean =>
     isAtOrBelow(each.path, entry.path) && grantedLevel(ledger, person, each) !== undefined;
   if (right === 'see' && entriesIn(tree).some(leadsToGrant)) return false;
+  // Where the modes let a stranger create files, a stranger would own them too.
+  const admitsStrangers = (each: Entry): boolean =>
+    isAtOrBelow(each.path, folder.path) && each.uid !== person.uid && modesAllow(ledger, person, each, 3, folder);
+  if (node.uid === person.uid && chainOf(node.parent).some(admitsStrangers)) return false;
   return right === 'chmod' || !modesAllow(ledger, person, node, isReading ? 4 : 2, folder);
 }
 

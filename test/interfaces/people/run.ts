@@ -8,7 +8,7 @@ import type { TestEnvironment } from '../environment.ts';
 import { Unspecified } from '../model/access.ts';
 import { isAtOrBelow } from '../model/tree.ts';
 import { pick } from '../scenario.ts';
-import { folderFor, folderLeftBy, foldersAround, type Ledger, noteMembers } from './ledger.ts';
+import { folderFor, folderLeftBy, foldersAround, formerMembersOf, type Ledger, noteMembers } from './ledger.ts';
 import { describe, entriesIn, type Entry, type Observation, observePeople, observeTree, type Tree } from './observe.ts';
 import { rootSteps } from './root-steps.ts';
 import { rules } from './rules.ts';
@@ -117,8 +117,8 @@ async function runStep(world: World, step: Step, at: number, { trace, onStep, co
     return [];
   }
   trace.push(...gone.map((entry) => `     - ${describe(entry)}`), ...added.map((entry) => `     + ${describe(entry)}`));
-  inheritIdentities(step, tree);
   const ledger = structuredClone(before.ledger);
+  inheritIdentities(step, tree, ledger);
   step.record?.(ledger);
   noteHomes(ledger, tree);
   noteMembers(ledger);
@@ -143,14 +143,18 @@ function onlyIn(tree: Tree, other: Tree): Entry[] {
   return entriesIn(tree).filter((entry) => key(entry) !== key(other.entries.get(entry.path)));
 }
 
-/** What is restored in place is the same node to its users, unless that node still exists elsewhere. */
-function inheritIdentities({ kind, source }: Step, tree: Tree): void {
+/**
+ * What is restored in place is the same node to its users, unless that node still exists elsewhere. It is a copy then,
+ * which has no grants, and stays closed to former members.
+ */
+function inheritIdentities({ kind, source }: Step, tree: Tree, ledger: Ledger): void {
   if (kind !== 'restore' || source === undefined) return;
   const existing = new Set(entriesIn(tree).map(({ identity }) => identity));
   for (const entry of entriesIn(tree)) {
     const old = source.tree.entries.get(entry.path);
-    if (old !== undefined && isAtOrBelow(entry.path, source.entry.path) && !existing.has(old.identity))
-      entry.identity = old.identity;
+    if (old === undefined || !isAtOrBelow(entry.path, source.entry.path)) continue;
+    if (!existing.has(old.identity)) entry.identity = old.identity;
+    else for (const uid of formerMembersOf(ledger, old)) folderFor(ledger, entry, 'shared folder').members.add(uid);
   }
 }
 
