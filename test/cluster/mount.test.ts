@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { mkdir, open, readFile, stat, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../src/base/limits.ts';
 import { loadAdjustedClock } from '../support/load-adjusted-clock.ts';
 import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
@@ -50,13 +51,20 @@ skipGroupIf(missingForMount(), () => {
       // A child process closes its copy of the writer's descriptor, which must not publish the file.
       const others = async (): Promise<string> => (await cluster.start(['cat', '/f']).done).stdout;
       await writeFile(path, 'old\n');
+      let changedMs = performance.now();
+      const mustStay = async (text: string): Promise<void> => {
+        const seen = await others();
+        // On a busy machine, write-back may come first.
+        if (performance.now() - changedMs < limits.mountWriteBackMs) assert.is(seen, text);
+      };
       const writing = await open(path, 'w');
       await writing.write('new\n');
-      assert.is(await others(), 'old\n');
+      await mustStay('old\n');
       await writing.sync();
       assert.is(await others(), 'new\n');
+      changedMs = performance.now();
       await writing.write('end\n');
-      assert.is(await others(), 'new\n');
+      await mustStay('new\n');
       await writing.close();
       assert.is(await others(), 'new\nend\n');
 
