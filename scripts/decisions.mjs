@@ -68,6 +68,7 @@ export function decisions() {
   const entries = pages.map((path) => {
     const file = path.split('/').at(-1);
     const [, title = file] = /^# \d{4}(?: ·)? (.+)$/m.exec(read(path)) ?? [];
+    if (title === file) throw new Error(`${path} must begin with "# NUMBER · TITLE"`);
     return { number: file.slice(0, 4), line: `- [${file.slice(0, 4)}](${file}) ${title}` };
   });
   const assigned = new Set(Object.values(subjects).flat());
