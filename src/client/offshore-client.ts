@@ -206,10 +206,14 @@ class OffshoreClient implements ServingFiles {
   }
 
   async *list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none', behind?: string): AsyncGenerator<DirectoryEntry, void, undefined> {
+    for await (const entries of this.listPages(path, signal, prefix, follow, behind)) yield* entries;
+  }
+
+  async *listPages(path: string, signal: AbortSignal, prefix?: string, follow?: 'none', behind?: string): AsyncGenerator<readonly DirectoryEntry[], void, undefined> {
     await this.#while(signal, (inner) => this.#mustFollow(follow, inner));
     const ask = (after: string | undefined, reading: AbortSignal): Promise<ListAnswer> =>
       this.#while(reading, (inner) => this.#trackers.read('list', { path, prefix, after: after ?? behind, limit: limits.listPageDefault, follow }, listAnswer, inner));
-    for await (const { entries } of pagesAhead(ask, signal)) yield* entries;
+    for await (const { entries } of pagesAhead(ask, signal)) yield entries;
   }
 
   async *find(path: string, question: FindQuestion, signal: AbortSignal): AsyncGenerator<FoundNode, void, undefined> {

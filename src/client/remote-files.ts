@@ -248,6 +248,8 @@ export interface RemoteFiles {
   stat(path: string, follow: Follow, signal: AbortSignal, directory?: Ino): Promise<NodeInfo>;
   /** Pages are fetched as the iteration goes; nothing is held but one page. With a prefix only names that begin so, which costs nothing for the others; with `behind` only names behind that one. */
   list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none', behind?: string): AsyncIterable<DirectoryEntry>;
+  /** Like `list`, without a promise for each entry. */
+  listPages?(path: string, signal: AbortSignal): AsyncIterable<readonly DirectoryEntry[]>;
   /** What passes the tests at and below a path, parents first and in the order of names. Trackers look; only matches travel. Links are not followed. */
   find(path: string, question: FindQuestion, signal: AbortSignal): AsyncIterable<FoundNode>;
   /**

@@ -5,16 +5,18 @@ import { DirectoryListing } from './directory-listing.ts';
 
 const entries = [...'abcdefgh'].map((name) => ({ name }) as DirectoryEntry);
 const sources = {
-  memory: () => entries,
+  memory: async function* () {
+    yield entries;
+  },
   trackers: async function* () {
-    yield* entries;
+    yield* [entries.slice(0, 2), [], entries.slice(2, 5), entries.slice(5)];
   },
 };
 
 for (const [name, source] of Object.entries(sources)) {
   test(`a listing from ${name} can continue, seek forward and rewind`, async () => {
     let starts = 0;
-    const listing = new DirectoryListing(async () => {
+    const listing = new DirectoryListing(() => {
       starts += 1;
       return source();
     }, 1);
@@ -35,15 +37,11 @@ for (const [name, source] of Object.entries(sources)) {
 
 test('a listing that has failed is read again, and does not end early', async () => {
   let failures = 1;
-  const listing = new DirectoryListing(
-    async () =>
-      (async function* () {
-        yield { name: 'a' } as DirectoryEntry;
-        if (failures-- > 0) throw new Error('moved');
-        yield { name: 'b' } as DirectoryEntry;
-      })(),
-    0,
-  );
+  const listing = new DirectoryListing(async function* () {
+    yield entries.slice(0, 1);
+    if (failures-- > 0) throw new Error('moved');
+    yield entries.slice(1, 2);
+  }, 0);
   await listing.visitFrom(0, () => true).catch(() => undefined);
   const names: string[] = [];
   await listing.visitFrom(1, ({ name }) => names.push(name) > 0);

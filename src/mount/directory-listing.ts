@@ -1,20 +1,20 @@
 // One open directory. The kernel asks for its entries piece by piece, and may take back a few that it was given; nothing is held but what it may ask for again.
 
 import type { DirectoryEntry } from '../model/node-info.ts';
-import type { Entries } from './leased/leased-files.ts';
 
-type Rest = Iterator<DirectoryEntry> | AsyncIterator<DirectoryEntry>;
+type Page = Iterable<DirectoryEntry>;
 
 export class DirectoryListing {
   /** Of the `AttributeCache`, from before any entry was read. */
   readonly epoch: number;
-  readonly #list: () => Promise<Entries>;
-  #rest: Rest | undefined;
+  readonly #list: () => AsyncIterable<Page>;
+  #rest: AsyncIterator<Page> | undefined;
+  #page: Iterator<DirectoryEntry> = [].values();
   /** Entries that were read, from this number on. */
   #first = 0;
   #held: DirectoryEntry[] = [];
 
-  constructor(list: () => Promise<Entries>, epoch: number) {
+  constructor(list: () => AsyncIterable<Page>, epoch: number) {
     this.#list = list;
     this.epoch = epoch;
   }
@@ -27,9 +27,13 @@ export class DirectoryListing {
     this.#first += passed;
     if (!this.#held.every(visit)) return;
     for (;;) {
-      const pulled = rest.next();
-      const next = 'then' in pulled ? await pulled.catch((error: unknown) => this.#fail(error)) : pulled;
-      if (next.done === true) return;
+      const next = this.#page.next();
+      if (next.done === true) {
+        const page = await rest.next().catch((error: unknown) => this.#fail(error));
+        if (page.done === true) return;
+        this.#page = page.value[Symbol.iterator]();
+        continue;
+      }
       if (this.#first < number) {
         this.#first += 1;
         continue;
@@ -50,10 +54,10 @@ export class DirectoryListing {
     throw error;
   }
 
-  async #restart(): Promise<Rest> {
+  async #restart(): Promise<AsyncIterator<Page>> {
     await this.close();
-    const entries = await this.#list();
-    this.#rest = Symbol.iterator in entries ? entries[Symbol.iterator]() : entries[Symbol.asyncIterator]();
+    this.#rest = this.#list()[Symbol.asyncIterator]();
+    this.#page = [].values();
     this.#first = 0;
     this.#held = [];
     return this.#rest;

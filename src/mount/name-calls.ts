@@ -20,7 +20,7 @@ import { setGidBit } from './core/set-ids.ts';
 import { spaceOf } from './core/space.ts';
 import { DirectoryListing } from './directory-listing.ts';
 import { isWithin } from './leased/core/paths.ts';
-import type { Entries } from './leased/leased-files.ts';
+import { pagesOf } from './leased/leased-files.ts';
 import { type FileCalls, withAccessOf } from './file-calls.ts';
 import { ignoreNameless } from './locator.ts';
 import type { MountContext } from './mount-context.ts';
@@ -227,7 +227,7 @@ export class NameCalls {
 
   openDirectory(node: KernelNode): number {
     const handle = (this.#last += 1);
-    this.#listings.set(handle, new DirectoryListing(() => this.#entriesOf(node), this.#context.attributes.epoch));
+    this.#listings.set(handle, new DirectoryListing(() => pagesOf(this.#remote, this.#context.pathOf(node), this.#context.forever), this.#context.attributes.epoch));
     return handle;
   }
 
@@ -278,12 +278,6 @@ export class NameCalls {
   #attributesOfWritten({ node, info }: OpenFile): Pick<Sight, 'info' | 'attributesMs'> {
     const { attributes } = this.#context;
     return { info, attributesMs: Math.min(limits.mountWrittenAttributesMs, this.#context.attributesMs(node, attributes.epoch)) };
-  }
-
-  async #entriesOf(node: KernelNode): Promise<Entries> {
-    const { held, forever } = this.#context;
-    const path = this.#context.pathOf(node);
-    return held === undefined ? this.#remote.list(path, forever) : await held.entries(path, forever);
   }
 
   #listing(handle: number): DirectoryListing {

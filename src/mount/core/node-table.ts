@@ -29,7 +29,7 @@ export interface KernelNode {
   lastPath: string;
   /** Another client has changed it since `info` was read. Only a file with unpublished writes needs to know. */
   isOutdated: boolean;
-  readonly places: Place[];
+  places: Place[];
   readonly children: Map<string, KernelNode>;
 }
 
@@ -214,14 +214,20 @@ export class NodeTable {
 }
 
 function addPlace(node: KernelNode, place: Place): void {
+  assert(place.parent.children !== noChildren, 'only a directory has entries');
   place.parent.children.set(place.name, node);
-  node.places.push(place);
+  // A first `push` would reserve room for 17.
+  if (node.places.length === 0) node.places = [place];
+  else node.places.push(place);
 }
 
 function placeAmong({ places }: KernelNode, { parent, name }: Place): number {
   return places.findIndex((each) => each.parent === parent && each.name === name);
 }
 
+/** Shared by all files: an empty map is larger than the rest of a node. */
+const noChildren = new Map<string, KernelNode>();
+
 function newNode(id: number, info: NodeInfo): KernelNode {
-  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, foundAt: undefined, lastPath: '/', isOutdated: false, places: [], children: new Map() };
+  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, foundAt: undefined, lastPath: '/', isOutdated: false, places: [], children: info.kind === 'directory' ? new Map() : noChildren };
 }

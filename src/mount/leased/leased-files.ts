@@ -34,9 +34,8 @@ export interface MountFiles
   draft(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft>;
   stat(path: string, follow: 'never', signal: AbortSignal, directory?: Ino): Promise<NodeInfo>;
   list(path: string, signal: AbortSignal): AsyncIterable<DirectoryEntry>;
+  listPages?(path: string, signal: AbortSignal): AsyncIterable<Iterable<DirectoryEntry>>;
 }
-
-export type Entries = Iterable<DirectoryEntry> | AsyncIterable<DirectoryEntry>;
 
 export interface LeasedFilesDeps {
   readonly remote: MountFiles & Pick<RemoteFiles, 'readMany' | 'manifests'>;
@@ -162,18 +161,18 @@ export class LeasedFiles implements MountFiles {
   }
 
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
-    yield* await this.entries(path, signal);
+    for await (const page of this.listPages(path, signal)) yield* page;
   }
 
-  /** Like `list`, but avoids a promise for each cached entry. */
-  async entries(path: string, signal: AbortSignal): Promise<Entries> {
+  async *listPages(path: string, signal: AbortSignal): AsyncGenerator<Iterable<DirectoryEntry>, void, undefined> {
     for (;;) {
       const tree = this.#trees.covering(path);
       const entries = tree === undefined ? 'remote' : await tree.entries(path, signal);
       if (entries === 'closed') continue;
-      if (entries !== 'remote') return entries;
+      if (entries !== 'remote') return yield entries;
       await tree?.flush(signal);
-      return this.#listRemote(path, signal);
+      for await (const page of pagesOf(this.#deps.remote, path, signal)) yield this.#withLeasedRoots(page);
+      return;
     }
   }
 
@@ -278,8 +277,8 @@ export class LeasedFiles implements MountFiles {
     await this.#trees.close();
   }
 
-  async *#listRemote(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
-    for await (const { name, node } of this.#deps.remote.list(path, signal)) {
+  *#withLeasedRoots(page: Iterable<DirectoryEntry>): Iterable<DirectoryEntry> {
+    for (const { name, node } of page) {
       this.#versions.observe(node.version);
       yield { name, node: this.#rootInfoOf(node.ino) ?? node };
     }
@@ -337,4 +336,13 @@ export class LeasedFiles implements MountFiles {
     for (const ino of inos) this.#lost.set(ino, nowMs);
     this.#deps.onLost(paths, inos);
   }
+}
+
+export async function* pagesOf(
+  files: MountFiles,
+  path: string,
+  signal: AbortSignal,
+): AsyncIterable<Iterable<DirectoryEntry>> {
+  if (files.listPages !== undefined) yield* files.listPages(path, signal);
+  else for await (const entry of files.list(path, signal)) yield [entry];
 }
