@@ -182,7 +182,7 @@ function* gains({ world, step, before, after }: Change): Iterable<string> {
         if (!can(person, right, entry)) continue;
         if (!namesOf(after, entry).some((name) => isEntitled(ledger, person, right, name)))
           yield `${person.name} can ${right} ${describe(entry)}, with neither a grant nor the mode`;
-        if (by === undefined || !relocations.test(step.kind)) continue;
+        if (by === undefined || !relocations.test(step.kind) || changesOnlyOwnModes(by, before, after)) continue;
         // No user may write an older version, and the undo of a deletion through S3 makes it current again.
         if (right === 'write' && namesOf(before, entry).some(({ path }) => path.includes('/.s3~versions/'))) continue;
         const had = (who: Person): boolean => namesOf(before, entry).some((each) => can(who, right, each));
@@ -214,6 +214,16 @@ function* gains({ world, step, before, after }: Change): Iterable<string> {
     if (old !== undefined && old.uid !== entry.uid && entry.uid === by.uid && !can(by, 'remove', old))
       yield `${by.name} became the owner of ${describe(old)}`;
   }
+}
+
+/** Such as the undo of a `chmod`. */
+function changesOnlyOwnModes({ uid }: Person, before: Observation, after: Observation): boolean {
+  const summary = (tree: Observation): string =>
+    entriesIn(tree)
+      .map((entry) => `${entry.ino} ${describe(entry.uid === uid ? { ...entry, mode: 0 } : entry)}`)
+      .join();
+  const hasNewMode = entriesIn(after).some(({ path, mode }) => before.entries.get(path)?.mode !== mode);
+  return hasNewMode && summary(before) === summary(after);
 }
 
 async function* trashes({ world, step, after }: Change): AsyncIterable<string> {
