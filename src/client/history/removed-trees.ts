@@ -75,6 +75,13 @@ export async function* removedTrees(nodes: AsyncIterable<RemovedNode>): AsyncGen
   for (const { node } of open) yield node;
 }
 
+export async function* removedAt(index: number, history: FileHistory, signal: AbortSignal): AsyncIterable<RemovedNode> {
+  for await (const node of history.removed(signal)) {
+    if (node.index < index) return;
+    if (node.index === index) yield node;
+  }
+}
+
 function isPart(part: RemovedNode, tree: RemovedNode): boolean {
   const isSameOperation = part.operation !== undefined && part.operation === tree.operation;
   return isSameOperation && tree.kind === 'directory' && part.path.startsWith(`${tree.path}/`);

@@ -4,7 +4,7 @@
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { shellWord } from '../../../base/shell-word.ts';
-import { indexBeforeRemoval, removedPartsOf, removedTrees } from '../../../client/history/removed-trees.ts';
+import { indexBeforeRemoval, removedAt, removedPartsOf, removedTrees } from '../../../client/history/removed-trees.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import type { RemovedNode } from '../../../model/history.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
@@ -16,6 +16,14 @@ import { parentOf } from '../../core/remote-path.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { CollectionCommand } from './collection-command.ts';
 
+interface TrashEntry {
+  readonly node: RemovedNode;
+  /** The path was removed with the tree `node`. */
+  readonly inside?: { readonly path: string; readonly info: NodeInfo };
+  /** The argument that selects it, if its index alone does not. */
+  readonly name?: string;
+}
+
 export class Trash extends CollectionCommand {
   static override readonly names = ['trash'];
   static override readonly side = 'none';
@@ -26,7 +34,7 @@ export class Trash extends CollectionCommand {
 trash restore PATH|INDEX [TARGET]  restore the entry last removed from PATH, or the entry at INDEX
 trash purge PATH|INDEX             permanently delete one entry; a user needs root's permission (user set --purge)
 trash empty                        permanently delete the trash and all history (root only)
-PATH can also be inside a removed directory.
+PATH can also be inside a removed directory. If several entries have the same index, use INDEX:PATH.
 \`trash empty\` also deletes older versions of existing files, even in directories configured with \`retention set\`. The space is freed after collect-grace, or immediately by \`gc run --now\`.`,
     examples: [
       ['list removed files', 'trash'],
@@ -52,7 +60,7 @@ PATH can also be inside a removed directory.
 
   async #purge(what: string): Promise<number> {
     const remote = await this.remote();
-    const { node, inside } = await this.#find(remote, what);
+    const { node, inside } = await this.#find(remote, what, () => false);
     if (inside !== undefined) throw new UsageProblem(`${inside.path} was removed with ${node.path}, which can only be purged as a whole`);
     if (!this.dryRun && !this.yes) {
       if (!this.session.options.stdin.isTerminal) throw new UsageProblem('trash purge requires --yes in a script');
@@ -82,11 +90,11 @@ PATH can also be inside a removed directory.
 
   async #restore([what = '', target]: readonly string[]): Promise<number> {
     const remote = await this.remote();
-    const { node, inside } = await this.#find(remote, what);
+    const { node, inside, name = what } = await this.#find(remote, what, ({ path }) => target === undefined || path === this.remotePath(target));
     const path = target === undefined ? (inside ?? node).path : this.remotePath(target);
     // With a hint it says that a part was restored.
     const explain = (error: unknown): never => {
-      throw isOffshoreError(error, 'exists') && error.details['hint'] === undefined ? isTaken(path, what) : error;
+      throw isOffshoreError(error, 'exists') && error.details['hint'] === undefined ? isTaken(path, name) : error;
     };
     const options = { signal: this.signal, operationId: this.run.operationId };
     let nodes = inside === undefined ? node.inodes : 1 + (inside.info.treeInodes ?? 0);
@@ -106,16 +114,23 @@ PATH can also be inside a removed directory.
     return exitStatus.ok;
   }
 
-  /** `inside`: the path was removed with the tree `node`. */
-  async #find(remote: RemoteFiles, what: string): Promise<{ readonly node: RemovedNode; readonly inside?: { readonly path: string; readonly info: NodeInfo } }> {
-    const path = /^\d{1,15}$/.test(what) ? undefined : this.remotePath(what);
-    for await (const node of remote.history.removed(this.signal)) {
-      if (path === undefined ? node.index === Number(what) : node.path === path) return { node };
-      if (node.inodes === 1 || path?.startsWith(`${node.path}/`) !== true) continue;
+  /** `isMeant` chooses among several entries with the same index. */
+  async #find(remote: RemoteFiles, what: string, isMeant: (node: RemovedNode) => boolean): Promise<TrashEntry> {
+    const [, index, written = index === undefined ? what : undefined] = /^(\d{1,15})(?::(\/.*))?$/s.exec(what) ?? [];
+    const nodes = index === undefined ? remote.history.removed(this.signal) : removedAt(Number(index), remote.history, this.signal);
+    const found = await (written === undefined ? chooseAmong(removedTrees(nodes), isMeant) : this.#findPath(remote, nodes, this.remotePath(written)));
+    if (found !== undefined) return found;
+    throw new OffshoreError('not-found', { hint: '`trash` lists removed files. To restore an earlier version: restore PATH --at TIME' }, { message: `${quoteName(what)} is not in the trash` });
+  }
+
+  async #findPath(remote: RemoteFiles, nodes: AsyncIterable<RemovedNode>, path: string): Promise<TrashEntry | undefined> {
+    for await (const node of nodes) {
+      if (node.path === path) return { node };
+      if (node.inodes === 1 || !path.startsWith(`${node.path}/`)) continue;
       const info = await this.#statBefore(remote, path, node);
       if (info !== undefined) return { node, inside: { path, info } };
     }
-    throw new OffshoreError('not-found', { hint: '`trash` lists removed files. To restore an earlier version: restore PATH --at TIME' }, { message: `${quoteName(what)} is not in the trash` });
+    return undefined;
   }
 
   async #statBefore(remote: RemoteFiles, path: string, { index }: RemovedNode): Promise<NodeInfo | undefined> {
@@ -146,6 +161,19 @@ PATH can also be inside a removed directory.
     else await this.note(`${this.detach ? 'Deleting' : 'Deleted'} ${what}. The space will be freed within ${formatSpan(chunks.keptMs)}, or immediately with: gc run --now`);
     return exitStatus.ok;
   }
+}
+
+/** One transaction can remove several entries, and a guess could restore or purge the wrong one. */
+async function chooseAmong(nodes: AsyncIterable<RemovedNode>, isMeant: (node: RemovedNode) => boolean): Promise<TrashEntry | undefined> {
+  const all: RemovedNode[] = [];
+  for await (const node of nodes) all.push(node);
+  const [first, second] = all;
+  if (first === undefined || second === undefined) return first && { node: first };
+  const nameOf = ({ index, path }: RemovedNode): string => `${index}:${path}`;
+  const node = all.find(isMeant);
+  if (node !== undefined) return { node, name: nameOf(node) };
+  const hint = `Add the path of one, such as ${shellWord(nameOf(first))} or ${shellWord(nameOf(second))}`;
+  throw new OffshoreError('bad-request', { hint }, { message: `${all.length} entries in the trash have the index ${first.index}` });
 }
 
 /** A name that was removed is often made again. */
