@@ -67,6 +67,22 @@ test('undo of a move into a private bucket restores the mode', async () => {
   assert.is(await world.mode('/home/ann/tree'), '755');
 });
 
+test('what came into a private bucket from the trash stays private after an undo and a second restore', async () => {
+  const { world } = await TeamBucket.create();
+  await world.must(ann, put('/home/ann/f'), mkdir('/home/ann/tree'), put('/home/ann/tree/f'));
+  for (const [name, file] of Object.entries({ f: 'f', tree: 'tree/f' })) {
+    const [{ ino }] = await world.run(ann, [rm(`/home/ann/${name}`)]);
+    const attach = { kind: 'attach', ino, path: `${bucketPath}/${name}`, replace: 'never' };
+    const readers = () => Promise.all([ben, cy].map((user) => world.read(user, `${bucketPath}/${file}`)));
+    await world.must(ann, world.undo(await world.must(ann, attach)));
+    const restored = await world.must(ann, attach);
+    assert.equal(await readers(), ['ok', 'permission-denied'], name);
+    await world.must(ann, world.undo(await world.must(ann, world.undo(restored))));
+    assert.equal(await readers(), ['ok', 'permission-denied'], name);
+  }
+  await mustBeConsistent(world.state);
+});
+
 test('a file made public by chmod stays public when it is replaced, and a public bucket does not restrict modes', async () => {
   const bucket = await TeamBucket.create();
   const { world } = bucket;

@@ -32,10 +32,10 @@ export function takeBack(context: Context, operation: Extract<Operation, { kind:
   const row = context.draft.get(changeTable, change);
   if (row === undefined) throw refusal('pruned', { index: change.index });
   const task: Task = { change, row, by, conflicts };
-  for (const record of row.records) if (record.kind === 'inode') revert(context, task, record.ino);
   // Backwards: directories were made from the top down, and taken away from the bottom up.
   const places = row.records.flatMap((record) => (record.kind === 'dirent' ? [placeOf(context, task, record)] : [])).reverse()
     .filter(({ before, present }) => before?.ino !== present?.ino);
+  for (const record of row.records) if (record.kind === 'inode') revert(context, task, record.ino, places);
   const returning = places.map((place) => nodeToReturn(context, place, places));
   for (const place of places) clear(context, task, place);
   places.forEach((place, at) => fill(context, task, place, returning[at]));
@@ -43,7 +43,7 @@ export function takeBack(context: Context, operation: Extract<Operation, { kind:
 }
 
 /** Without a version in history the change made the node: its directory entry says what becomes of it. */
-function revert(context: Context, task: Task, ino: Ino): void {
+function revert(context: Context, task: Task, ino: Ino, places: readonly Place[]): void {
   const { draft } = context;
   const stored = draft.get(historyTable, { of: { kind: 'inode', ino }, until: task.change });
   const present = draft.get(inodeTable, ino);
@@ -53,6 +53,9 @@ function revert(context: Context, task: Task, ino: Ino): void {
   const origins = originsOf(context, { kind: 'inode', ino }, present.since);
   if (origins.some((since) => isSameChange(since, before.since))) return;
   if (!origins.some((since) => isByUs(context, task, since))) refuse(task, 'it was changed since');
+  // A node that goes back to the trash keeps the mode that a private bucket gave it, because it can return there as it is.
+  const isRemoved = present.links === 1 && places.some((place) => place.present?.ino === ino) && !places.some((place) => place.before?.ino === ino);
+  if (context.level >= 6 && isRemoved) return;
   if (isGivenUp(before)) throw refusal('pruned', { path: task.row.paths.at(-1) ?? '', index: task.change.index });
   // How many names a node has is no matter of its versions.
   const version = { ...before, links: present.links, ctimeMs: context.wallMs };
