@@ -115,10 +115,15 @@ async function observeRights({ tmp, roots }: World, person: Person, tree: Tree, 
     if (
       !start.isFile &&
       !can(person, 'see', start) &&
-      (start.parent === undefined || folders.has(start.identity) || can(person, 'write', start))
+      (start.parent === undefined || folders.has(start.identity) || can(person, 'write', start) || isHidden(start))
     )
       for (const { path } of await find(files, start.path))
         if (path !== start.path) tree.entries.get(path)?.rights.get(uid)?.add('see');
+}
+
+/** Whether everyone may list it, in a directory that they may only traverse. */
+function isHidden({ mode, parent }: Entry): boolean {
+  return (mode & 0o004) !== 0 && ((parent?.mode ?? 0) & 0o005) === 0o001;
 }
 
 function attemptsOn({ path, isFile, uid, mode }: Entry, person: Person, tmp: string): [Right, GroupedOperation][] {

@@ -274,8 +274,10 @@ function* restoredAttributes({ step: { kind, by, source }, before, after }: Chan
     const [restored, [current]] = [after.entries.get(old.path), namesOf(before, old)];
     // A file that has kept another name may have changed since.
     if (restored?.ino === current?.ino && current !== undefined) continue;
+    const changesUnreadOwner = old.uid !== current?.uid && !can(by, 'read', current);
     const isWithheld =
-      attributes(restored) === attributes(current) && (old.uid === by.uid || (old.mode & ~(current?.mode ?? 0)) !== 0);
+      attributes(restored) === attributes(current) &&
+      (old.uid === by.uid || changesUnreadOwner || (old.mode & ~(current?.mode ?? 0)) !== 0);
     if (
       restored === undefined ||
       (restored.bytes !== old.bytes && kind === 'restore') ||
