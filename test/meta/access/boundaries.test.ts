@@ -263,6 +263,16 @@ test("root's move stays a rename, and is in the owner's activity without its tar
   );
 });
 
+test('a name in a removed folder gives members no access to a file that has another name', async () => {
+  await world.must(ann, set(`${team}/trip/day/photo`, { mode: 0o640 }), ln(`${team}/trip/day/photo`, '/tmp/photo'));
+  const { ino } = await stat(`${team}/trip`);
+  await world.must(ann, rm(`${team}/trip`));
+  assert.equal([await world.read(ben, '/tmp/photo'), await world.code(ben, put('/tmp/photo'))], [denied, denied]);
+
+  await world.must(ben, { kind: 'attach', ino, path: `${team}/trip`, replace: 'never' });
+  assert.is(await world.read(ben, `${team}/trip/day/photo`), 'ok');
+});
+
 test('a node that gets another name has a new ctime, and keeps its version', async () => {
   const before = await stat(`${team}/file`);
   world.state.wallMs += 5000;

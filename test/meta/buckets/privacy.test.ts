@@ -71,8 +71,9 @@ test('what came into a private bucket from the trash stays private after an undo
   const { world } = await TeamBucket.create();
   await world.must(ann, put('/home/ann/f'), mkdir('/home/ann/tree'), put('/home/ann/tree/f'));
   for (const [name, file] of Object.entries({ f: 'f', tree: 'tree/f' })) {
-    const [{ ino }] = await world.run(ann, [rm(`/home/ann/${name}`)]);
-    const attach = { kind: 'attach', ino, path: `${bucketPath}/${name}`, replace: 'never' };
+    const { ino } = await world.queries(ann).stat(`/home/ann/${name}`, 'never');
+    await world.must(ann, rm(`/home/ann/${name}`));
+    const attach: Operation = { kind: 'attach', ino, path: `${bucketPath}/${name}`, replace: 'never' };
     const readers = () => Promise.all([ben, cy].map((user) => world.read(user, `${bucketPath}/${file}`)));
     await world.must(ann, world.undo(await world.must(ann, attach)));
     const restored = await world.must(ann, attach);

@@ -58,7 +58,11 @@ export class GrantResolver {
 
   /** The access to a node by its current or last names. `endedAt`: the entry that replaced this version of it. */
   accessTo(ino: Ino, node: OwnedNode, endedAt = Infinity): PathAccess {
-    const names = lastNamesOf(this.#rows, ino);
+    const all = lastNamesOf(this.#rows, ino);
+    // A name in a removed tree must not open a file that lives on under another name.
+    const live =
+      this.hasBoundaries && all.length > 1 ? all.filter(({ parent }) => topOf(this.#rows, parent) === rootIno) : [];
+    const names = live.length > 0 ? live : all;
     const until = this.#existedUntil(ino, endedAt);
     const parents = names.length === 0 ? [this.#aboveTop(ino)] : names.map(({ parent }) => this.inside(parent, until));
     return parents.map((parent) => this.step(ino, node, parent, until)).reduce(strongerAccess);
