@@ -239,7 +239,20 @@ export class MountContext {
 
   /** Likewise for a name, and requests about its directory. */
   forgetName({ parent, name }: Place): Promise<void> {
+    const named = parent.children.get(name);
+    if (named?.info.kind === 'directory') named.expiredAt ??= { parent, name };
     return this.#tell(invalidateName(parent.id, name, this.kernelMinor));
+  }
+
+  /**
+   * Call before a lookup finds a directory in another parent. The kernel keeps the expired name, and cannot move it
+   * during rename(2), which would fail with ESTALE.
+   */
+  async dropOldName({ parent, name }: Place): Promise<void> {
+    if (parent.children.has(name)) return;
+    // If the rename has locked that parent, the notice takes effect before the kernel's second attempt.
+    const patience = sleep(limits.mountDropNameMs, this.deps.clock, this.forever);
+    await Promise.race([this.#tell(invalidateName(parent.id, name, 0)), patience]);
   }
 
   /** What the kernel has been told to forget until now is forgotten. No answer that a notice may wait for can wait for this. */

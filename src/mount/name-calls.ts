@@ -59,8 +59,10 @@ export class NameCalls {
     try {
       const info = await this.#remote.stat(this.#pathIn(place), 'never', signal, parent === this.#context.table.root ? undefined : parent.ino);
       const known = this.#context.table.ofIno(info.ino);
-      if (known !== undefined && await this.#files.meet(known, info, signal)) return this.#seen(place, known.info, epoch);
-      return this.#seen(place, info, epoch);
+      const old = known?.info.kind === 'directory' ? known.expiredAt ?? known.places[0] : undefined;
+      const sight = this.#seen(place, known !== undefined && await this.#files.meet(known, info, signal) ? known.info : info, epoch);
+      if (old !== undefined && old.parent !== parent) await this.#context.dropOldName(old);
+      return sight;
     } catch (error) {
       if (error instanceof OffshoreError && error.code === 'not-found') this.#context.table.leave(place);
       throw error;
@@ -75,7 +77,7 @@ export class NameCalls {
   /** A shortcut of `lookup` for a node that a lease shows to be unchanged. */
   maybeLookupAtOnce(place: Place): Sight | undefined {
     const node = place.parent.children.get(place.name);
-    if (node === undefined || this.#files.of(node) !== undefined) return undefined;
+    if (node === undefined || node.expiredAt !== undefined || this.#files.of(node) !== undefined) return undefined;
     const info = this.#context.held?.maybeStatAtOnce(this.#pathIn(place));
     return info !== undefined && this.#files.isCurrent(node, info) ? this.#seen(place, info, this.#context.attributes.epoch) : undefined;
   }
@@ -177,6 +179,7 @@ export class NameCalls {
       // It was copied and removed, as between two file systems.
       table.displace(moved);
       table.evict(to);
+      if (moved.info.kind === 'directory') moved.expiredAt = to;
     // The change may have been heard of before it was answered: then the node has left already.
     } else if (from.parent.children.get(from.name) === moved) table.move(from, to);
     else if (moved !== undefined && !table.hasSuccessor(moved)) table.enter(to, moved.info);
@@ -369,6 +372,7 @@ export class NameCalls {
   #seen(place: Place, info: NodeInfo, epoch?: number): Sight {
     const node = this.#context.table.enter(place, info);
     node.lookups += 1;
+    node.expiredAt = undefined;
     const attributesMs = epoch === undefined || this.#files.of(node)?.isAhead === true ? 0 : this.#context.attributesMs(node, epoch);
     return { node: node.id, info: this.#attributes.infoOf(node), nameMs: this.#context.cacheMs, attributesMs };
   }

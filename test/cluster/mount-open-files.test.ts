@@ -52,6 +52,27 @@ skipGroupIf(missingForMount(), () => {
     await mounted.down();
   });
 
+  test('a directory that another client has moved can be renamed without being looked at first', async () => {
+    await root.script('mkdir -p /moves/a/one/inner /moves/a/two/inner /moves/b /moves/c');
+    for (const [name, target] of Object.entries({ one: 'c', two: 'a' })) {
+      await stat(`${mnt}/moves/a/${name}/inner`);
+      await root.script(`mv /moves/a/${name} /moves/b`);
+      assert.is(await codeOf(rename(`${mnt}/moves/b/${name}`, `${mnt}/moves/${target}/${name}-again`)), 'ok', name);
+    }
+    const inUse = await open(`${mnt}/moves/c/one-again`);
+    await root.script('mv /moves/c/one-again /moves/b');
+    await stat(`${mnt}/moves/b/one-again`);
+    await rename(`${mnt}/moves/b/one-again`, `${mnt}/moves/a/one`);
+    await inUse.close();
+  });
+
+  test('a directory that was moved as a copy can be restored and moved again', async () => {
+    await bob.script('mkdir -p /home/alice/team/twice/inner');
+    await rename(`${bobs}/home/alice/team/twice`, `${bobs}/home/bob/first`);
+    await bob.script('trash restore /home/alice/team/twice');
+    assert.is(await codeOf(rename(`${bobs}/home/alice/team/twice`, `${bobs}/home/bob/second`)), 'ok');
+  });
+
   test('calls in an open directory follow it through moves, removal and restore, and never reach a namesake', async () => {
     await mkdir(`${mnt}/project`);
     const directory = await open(`${mnt}/project`);

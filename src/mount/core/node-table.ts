@@ -27,6 +27,8 @@ export interface KernelNode {
   foundAt: string | undefined;
   /** Where to look first for a node that has no path. */
   lastPath: string;
+  /** Of a directory: the name that the kernel has for it, if that has expired since the last lookup. */
+  expiredAt: Place | undefined;
   /** Another client has changed it since `info` was read. Only a file with unpublished writes needs to know. */
   isOutdated: boolean;
   places: Place[];
@@ -229,5 +231,5 @@ function placeAmong({ places }: KernelNode, { parent, name }: Place): number {
 const noChildren = new Map<string, KernelNode>();
 
 function newNode(id: number, info: NodeInfo): KernelNode {
-  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, foundAt: undefined, lastPath: '/', isOutdated: false, places: [], children: info.kind === 'directory' ? new Map() : noChildren };
+  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, foundAt: undefined, lastPath: '/', expiredAt: undefined, isOutdated: false, places: [], children: info.kind === 'directory' ? new Map() : noChildren };
 }
