@@ -273,6 +273,19 @@ test('a name in a removed folder gives members no access to a file that has anot
   assert.is(await world.read(ben, `${team}/trip/day/photo`), 'ok');
 });
 
+test('nor can members open that file by its number when the other name is in a private folder', async () => {
+  const photo = `${team}/trip/day/photo`;
+  await world.must(ann, set(photo, { mode: 0o644 }), ln(photo, '/home/ann/photo'));
+  const { ino } = await stat(photo);
+  const open = (user: typeof ann) => world.queries(user).manifest({ kind: 'ino', ino }, { fromPage: 0, pages: 1 });
+  assert.is((await open(ben)).node.ino, ino);
+
+  await world.must(ann, rm(`${team}/trip`));
+
+  assert.is(await open(ben).catch((error) => error.code), denied);
+  assert.is((await open(ann)).node.ino, ino);
+});
+
 test('a node that gets another name has a new ctime, and keeps its version', async () => {
   const before = await stat(`${team}/file`);
   world.state.wallMs += 5000;

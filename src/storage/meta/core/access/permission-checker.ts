@@ -200,9 +200,9 @@ export class PermissionChecker {
     const isAllowed = (location: TreeLocation): boolean =>
       right === undefined ? this.canSee(location) : this.allows(location, right);
     if (ino === rootIno) return isAllowed({ ino });
-    const names = this.namesOf(ino);
-    if (names.length === 0) return this.isOwn(ino) && this.actor.scopes.length === 0 && this.actor.link === undefined;
     const { grants } = this;
+    const names = (grants ?? this).namesOf(ino);
+    if (names.length === 0) return this.isOwn(ino) && this.actor.scopes.length === 0 && this.actor.link === undefined;
     const isReached = (name: DirentName): boolean =>
       grants === undefined ? this.canTraverse(name.parent) : this.#accessAt(grants, { ...name, ino }).reach !== 'none';
     return names.some((name) => isReached(name) && isAllowed({ ...name, ino }));
