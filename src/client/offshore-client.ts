@@ -6,7 +6,6 @@ import { onAbort, orAborted } from '../async/abort.ts';
 import { within } from '../async/deadline.ts';
 import { joinSignals } from '../async/join-signals.ts';
 import { Semaphore } from '../async/semaphore.ts';
-import { sleep } from '../async/sleep.ts';
 import { assert } from '../base/assert.ts';
 import { OffshoreError } from '../base/errors.ts';
 import type { ContentId, Ino } from '../base/ids.ts';
@@ -17,7 +16,7 @@ import type { Follow, Operation, OperationId, Outcome } from '../model/operation
 import type { Retentions } from '../model/retention.ts';
 import type { QuotaUse } from '../model/tree-quota.ts';
 import { type FindAnswer, findAnswer, type FindQuestion, type FoundNode } from '../protocol/find-api.ts';
-import { type ClusterStatus, clusterStatus } from '../protocol/status-api.ts';
+import type { ClusterStatus } from '../protocol/status-api.ts';
 import { type ContentsAnswer, contentsAnswer, type ListAnswer, listAnswer, type ManifestAnswer, nodeAnswer, quotasAnswer, retentionsAnswer, usageAnswer } from '../protocol/namespace-api.ts';
 import type { WatchAnswer } from '../protocol/watch-api.ts';
 import type { When } from '../model/when.ts';
@@ -65,6 +64,7 @@ import { pagesAhead } from './read/pages-ahead.ts';
 import { randomId } from '../base/random-id.ts';
 import { Inodes } from './read/inodes.ts';
 import { readMany } from './read/read-many.ts';
+import { readStatus } from './health/read-status.ts';
 import type {
   ChunkPlace, DraftStart, FileDraft, FileEdit, FileSource, KnownManifests, ListedFile, NodePing, Receipt, RemoteFile, RemoteFiles, TreeFile, TreeOutcome, UploadOptions, UploadSource, UploadTarget,
 } from './remote-files.ts';
@@ -347,17 +347,7 @@ class OffshoreClient implements ServingFiles {
   }
 
   async status(signal: AbortSignal): Promise<ClusterStatus> {
-    // The leader knows what seeders reported; another tracker answers with what it has.
-    const { clock } = this.#deps;
-    const endMs = clock.monotonicMs() + limits.leaderPatienceMs;
-    return this.#while(signal, async (inner) => {
-      for (;;) {
-        const status = await this.#trackers.read('status', {}, clusterStatus, inner, 'lead');
-        // An election, or a leader that is slow to answer, is no reason to wake anybody.
-        if (status.leader !== undefined || clock.monotonicMs() >= endMs) return status;
-        await sleep(limits.changePollMs, clock, inner);
-      }
-    });
+    return this.#while(signal, (inner) => readStatus(this.#trackers, this.#deps.clock, inner));
   }
 
   async ping(signal: AbortSignal): Promise<readonly NodePing[]> {
