@@ -10,7 +10,7 @@ import type { BlockCache } from '../client/read/block-cache.ts';
 import type { RemoteFile, RemoteFiles } from '../client/remote-files.ts';
 import type { Operation, Outcome } from '../model/operation.ts';
 import { AttributeCache } from './attribute-cache.ts';
-import { invalidateInode, invalidateName } from './core/answer.ts';
+import { dropName, invalidateInode, invalidateName } from './core/answer.ts';
 import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
 import type { KernelRequest } from './core/request.ts';
 import type { KernelDevice } from './device.ts';
@@ -252,7 +252,7 @@ export class MountContext {
     if (parent.children.has(name)) return;
     // If the rename has locked that parent, the notice takes effect before the kernel's second attempt.
     const patience = sleep(limits.mountDropNameMs, this.deps.clock, this.forever);
-    await Promise.race([this.#tell(invalidateName(parent.id, name, 0)), patience]);
+    await Promise.race([this.#tell(dropName(parent.id, name)), patience]);
   }
 
   /** What the kernel has been told to forget until now is forgotten. No answer that a notice may wait for can wait for this. */

@@ -182,12 +182,21 @@ export function invalidateInode(node: number, from: number | undefined): Uint8Ar
 
 /** A name is to be looked up again. */
 export function invalidateName(parent: number, name: string, kernelMinor: number): Uint8Array {
+  return nameNotice(parent, name, kernelMinor >= version.minorOfExpiry ? expireOnly : 0);
+}
+
+/** The kernel removes a name from its cache, even if it could let it expire. */
+export function dropName(parent: number, name: string): Uint8Array {
+  return nameNotice(parent, name, 0);
+}
+
+function nameNotice(parent: number, name: string, flags: number): Uint8Array {
   const text = encodeUtf8(name);
   const out = new Out(headerBytes.answer + 16 + text.length + 1);
   writeHead(out, { request: 0, length: 17 + text.length, error: notices.invalidateEntry });
   out.long(16, parent);
   out.int(24, text.length);
-  out.int(28, kernelMinor >= version.minorOfExpiry ? expireOnly : 0);
+  out.int(28, flags);
   out.bytes.set(text, 32);
   return out.bytes;
 }

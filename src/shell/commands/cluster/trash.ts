@@ -116,7 +116,9 @@ PATH can also be inside a removed directory. If several entries have the same in
 
   /** `isMeant` chooses among several entries with the same index. */
   async #find(remote: RemoteFiles, what: string, isMeant: (node: RemovedNode) => boolean): Promise<TrashEntry> {
-    const [, index, written = index === undefined ? what : undefined] = /^(\d{1,15})(?::(\/.*))?$/s.exec(what) ?? [];
+    // INDEX, INDEX:PATH or PATH.
+    const [, index, pathAfterIndex] = /^(\d{1,15})(?::(\/.*))?$/s.exec(what) ?? [];
+    const written = index === undefined ? what : pathAfterIndex;
     const nodes = index === undefined ? remote.history.removed(this.signal) : removedAt(Number(index), remote.history, this.signal);
     const found = await (written === undefined ? chooseAmong(removedTrees(nodes), isMeant) : this.#findPath(remote, nodes, this.remotePath(written)));
     if (found !== undefined) return found;
