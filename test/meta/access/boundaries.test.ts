@@ -8,7 +8,7 @@ import { s3Attributes, toAttribute } from '../../../src/model/s3.ts';
 import { KeyedClient } from '../keyed-world.ts';
 import { audit } from '../state-audit.ts';
 import { StateRows } from '../state-rows.ts';
-import { ann, ben, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
+import { AccessWorld, ann, ben, mkdir, mv, put, randomHex, rm, root, set } from './access-world.ts';
 import {
   activityOf,
   create,
@@ -273,7 +273,7 @@ test('a name in a removed folder gives members no access to a file that has anot
   assert.is(await world.read(ben, `${team}/trip/day/photo`), 'ok');
 });
 
-test('nor can members open that file by its number when the other name is in a private folder', async () => {
+test('members cannot open a private file by number through its name in a removed folder', async () => {
   const photo = `${team}/trip/day/photo`;
   await world.must(ann, set(photo, { mode: 0o644 }), ln(photo, '/home/ann/photo'));
   const { ino } = await stat(photo);
@@ -284,6 +284,18 @@ test('nor can members open that file by its number when the other name is in a p
 
   assert.is(await open(ben).catch((error) => error.code), denied);
   assert.is((await open(ann)).node.ino, ino);
+});
+
+test('a name in a removed folder opens no private file in a cluster without grants either', async () => {
+  const plain = await AccessWorld.create();
+  await plain.must(ann, put('/home/ann/notes', { mode: 0o644 }), mkdir('/tmp/open'));
+  await plain.must(ann, ln('/home/ann/notes', '/tmp/open/notes'));
+  const { ino } = await plain.queries(ben).stat('/tmp/open/notes', 'never');
+
+  await plain.must(ann, rm('/tmp/open'));
+
+  const read = plain.queries(ben).manifest({ kind: 'ino', ino }, { fromPage: 0, pages: 1 });
+  assert.is(await read.catch((error) => error.code), denied);
 });
 
 test('a node that gets another name has a new ctime, and keeps its version', async () => {

@@ -5,6 +5,7 @@ import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import { refusal } from '../context.ts';
 import { changeTable } from '../records/records-change.ts';
+import { foundedFact } from '../records/records-facts.ts';
 import {
   type DirentName,
   direntTable,
@@ -13,6 +14,7 @@ import {
   namesTable,
   standingTable,
 } from '../records/records-names.ts';
+import { isLive } from '../namespace/names.ts';
 import { resolve, rootIno } from '../namespace/resolve.ts';
 import type { Rows } from '../records/tables.ts';
 
@@ -37,6 +39,14 @@ export function lastNamesOf(rows: Rows, ino: Ino): readonly DirentName[] {
       return [{ parent: of.parent, name: of.name }, ...(listed ?? [])];
   }
   return listed ?? [];
+}
+
+/** From format level 6 on, a name in a removed tree gives no access to a file that lives on under another name. */
+export function accessNamesOf(rows: Rows, ino: Ino): readonly DirentName[] {
+  const all = lastNamesOf(rows, ino);
+  if (all.length < 2 || (rows.get(foundedFact, 'only')?.level ?? 0) < 6) return all;
+  const live = all.filter((name) => isLive(rows, name));
+  return live.length > 0 ? live : all;
 }
 
 /** The path without symbolic links. For a removed node it is the last path, as long as history retains it. */

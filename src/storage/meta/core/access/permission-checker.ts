@@ -27,7 +27,7 @@ import { boundariesAround } from '../sharing/boundaries.ts';
 import { GrantResolver } from '../sharing/grant-resolver.ts';
 import { Passage } from '../sharing/passage.ts';
 import { grantTable } from '../sharing/records.ts';
-import { lastNamesOf } from './directory-identity.ts';
+import { accessNamesOf, lastNamesOf } from './directory-identity.ts';
 
 /** A directory entry and its node. The root has no name. */
 export interface TreeLocation extends Partial<DirentName> {
@@ -201,7 +201,7 @@ export class PermissionChecker {
       right === undefined ? this.canSee(location) : this.allows(location, right);
     if (ino === rootIno) return isAllowed({ ino });
     const { grants } = this;
-    const names = (grants ?? this).namesOf(ino);
+    const names = accessNamesOf(this.#rows, ino);
     if (names.length === 0) return this.isOwn(ino) && this.actor.scopes.length === 0 && this.actor.link === undefined;
     const isReached = (name: DirentName): boolean =>
       grants === undefined ? this.canTraverse(name.parent) : this.#accessAt(grants, { ...name, ino }).reach !== 'none';

@@ -20,13 +20,12 @@ import {
   strongerAccess,
   withGrant,
 } from '../../../../model/permission.ts';
-import { lastNamesOf } from '../access/directory-identity.ts';
+import { accessNamesOf, lastNamesOf } from '../access/directory-identity.ts';
 import { selfAndAncestors } from '../leases/tree-footprint.ts';
-import { isLive } from '../namespace/names.ts';
 import { rootIno } from '../namespace/resolve.ts';
 import { standingOf, topOf } from '../namespace/tree.ts';
 import { foundedFact } from '../records/records-facts.ts';
-import { type DirentName, inodeTable, standingTable } from '../records/records-names.ts';
+import { inodeTable, standingTable } from '../records/records-names.ts';
 import type { Rows } from '../records/tables.ts';
 import { withS3Restrictions } from '../s3/closed-directories.ts';
 import { keyDirectoryOf } from '../s3/version-directories.ts';
@@ -57,16 +56,9 @@ export class GrantResolver {
     this.hasBoundaries = (rows.get(foundedFact, 'only')?.level ?? 0) >= 6;
   }
 
-  /** The names that give access to a node. One in a removed tree must not open a file that lives on under another. */
-  namesOf(ino: Ino): readonly DirentName[] {
-    const all = lastNamesOf(this.#rows, ino);
-    const live = this.hasBoundaries && all.length > 1 ? all.filter((name) => isLive(this.#rows, name)) : [];
-    return live.length > 0 ? live : all;
-  }
-
   /** The access to a node by its current or last names. `endedAt`: the entry that replaced this version of it. */
   accessTo(ino: Ino, node: OwnedNode, endedAt = Infinity): PathAccess {
-    const names = this.namesOf(ino);
+    const names = accessNamesOf(this.#rows, ino);
     const until = this.#existedUntil(ino, endedAt);
     const parents = names.length === 0 ? [this.#aboveTop(ino)] : names.map(({ parent }) => this.inside(parent, until));
     return parents.map((parent) => this.step(ino, node, parent, until)).reduce(strongerAccess);
