@@ -72,7 +72,8 @@ export class MountContext {
   /** `index/ino` of changes that were made here. */
   readonly #own = new Set<string>();
   readonly #runs: ProgramRuns;
-  #notices: Promise<void> = Promise.resolve();
+  /** A notice about a name waits for lookups in its directory, and a lookup can wait for one about pages. So each kind has its own queue. */
+  readonly #notices = { names: Promise.resolve(), pages: Promise.resolve() };
   /** Of the protocol that the kernel speaks; it says so first. */
   kernelMinor = 0;
   /** `deaf`: nobody says what others change, so the kernel has to ask. */
@@ -234,14 +235,14 @@ export class MountContext {
 
   /** The kernel lets go of its pages from an offset on. Waits for requests about them: whoever is needed for those must not wait for this. */
   forgetPages(node: KernelNode, from: number): Promise<void> {
-    return this.#tell(invalidateInode(node.id, from));
+    return this.#tell('pages', invalidateInode(node.id, from));
   }
 
   /** Likewise for a name, and requests about its directory. */
   forgetName({ parent, name }: Place): Promise<void> {
     const named = parent.children.get(name);
     if (named?.info.kind === 'directory') named.expiredAt ??= { parent, name };
-    return this.#tell(invalidateName(parent.id, name, this.kernelMinor));
+    return this.#tell('names', invalidateName(parent.id, name, this.kernelMinor));
   }
 
   /**
@@ -252,12 +253,12 @@ export class MountContext {
     if (parent.children.has(name)) return;
     // If the rename has locked that parent, the notice takes effect before the kernel's second attempt.
     const patience = sleep(limits.mountDropNameMs, this.deps.clock, this.forever);
-    await Promise.race([this.#tell(dropName(parent.id, name)), patience]);
+    await Promise.race([this.#tell('names', dropName(parent.id, name)), patience]);
   }
 
   /** What the kernel has been told to forget until now is forgotten. No answer that a notice may wait for can wait for this. */
-  get told(): Promise<void> {
-    return this.#notices;
+  get told(): Promise<unknown> {
+    return Promise.all(Object.values(this.#notices));
   }
 
   #hold({ remote, clock, warn }: MountDeps): LeasedFiles {
@@ -294,9 +295,9 @@ export class MountContext {
   }
 
   /** One after the other: each may hold a thread. */
-  #tell(notice: Uint8Array): Promise<void> {
-    this.#notices = this.#notices.then(() => this.deps.device.notify(notice));
-    return this.#notices;
+  #tell(queue: 'names' | 'pages', notice: Uint8Array): Promise<void> {
+    this.#notices[queue] = this.#notices[queue].then(() => this.deps.device.notify(notice));
+    return this.#notices[queue];
   }
 }
 

@@ -11,9 +11,11 @@ import type { KernelDevice } from '../../src/mount/device.ts';
 import { FileCalls } from '../../src/mount/file-calls.ts';
 import { MountContext } from '../../src/mount/mount-context.ts';
 import { ReadBlocks } from '../../src/mount/read-blocks.ts';
+import { fileOf, readAll } from '../support/fake-client.ts';
 import { setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
+const reading = { access: 'read', writes: 'placed', content: 'kept', existing: 'taken' } as const;
 const move = (from: string, to: string): Operation => ({ kind: 'rename', from, to, replace: 'allowed' });
 
 /** A mount whose kernel has cached `/d/large`. */
@@ -90,14 +92,37 @@ test('the kernel forgets every name of a file whose content is replaced while it
   context.table.enter({ parent: directory, name: 'link' }, file.info);
   await elsewhere({ kind: 'link', from: '/d/large', to: '/d/link', replace: 'never' });
   const files = new FileCalls(context, new ReadBlocks(signal));
-  const how = { access: 'read', writes: 'placed', content: 'kept', existing: 'taken' } as const;
-  await play(() => files.open(file, how, signal));
+  await play(() => files.open(file, reading, signal));
   const content = { kind: 'inline', bytes: Buffer.from('new') } as const;
   await elsewhere({ kind: 'publish', path: '/d/large', content, attributes: {}, parents: 'make' });
-  await play(() => files.open(file, how, signal).catch(() => undefined));
+  await play(() => files.open(file, reading, signal).catch(() => undefined));
   await context.told;
   for (const name of ['large', 'link'])
     assert.ok(wasTold(invalidateName(directory.id, name, context.kernelMinor)), name);
+});
+
+test('the lookup of a grown file does not wait for a notice that waits for its directory', async () => {
+  const { script, play, context, directory, file, wasTold } = await setUp();
+  const files = new FileCalls(context, new ReadBlocks(signal));
+  await play(() => files.open(file, reading, signal));
+  const { bytes } = file.info;
+  const grown = Buffer.concat([await script.play(readAll(script.client(), '/d/large')), Buffer.from('more')]);
+  await script.play(script.client().upload(fileOf(grown), '/d/large', { signal }));
+  // The kernel has locked the directory for the lookup.
+  const { device } = context.deps;
+  const { notify } = device;
+  device.notify = () => new Promise(() => undefined);
+  void context.forgetName({ parent: directory, name: 'other' });
+  await script.pass(1);
+  device.notify = notify;
+
+  let isAnswered = false;
+  const info = await play(() => context.locator.statAt(file, '/d/large'));
+  void files.meet(file, info, signal).then((isSame) => (isAnswered = isSame));
+  await script.pass(1000);
+
+  assert.ok(isAnswered);
+  assert.ok(wasTold(invalidateInode(file.id, bytes)));
 });
 
 test.run();
