@@ -38,9 +38,11 @@ async function fetchLink(link: string): Promise<string> {
 }
 
 test('a client without a key gets instructions for logging in', async () => {
-  const { code, stderr } = await new ShellUser(cluster, 'stranger').run(['ls', '/']);
-  assert.is(code, 6);
-  assert.match(stderr, 'offshore login');
+  for (const command of ['ls /', 'user ls', 'user remove bob --files keep --yes']) {
+    const { code, stderr } = await new ShellUser(cluster, 'stranger').run(command.split(' '));
+    assert.is(code, 6, command);
+    assert.match(stderr, 'offshore login');
+  }
 });
 
 test('an invitation can be used only once', async () => {

@@ -3,6 +3,7 @@
 import { limits } from '../../../base/limits.ts';
 import { parseBytes } from '../../../base/units.ts';
 import { type FileDisposal, removeUserAndFiles } from '../../../client/admin/remove-user.ts';
+import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { isLocalUrl, nobody, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
 import { formatSize } from '../../core/format.ts';
 import { Option } from '../../framework/base-command.ts';
@@ -78,8 +79,15 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     ]);
   }
 
+  /** Without a key, the list of users is empty and no tracker is asked. One must first say whether a key is required. */
+  async #admitted(): Promise<RemoteFiles> {
+    const remote = await this.remote();
+    if ((await remote.access.me(this.signal)) === undefined) await remote.stat('/', 'never', this.signal);
+    return remote;
+  }
+
   async #list(): Promise<void> {
-    const { users } = await (await this.access()).users(this.signal);
+    const { users } = await (await this.#admitted()).access.users(this.signal);
     await this.table(
       'user',
       users,
@@ -186,7 +194,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     if (!(await this.isConfirmed(`Remove ${name}, with all of their keys and links?`, this.yes)))
       return exitStatus.failed;
     const outcome = await removeUserAndFiles(
-      await this.remote(),
+      await this.#admitted(),
       { name, disposal },
       { signal: this.signal, operationId: this.run.operationId },
     );
