@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// `npm run prove -- node-versions`: runs the tests on each Node.js that `engines` admits, and prints one line for each.
+// `npm run prove -- node-versions`: runs every check and test on each Node.js that `engines` admits, and prints one line for each.
 // micromamba installs them from conda-forge. Exit 0: all pass; 1: a test fails, or a version cannot be installed.
 
 import { execFileSync, spawn } from 'node:child_process';
@@ -49,7 +49,8 @@ async function testOn(wanted) {
   if (!version.startsWith(`${major}.`)) throw new Error(`found version ${version} in ${values.dir}`);
   console.log(`== Node.js ${version}`);
   const startedMs = performance.now();
-  running = spawn('node', ['scripts/test.mjs', ...patterns], { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const args = patterns.length === 0 ? ['scripts/check.mjs'] : ['scripts/test.mjs', ...patterns];
+  running = spawn('node', args, { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] });
   let end = '';
   running.stdout.on('data', (data) => {
     process.stdout.write(data);

@@ -1,6 +1,6 @@
 // Differential test of permissions against Linux: the same users run the same steps on a local disk and in a closed
 // cluster. The cluster is accessed through the client library, so only the trackers authorize. Requires root, because
-// the process switches its effective user for the local steps.
+// each user's local steps run in a process of that user.
 
 import * as fs from 'node:fs';
 import { isOffshoreError } from '../../src/base/errors.ts';
@@ -8,6 +8,7 @@ import { randomInt, seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { ShellUser } from '../access/shell-user.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
+import { missingForOtherUser, OtherUser } from '../support/other-user.ts';
 import { type ProcessClient, processClient } from '../support/process-client.ts';
 import type { MissingRequirement } from '../support/skip.ts';
 import { type Account, randomStep, type Step } from './steps.ts';
@@ -22,10 +23,11 @@ export interface ComparisonResult {
   readonly differences: readonly string[];
 }
 
-type Actor = Account & { readonly client: ProcessClient };
+type Actor = Account & { readonly client: ProcessClient; readonly disk: OtherUser };
 
 export function missingForComparison(): MissingRequirement | undefined {
-  if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'acting as other users requires root' };
+  const missing = missingForOtherUser();
+  if (missing !== undefined) return missing;
   return fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8') === '1\n'
     ? undefined
     : { kind: 'kernel feature', reason: 'fs.protected_hardlinks is off' };
@@ -36,12 +38,13 @@ export function comparePermissions(options: {
   readonly seed: number;
 }): Promise<ComparisonResult> {
   return withCluster({ trackers: 1, seeders: 1, capacity: '256M', shell: 'in-process' }, async (cluster) => {
+    const umask = process.umask(0);
     const actors = await createActors(cluster);
+    const accounts = actors.map(({ name, uid, groups }) => ({ name, uid, groups }));
     const root = actors[0].client.files;
     const rng = seededRng(options.seed);
     const counts = { done: 0, denied: 0 };
     const differences: string[] = [];
-    const umask = process.umask(0);
     fs.chmodSync(cluster.path(''), 0o755);
     for (let tree = 0; tree * stepsPerTree < options.steps; tree += 1) {
       const [local, remote] = [cluster.path(`tree-${tree}`), `/tree-${tree}`];
@@ -50,12 +53,11 @@ export function comparePermissions(options: {
       for (let at = 0; at < stepsPerTree; at += 1) {
         const before = localTree(local);
         const actor = (rng() < 0.04 ? undefined : actors[randomInt(rng, 1, 3)]) ?? actors[0];
-        const step = randomStep(
-          rng,
-          actors,
-          before.map((line) => line.slice(0, line.indexOf(' '))),
-        );
-        const [localResult, remoteResult] = [runOnDisk(step, actor, local), await runInCluster(step, actor, remote)];
+        const paths = before.map((line) => line.slice(0, line.indexOf(' ')));
+        const draw = { seed: randomInt(rng, 0, 2 ** 31), accounts, paths };
+        const step = randomStep(draw);
+        const localResult = String(await actor.disk.call('runOnDisk', draw, local));
+        const remoteResult = await runInCluster(step, actor, remote);
         const after = localResult.startsWith('done')
           ? [localTree(local).join('\n'), (await remoteTree(root, remote)).join('\n')]
           : [];
@@ -71,6 +73,7 @@ export function comparePermissions(options: {
       }
     }
     process.umask(umask);
+    for (const { disk } of actors) disk[Symbol.dispose]();
     await Promise.all(actors.map(({ client }) => client.close()));
     return { ...counts, differences };
   });
@@ -78,14 +81,19 @@ export function comparePermissions(options: {
 
 /** The first actor is root. */
 async function createActors(cluster: LiveCluster): Promise<[Actor, ...Actor[]]> {
+  const actorOf = async (account: Account, client: ProcessClient): Promise<Actor> => ({
+    ...account,
+    client,
+    disk: await OtherUser.start(account, 'test/permissions/steps.ts'),
+  });
   const actors: [Actor, ...Actor[]] = [
-    { name: 'root', uid: 0, groups: [0], client: processClient(cluster.trackerUrls) },
+    await actorOf({ name: 'root', uid: 0, groups: [0] }, processClient(cluster.trackerUrls)),
   ];
   for (const [name, groups] of Object.entries(groupsOf)) {
     const { credential } = await ShellUser.add(cluster, name, '--group', groups.join());
     const client = processClient(cluster.trackerUrls, { credential });
     const me = await client.files.access.me(signal);
-    actors.push({ name, uid: me?.uid ?? 0, groups: me?.groups ?? [], client });
+    actors.push(await actorOf({ name, uid: me?.uid ?? 0, groups: me?.groups ?? [] }, client));
   }
   return actors;
 }
@@ -97,22 +105,6 @@ function isEquivalent(localResult: string, remoteResult: string): boolean {
     (localResult === 'failed' && remoteResult === 'denied') ||
     (localResult === 'denied' && remoteResult === 'failed')
   );
-}
-
-function runOnDisk(step: Step, { uid, groups }: Account, root: string): string {
-  const originalGroups = process.getgroups?.() ?? [];
-  process.setgroups?.([...groups]);
-  process.setegid?.(uid);
-  process.seteuid?.(uid);
-  try {
-    return `done ${step.local(root) ?? ''}`;
-  } catch (error) {
-    return ['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '') ? 'denied' : 'failed';
-  } finally {
-    process.seteuid?.(0);
-    process.setegid?.(0);
-    process.setgroups?.(originalGroups);
-  }
 }
 
 async function runInCluster(step: Step, { client }: Actor, root: string): Promise<string> {

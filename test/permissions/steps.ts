@@ -3,7 +3,7 @@
 
 import * as fs from 'node:fs';
 import { Readable } from 'node:stream';
-import { type Rng, randomInt } from '../../src/base/rng.ts';
+import { randomInt, seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { Operation } from '../../src/model/operation.ts';
@@ -12,6 +12,13 @@ export interface Account {
   readonly name: string;
   readonly uid: number;
   readonly groups: readonly number[];
+}
+
+export interface Draw {
+  readonly seed: number;
+  readonly accounts: readonly Account[];
+  /** The current contents of the tree, so that most steps operate on an existing file. */
+  readonly paths: readonly string[];
 }
 
 export interface Step {
@@ -33,8 +40,18 @@ async function run(files: RemoteFiles, operation: Operation): Promise<undefined>
   return undefined;
 }
 
-/** `paths` lists the current contents of the tree, so that most steps operate on an existing file. */
-export function randomStep(rng: Rng, accounts: readonly Account[], paths: readonly string[]): Step {
+/** Runs in a process of the acting user, which draws the same step again. */
+export function runOnDisk(draw: Draw, root: string): string {
+  const step = randomStep(draw);
+  try {
+    return `done ${step.local(root) ?? ''}`;
+  } catch (error) {
+    return ['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '') ? 'denied' : 'failed';
+  }
+}
+
+export function randomStep({ seed, accounts, paths }: Draw): Step {
+  const rng = seededRng(seed);
   const pick = <T>(list: readonly T[]): T => list[randomInt(rng, 0, list.length - 1)] as T;
   const randomChildPath = (): string =>
     `${pick(['', ...paths.filter((each) => each.endsWith('/') && each.length < 8)]) || '/'}${pick([...'abcd'])}`;

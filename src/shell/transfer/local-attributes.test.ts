@@ -1,33 +1,30 @@
-import { chmod, chown, lstat, mkdir, symlink, writeFile } from 'node:fs/promises';
+import { chmod, chown, lstat, symlink, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { missingForOtherUser, nobody, OtherUser } from '../../../test/support/other-user.ts';
+import { skipIf } from '../../../test/support/skip.ts';
 import { withTempFolder } from '../../../test/support/temp-folder.ts';
 import { applyAttributesAt } from './local-attributes.ts';
 
 const isRoot = process.geteuid?.() === 0;
-const nobody = 65534;
 
 test('without root, the owner is unchanged, and the set-uid bit is dropped if it was meant for another user', () =>
   withTempFolder(async (directory) => {
+    if (isRoot) skipIf(missingForOtherUser());
+    using other = isRoot ? await OtherUser.start(nobody, 'src/shell/transfer/local-attributes.ts') : undefined;
+    const path = `${directory}/file`;
     await chmod(directory, 0o755);
-    const mine = isRoot ? nobody : (process.geteuid?.() ?? 0);
-    await mkdir(`${directory}/own`);
-    if (isRoot) await chown(`${directory}/own`, nobody, nobody);
-    if (isRoot) process.seteuid?.(nobody);
-    try {
-      const path = `${directory}/own/file`;
-      await writeFile(path, '');
-      const { gid } = await lstat(path);
-      for (const [uid, mode] of [
-        [mine, 0o4755],
-        [mine + 1, 0o755],
-      ] as const) {
-        await applyAttributesAt(path, { mode: 0o4755, uid, gid, mtimeMs: 0 }, 'other');
-        const existing = await lstat(path);
-        assert.equal([existing.uid, existing.mode & 0o7777], [mine, mode]);
-      }
-    } finally {
-      if (isRoot) process.seteuid?.(0);
+    await writeFile(path, '');
+    if (isRoot) await chown(path, nobody.uid, nobody.uid);
+    const { uid: mine, gid } = await lstat(path);
+    for (const [uid, mode] of [
+      [mine, 0o4755],
+      [mine + 1, 0o755],
+    ] as const) {
+      const args = [path, { mode: 0o4755, uid, gid, mtimeMs: 0 }, 'other'] as const;
+      await (other?.call('applyAttributesAt', ...args) ?? applyAttributesAt(...args));
+      const existing = await lstat(path);
+      assert.equal([existing.uid, existing.mode & 0o7777], [mine, mode]);
     }
   }));
 
