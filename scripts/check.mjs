@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { build } from '../build.mjs';
-import { newerThanBuild } from './build-inputs.mjs';
+import { isBuildCurrent } from './build-inputs.mjs';
 import { checkDeps } from './check-deps.mjs';
 import { checkGeneratedPages } from './docs.mjs';
 import { lint } from './lint.mjs';
@@ -45,7 +45,7 @@ const steps = [
 const longer = 'The long proofs are not part of this run; `npm run prove` lists them.';
 
 async function buildIfStale() {
-  if (newerThanBuild() !== undefined) await build();
+  if (!isBuildCurrent()) await build();
   return problems([]);
 }
 

@@ -49,6 +49,7 @@ async function testOn(wanted) {
   if (!version.startsWith(`${major}.`)) throw new Error(`found version ${version} in ${values.dir}`);
   console.log(`== Node.js ${version}`);
   const startedMs = performance.now();
+  execFileSync('node', ['scripts/prepare.mjs'], { cwd: root, env, stdio: 'inherit' });
   const args = patterns.length === 0 ? ['scripts/check.mjs'] : ['scripts/test.mjs', ...patterns];
   running = spawn('node', args, { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] });
   let end = '';

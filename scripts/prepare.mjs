@@ -1,11 +1,11 @@
-// Makes a checkout ready to run: installs packages when the lockfile changed, builds when a source is newer than the build.
+// Makes a checkout ready to run: installs packages when the lockfile changed, builds when a source or Node.js has changed.
 // Says nothing when there is nothing to do. Uses built-in modules only, because it runs before anything is installed.
 // npm runs it too, with --for-npm: after `npm ci` in a clone, before `npm pack`, and in the copy that `npm install git+URL` makes.
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { maybeUnlinkCopy } from './build/global-copy.mjs';
-import { mtimeOf, newerThanBuild } from './build-inputs.mjs';
+import { isBuildCurrent, mtimeOf } from './build-inputs.mjs';
 import { installLocked, markInstalled, stampOf } from './locked-packages.mjs';
 import { root } from './source-files.mjs';
 
@@ -37,7 +37,7 @@ function maybeInstall() {
 }
 
 function maybeBuild() {
-  if (newerThanBuild() === undefined && mtimeOf(stampOf(root)) <= mtimeOf('dist/offshore')) return;
+  if (isBuildCurrent() && mtimeOf(stampOf(root)) <= mtimeOf('dist/offshore')) return;
   process.stderr.write('building\n');
   run(process.execPath, [join(root, 'build.mjs')]);
 }
