@@ -26,6 +26,7 @@ export async function monitoring(site: Site): Promise<void> {
     await site.inline(command, { on: site.spare, fill: { URL: 'http://10.0.0.1:7101' } });
   await site.shell('mkdir -p /etc/prometheus; id prometheus || useradd --system prometheus');
   await site.block('metrics-key');
+  await site.block('metrics-files');
 
   const configuration = site.manual.block('prometheus');
   const prometheus = pathOfProgram('prometheus');
@@ -35,13 +36,13 @@ export async function monitoring(site: Site): Promise<void> {
     await scrape(site, prometheus);
     await site.inline('secret rotate');
     await site.run(site.manual.block('metrics-key')[1]);
+    await site.block('metrics-files');
     await scrape(site, prometheus);
     site.manual.passed.add(recipe);
   }
 }
 
 async function scrape(site: Site, prometheus: string): Promise<void> {
-  await site.block('metrics-files');
   await site.shell(`setpriv --reuid=prometheus --regid=prometheus --clear-groups ${prometheus} \
 --config.file=/etc/prometheus/prometheus.yml --storage.tsdb.path=/tmp/prometheus-$$ --web.listen-address=127.0.0.1:9090 \
 &> /var/log/offshore-prometheus.log & echo $! > prometheus.pid`);
