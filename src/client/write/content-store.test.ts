@@ -90,6 +90,23 @@ test('files are bundled by storage class, which they inherit from the nearest ex
   assert.is(world.cluster.count('GET /v1/node') - before, 5, 'nothing below an unknown directory is queried');
 });
 
+test('a directory that was replaced by a file since it was queried does not fail a store below it', async () => {
+  const world = fakeWorld();
+  const run = (...operations: Operation[]) => world.drive(world.files.run(operations, { signal: world.signal }));
+  await run(
+    { kind: 'make-directory', path: '/two/a', mode: 0o755, parents: 'make' },
+    { kind: 'set-policy', path: '/two', storageClass: 'copies=2' },
+  );
+  await store(world, filesOf([1500], '/two/a'));
+  const content = { kind: 'inline', bytes: new Uint8Array(1) } as const;
+  await run(
+    { kind: 'remove', path: '/two/a', what: 'tree' },
+    { kind: 'publish', path: '/two/a', content, attributes: {}, parents: 'must-exist' },
+  );
+  const [stored] = await store(world, filesOf([1600], '/two/a/b'));
+  assert.is(stored?.kind === 'chunked' && stored.storageClass, 'copies=2');
+});
+
 test('storing files again after a `reupload` outcome resends no packs', async () => {
   const world = fakeWorld();
   const files = filesOf([1500, 1600, 1700]);

@@ -4,6 +4,7 @@
 
 import { Coalesce } from '../../async/coalesce.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { ErrorCodeName } from '../../base/error-codes.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { defaultClass, formatStorageClass } from '../../model/storage-class.ts';
@@ -17,6 +18,14 @@ interface CachedClass {
   readonly isKnown: boolean;
   readonly untilMs: number;
 }
+
+/** The trackers may see other entries and modes on the path than the holder does. The commit checks the real path. */
+const uncommittedPathCodes: ReadonlySet<ErrorCodeName> = new Set([
+  'not-found',
+  'not-a-directory',
+  'too-many-links',
+  'permission-denied',
+]);
 
 export class LeasedFileClass {
   readonly #trackers: TrackerClient;
@@ -54,8 +63,9 @@ export class LeasedFileClass {
       if (response.node.kind !== 'directory') return { storageClass: inherited, isKnown: false, untilMs };
       return { storageClass: response.newFileClass ?? inherited, isKnown: true, untilMs };
     } catch (error) {
-      if (!isOffshoreError(error, 'not-found')) throw error;
-      return { storageClass: inherited, isKnown: false, untilMs };
+      if (!isOffshoreError(error) || !uncommittedPathCodes.has(error.code)) throw error;
+      // A grant may open a directory further down.
+      return { storageClass: inherited, isKnown: error.code === 'permission-denied', untilMs };
     }
   }
 }

@@ -39,7 +39,7 @@ export class TreeLookups {
 
   /**
    * Fetches one name, or the whole directory where that is cheaper. Returns false if the directory is too large to
-   * cache.
+   * cache, or if the user may not read it: a lookup or `rmdir` may still be allowed.
    */
   async fetchMissing(miss: NameMiss, signal: AbortSignal): Promise<boolean> {
     const { directory, path } = miss;
@@ -47,10 +47,15 @@ export class TreeLookups {
     const shouldList =
       miss.unknown === 'names' ||
       (children <= limits.mountNamesAskedMax * (directory.lookups + 1) && directory.coverage === 'partial');
-    if (shouldList && children <= limits.mountListedMax) await this.#fetchDirectory(directory, path, signal);
-    else if (miss.unknown === 'names') return false;
-    else await this.#fetchName(miss, signal);
-    return true;
+    try {
+      if (shouldList && children <= limits.mountListedMax) await this.#fetchDirectory(directory, path, signal);
+      else if (miss.unknown === 'names') return false;
+      else await this.#fetchName(miss, signal);
+      return true;
+    } catch (error) {
+      if (!isOffshoreError(error, 'permission-denied')) throw error;
+      return false;
+    }
   }
 
   async #fetchName({ directory, path, name }: NameMiss, signal: AbortSignal): Promise<void> {

@@ -2,6 +2,7 @@
 // clearly allow. The trackers authorize all other changes before the program gets a response, so that no change is
 // denied after it was acknowledged.
 
+import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { mayChange, permittedMode, owns, permits, type User } from '../../../model/permission.ts';
 import { reservedPrefix } from '../../../model/s3.ts';
@@ -32,7 +33,7 @@ export function isAllowedLocally(tree: TreeCache, operation: Operation, user: Us
         node === undefined ||
         (mayChange(user, node, operation.change, 0) &&
           (gid ?? node.gid) === node.gid &&
-          (mode === undefined || permittedMode(user, mode, node.gid) === mode))
+          (mode === undefined || (permittedMode(user, mode, node.gid) === mode && !allowsMoreReads(node, mode))))
       );
     }
     case 'set-extended':
@@ -51,4 +52,9 @@ export function isAllowedLocally(tree: TreeCache, operation: Operation, user: Us
     default:
       return dentries.every(mayChangeEntry);
   }
+}
+
+/** The trackers authorize cache misses, so they must know such a mode before the program goes on. */
+function allowsMoreReads(node: NodeInfo, mode: number): boolean {
+  return (mode & ~node.mode & (node.kind === 'directory' ? 0o500 : 0o400)) !== 0;
 }
