@@ -58,6 +58,11 @@ export class BackupRunner {
   /** Runs until `signal` aborts. Throws if the cluster refuses the key. */
   async run(onEvent: (event: RunnerEvent) => void, signal: AbortSignal): Promise<void> {
     const running = new Map<string, Promise<unknown>>();
+    const start = (task: string, work: () => Promise<void>): void => {
+      if (running.has(task)) return;
+      const done = work().finally(() => running.delete(task));
+      running.set(task, done);
+    };
     const stopping = new AbortController();
     try {
       for (;;) {
@@ -68,15 +73,9 @@ export class BackupRunner {
           if (!targets.some(({ settings }) => settings.name === name)) this.#opened.delete(name);
         for (const target of targets) {
           const { name } = target.settings;
-          if (running.has(name)) continue;
-          const work = Promise.all([
-            this.#checkDisk(target, onEvent, stopping.signal).catch(ignoreOffshoreError),
-            this.#isDue(target) && this.#runDue(target, onEvent, stopping.signal),
-          ]);
-          running.set(
-            name,
-            work.finally(() => running.delete(name)),
-          );
+          // A check that hangs must not delay the round, which reports that the disk does not respond.
+          start(`check ${name}`, () => this.#checkDisk(target, onEvent, stopping.signal).catch(ignoreOffshoreError));
+          if (this.#isDue(target)) start(`round ${name}`, () => this.#runDue(target, onEvent, stopping.signal));
         }
         await sleep(
           Math.min(limits.backupPollMs, ...targets.map(({ settings }) => settings.everyMs)),
