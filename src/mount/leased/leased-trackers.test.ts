@@ -80,6 +80,27 @@ test('while the trackers are unreachable, reads and writes block and nothing is 
   assert.equal(warnings, []);
 });
 
+test('a listing that the trackers refuse is not requested over and over', async () => {
+  const { files, remote } = await createLeaseFixture();
+  const { signal } = new AbortController();
+  await remote.run([{ kind: 'make-directory', path: '/x/d', mode: 0o755, parents: 'make' }], { signal });
+  await must(files, publish('/x/f', 'text'));
+  await files.stat('/x/d', 'never', signal);
+  let requests = 0;
+  remote.list = () => {
+    requests += 1;
+    throw new OffshoreError('permission-denied');
+  };
+  assert.is(
+    await files
+      .list('/x/d', signal)
+      .next()
+      .catch((error) => error.code),
+    'permission-denied',
+  );
+  assert.is(requests, 2);
+});
+
 test('calls in a leased tree wait for as long as --timeout says', async () => {
   const { files, remote, clock } = await createLeaseFixture();
   const { ino } = await must(files, publish('/w/f', 'text'));

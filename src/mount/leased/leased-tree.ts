@@ -199,9 +199,10 @@ export class LeasedTree {
       !isFullyCached(node) && !hasExternallyLinkedFile(node) && fetches < limits.mountQuestionsMax;
       fetches += 1
     ) {
-      await this.#tryWhileLeased(() =>
+      const isCached = await this.#tryWhileLeased(() =>
         this.#fetchMissing({ unknown: 'names', directory: node, path, name: '', changed }, signal),
       );
+      if (!isCached) break;
     }
     if (this.#is('closed')) return 'closed';
     return isFullyCached(node) && !hasExternallyLinkedFile(node)
