@@ -8,8 +8,10 @@ const idAlphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 const idLength = 20;
 export const keyPairBytes = idLength + 30;
 
+/** The secret never starts with a hyphen, because programs would parse it as an option. */
 export function generateAccessKey(): KeyPair {
-  return keyPairOf(randomBytes(keyPairBytes));
+  const pair = keyPairOf(randomBytes(keyPairBytes));
+  return pair.secret.startsWith('-') ? generateAccessKey() : pair;
 }
 
 export function keyPairOf(bytes: Buffer): KeyPair {
