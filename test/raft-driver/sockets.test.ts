@@ -117,7 +117,8 @@ test('three trackers on sockets and LevelDB elect, commit, lose their leader, an
     await first.stop();
     trackers.delete(first.name);
     await until(() => leader() !== undefined, 'another leads');
-    for (let round = 0; round < 4; round += 1) await Promise.all(Array.from({ length: 50 }, (_, at) => append(`more ${round} ${at}`)));
+    // Proposals with an unknown outcome may be missing from the log, and compaction needs it to be long.
+    for (let round = 0; round < 4 || acknowledged.length < 400; round += 1) await Promise.all(Array.from({ length: 50 }, (_, at) => append(`more ${round} ${at}`)));
     await until(() => (leader()?.node.status().first ?? 0) > 210, 'the log is compacted');
     doors.set(first.name, new Door(first.server.port));
     await start(first.name);
