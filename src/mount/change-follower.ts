@@ -50,6 +50,14 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   }
   // Not only the directory of the name: those above it may be new too, and are entries of the last one that is known.
   for (const path of paths) void context.attributes.invalidate(table.nearest(path));
+  for (const { parent, name, isLast } of paths.flatMap((path) => [...table.formerPlacesOf(path)])) {
+    const named = parent.children.get(name);
+    if (isLast || named === undefined) void context.attributes.invalidate(parent);
+    if (!isLast || !isNamed || named === undefined) continue;
+    void context.forgetName({ parent, name });
+    void context.attributes.invalidate(named);
+    if (named.ino === ino && what !== 'rename') forgetNamesBelow(named, context);
+  }
   const node = table.ofIno(ino);
   if (node !== undefined) {
     node.isOutdated = true;

@@ -66,6 +66,22 @@ test('the kernel forgets the link count of a file that another one replaces', as
   assert.ok(wasTold(invalidateInode(file.id, undefined)));
 });
 
+test('the kernel forgets a removed name if the mount moves its directory before the watch reports it', async () => {
+  const { script, context, directory, wasTold, elsewhere } = await setUp();
+  const { table } = context;
+  const stopped = new AbortController();
+  void followChanges(context, stopped.signal);
+  await script.pass(1000);
+  // The table applies the mount's own, later rename first.
+  table.move({ parent: table.root, name: 'd' }, { parent: table.root, name: 'e' });
+  context.attributes.admit(directory, context.attributes.epoch);
+  await elsewhere(move('/d/large', '/large'));
+  await script.pass(1000);
+  stopped.abort();
+  assert.ok(wasTold(invalidateName(directory.id, 'large', context.kernelMinor)));
+  assert.not.ok(directory.hasCachedAttributes);
+});
+
 test('the link count of a file is cached only briefly if another of its names could go with a tree', async () => {
   const { context, file } = await setUp();
   const cachedMs = () => context.attributesMs(file, context.attributes.epoch);

@@ -13,4 +13,7 @@ export const mountLimits = {
   mountMovesFollowedMax: 16,
   /** Threads that are remembered to be repeating an `open`; beyond that, the oldest gets ESTALE again. */
   mountReopeningThreadsMax: 1000,
+  /** How many former names of directories a mount remembers for late changes, and how many directories for each. */
+  mountFormerNamesMax: 4096,
+  mountFormerHoldersMax: 16,
 } as const;
