@@ -50,6 +50,7 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   }
   // Not only the directory of the name: those above it may be new too, and are entries of the last one that is known.
   for (const path of paths) void context.attributes.invalidate(table.nearest(path));
+  // The mount may already have applied a later move of a directory on the path.
   for (const { parent, name, isLast } of paths.flatMap((path) => [...table.formerPlacesOf(path)])) {
     const named = parent.children.get(name);
     if (isLast || named === undefined) void context.attributes.invalidate(parent);

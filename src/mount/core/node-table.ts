@@ -100,10 +100,13 @@ export class NodeTable {
     node.foundAt = undefined;
     const at = placeAmong(node, { parent, name });
     if (at >= 0) node.places.splice(at, 1);
-    if (node.info.kind === 'directory') this.#formerNames.add({ parent, name }, node);
-    // No other path leads through a file.
-    if (node.info.kind === 'directory') this.#epoch += 1;
-    else node.pathEpoch = 0;
+    if (node.info.kind === 'directory') {
+      this.#formerNames.add({ parent, name }, node);
+      this.#epoch += 1;
+    } else {
+      // No other path leads through a file.
+      node.pathEpoch = 0;
+    }
     return node;
   }
 
