@@ -33,8 +33,10 @@ export async function followChanges(context: MountContext, signal: AbortSignal):
   }
 }
 
-function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: MountContext): void {
+function tell(change: WatchedChange, context: MountContext): void {
+  const { index, ino, paths, what, exchanged } = change;
   if (context.isOwn(index, ino)) return;
+  tellThroughFormerNames(change, context);
   const { table } = context;
   const places = paths.map((path) => table.placeOf(path));
   const [from, to] = places;
@@ -50,15 +52,6 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   }
   // Not only the directory of the name: those above it may be new too, and are entries of the last one that is known.
   for (const path of paths) void context.attributes.invalidate(table.nearest(path));
-  // The mount may already have applied a later move of a directory on the path.
-  for (const { parent, name, isLast } of paths.flatMap((path) => [...table.formerPlacesOf(path)])) {
-    const named = parent.children.get(name);
-    if (isLast || named === undefined) void context.attributes.invalidate(parent);
-    if (!isLast || !isNamed || named === undefined) continue;
-    void context.forgetName({ parent, name });
-    void context.attributes.invalidate(named);
-    if (named.ino === ino && what !== 'rename') forgetNamesBelow(named, context);
-  }
   const node = table.ofIno(ino);
   if (node !== undefined) {
     node.isOutdated = true;
@@ -80,6 +73,26 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   if (what === 'rename' && table.pathOf(node) === undefined) node.lastPath = paths[1] ?? node.lastPath;
   // It was removed here, and has a name again.
   if (node.info.links === 0 && (what === 'link' || what === 'attach' || what === 'take-back')) node.info = { ...node.info, links: 1 };
+}
+
+/** The mount may already have applied a later move of a directory on the change's path. */
+function tellThroughFormerNames({ ino, paths, what }: WatchedChange, context: MountContext): void {
+  const { table, formerNames } = context;
+  const node = table.ofIno(ino);
+  for (const path of paths) {
+    for (const { parent, name, isLast } of formerNames.along(path)) {
+      const named = parent.children.get(name);
+      if (isLast || named === undefined) void context.attributes.invalidate(parent);
+      if (!isLast || named === undefined || what.startsWith('set-')) continue;
+      // Another directory may be a mere namesake, and somebody's working directory.
+      if (named !== node && named.info.kind === 'directory') continue;
+      void context.forgetName({ parent, name });
+      void context.attributes.invalidate(named);
+      if (what !== 'rename') forgetNamesBelow(named, context);
+    }
+  }
+  // The next changes use the directory's new name, which it may have left again by now.
+  if (what === 'rename' && node?.info.kind === 'directory') formerNames.addPath(paths[1] ?? '', node);
 }
 
 /** A tree goes in one change, and programs may stand anywhere in it. */

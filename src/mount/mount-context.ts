@@ -14,6 +14,7 @@ import { dropName, invalidateInode, invalidateName } from './core/answer.ts';
 import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
 import type { KernelRequest } from './core/request.ts';
 import type { KernelDevice } from './device.ts';
+import { FormerNames } from './former-names.ts';
 import type { OperationOfKind } from './leased/core/validation.ts';
 import { LeasedFiles, type MountFiles } from './leased/leased-files.ts';
 import type { CommittedChange } from './leased/leased-tree-deps.ts';
@@ -62,6 +63,7 @@ export class MountContext {
   readonly forever = new AbortController().signal;
   readonly table: NodeTable;
   readonly attributes: AttributeCache;
+  readonly formerNames: FormerNames;
   readonly locator: Locator;
   readonly deps: Omit<MountDeps, 'remote'> & { readonly remote: MountFiles };
   /** Bypasses the leases, for files that are in no tree. */
@@ -85,6 +87,8 @@ export class MountContext {
     this.#options = options;
     this.table = table;
     table.onEvicted = (place) => void this.forgetName(place);
+    this.formerNames = new FormerNames(table, deps.clock, options.cacheMs);
+    table.onDirectoryLeft = (place, directory) => this.formerNames.add(place, directory);
     this.attributes = new AttributeCache(deps.device);
     this.held = options.writes === 'synced' ? undefined : this.#hold(deps);
     this.deps = this.held === undefined ? deps : { ...deps, remote: this.held };

@@ -82,6 +82,33 @@ test('the kernel forgets a removed name if the mount moves its directory before 
   assert.not.ok(directory.hasCachedAttributes);
 });
 
+test('the kernel forgets a removed name if the mount finds its directory two moves ahead of the watch', async () => {
+  const { script, context, directory, wasTold, elsewhere } = await setUp();
+  const { table } = context;
+  const stopped = new AbortController();
+  void followChanges(context, stopped.signal);
+  await script.pass(1000);
+  table.enter({ parent: table.root, name: 'f' }, directory.info);
+  await elsewhere(move('/d', '/e'), move('/e/large', '/large'), move('/e', '/f'));
+  await script.pass(1000);
+  stopped.abort();
+  assert.ok(wasTold(invalidateName(directory.id, 'large', context.kernelMinor)));
+});
+
+test('a former name expires with the names that the kernel cached before the move', async () => {
+  const { script, context, directory } = await setUp();
+  const { table, formerNames } = context;
+  const rename = (from: string, to: string) =>
+    table.move({ parent: table.root, name: from }, { parent: table.root, name: to });
+  const reached = (path: string) => formerNames.along(path).map(({ parent }) => parent.id);
+  rename('d', 'e');
+  await script.pass(20_000);
+  rename('e', 'f');
+  assert.equal([reached('/d/large'), reached('/e/large'), reached('/f/large')], [[directory.id], [directory.id], []]);
+  await script.pass(20_000);
+  assert.equal([reached('/d/large'), reached('/e/large')], [[], [directory.id]]);
+});
+
 test('the link count of a file is cached only briefly if another of its names could go with a tree', async () => {
   const { context, file } = await setUp();
   const cachedMs = () => context.attributesMs(file, context.attributes.epoch);

@@ -7,7 +7,6 @@ import { joinPath } from '../../base/fs-path.ts';
 import type { ContentId, Ino } from '../../base/ids.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { isWithin } from '../leased/core/paths.ts';
-import { FormerNames } from './former-names.ts';
 import { rootId } from './protocol.ts';
 
 export interface KernelNode {
@@ -47,12 +46,13 @@ export class NodeTable {
   readonly rootPath: string;
   readonly #byId = new Map<number, KernelNode>();
   readonly #byIno = new Map<Ino, KernelNode>();
-  readonly #formerNames = new FormerNames((id) => this.get(id));
   #last = rootId;
   /** Rises whenever a known node gains a place or a directory loses one, which ends all cached paths. */
   #epoch = 1;
   /** Gets each name that the table drops while the kernel may still have it. */
   onEvicted: (place: Place) => void = () => undefined;
+  /** Gets each name that a directory loses. */
+  onDirectoryLeft: (place: Place, directory: KernelNode) => void = () => undefined;
 
   constructor(root: NodeInfo, rootPath = '/') {
     this.rootPath = rootPath;
@@ -101,7 +101,7 @@ export class NodeTable {
     const at = placeAmong(node, { parent, name });
     if (at >= 0) node.places.splice(at, 1);
     if (node.info.kind === 'directory') {
-      this.#formerNames.add({ parent, name }, node);
+      this.onDirectoryLeft({ parent, name }, node);
       this.#epoch += 1;
     } else {
       // No other path leads through a file.
@@ -185,14 +185,14 @@ export class NodeTable {
     return name === undefined || left.length > 1 ? undefined : { parent: directory, name };
   }
 
-  /** The places on the way to a path in directories that have left it. */
-  formerPlacesOf(path: string): ReturnType<FormerNames['along']> {
-    return this.#formerNames.along(this.root, this.#namesOf(path));
-  }
-
   /** The last directory on the way to a path that the kernel knows. */
   nearest(path: string): KernelNode {
     return this.#follow(path).directory;
+  }
+
+  /** The names on the way from the root to a path; none if the path is outside the mount. */
+  namesOf(path: string): string[] {
+    return (isWithin(path, this.rootPath) ? path.slice(this.rootPath.length) : '').split('/').filter((name) => name !== '');
   }
 
   #unregister(node: KernelNode): void {
@@ -212,13 +212,9 @@ export class NodeTable {
     return names.length === 0 ? this.rootPath : joinPath(this.rootPath, names.reverse().join('/'));
   }
 
-  #namesOf(path: string): string[] {
-    return (isWithin(path, this.rootPath) ? path.slice(this.rootPath.length) : '').split('/').filter((name) => name !== '');
-  }
-
   /** As far as directories are known; `left` are the names from there on, that of the path itself at least, or none outside the mount. */
   #follow(path: string): { readonly directory: KernelNode; readonly left: readonly string[] } {
-    const left = this.#namesOf(path);
+    const left = this.namesOf(path);
     let directory = this.root;
     while (left.length > 1) {
       const child = directory.children.get(left[0] ?? '');
