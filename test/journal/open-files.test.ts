@@ -74,6 +74,35 @@ for (const [what, operations] of Object.entries(changes)) {
   });
 }
 
+const outdatedPaths = {
+  'outside the leased tree': '/e',
+  'of the root of the leased tree': '/d',
+  'through a symbolic link': '/d/symlink/large',
+  'of a file with a link outside the leased tree': '/d/linked',
+};
+
+for (const [what, path] of Object.entries(outdatedPaths)) {
+  test(`a file with journal records is saved after a late change gives it a path ${what}`, async () => {
+    for (const call of ['fsync', 'close'] as const) {
+      const { mount, play, content, elsewhere, bytesAt } = await setUp();
+      await elsewhere(
+        put('/e', 'other'),
+        { kind: 'link', from: '/e', to: '/d/linked', replace: 'never' },
+        { kind: 'symlink', path: '/d/symlink', target: '/nowhere' },
+      );
+      const file = await play(() => mount.open('large', 'appended'));
+      await play(async () => {
+        await file.write(content.length, Buffer.from('before')).then(file.fsync);
+        await file.write(content.length + 6, Buffer.from('after'));
+        mount.mislocate(file, path);
+        await file[call]();
+      });
+      assert.equal(await bytesAt('/d/large'), Buffer.concat([content, Buffer.from('beforeafter')]));
+      assert.equal([String(await bytesAt('/e')), mount.warnings], ['other', []]);
+    }
+  });
+}
+
 const pagesBytes = (limits.pageEntriesMax + 2) * chunkBytes;
 
 test('a file of several manifest pages can be renamed while it is written for the first time', async () => {

@@ -73,9 +73,7 @@ export class LeaseManager {
   /** The tree in which all these paths can be changed. Tries to acquire a lease if necessary. */
   async acquireFor(paths: readonly string[]): Promise<LeasedTree | undefined> {
     for (;;) {
-      const tree = [...this.#trees].find(({ path: root }) =>
-        paths.every((path) => path !== root && isWithin(path, root)),
-      );
+      const tree = [...this.#trees].find((each) => paths.every((path) => each.contains(path)));
       if (tree?.state === 'held') return tree;
       if (tree !== undefined) {
         await this.#release(tree);

@@ -125,6 +125,11 @@ export class LeasedTree {
     return this.#cache.classDirectoryOf(path);
   }
 
+  /** Whether a path is below the root of the tree. */
+  contains(path: string): boolean {
+    return path !== this.path && isWithin(path, this.path);
+  }
+
   /** Looks up a path. `remote`: only the trackers can resolve it. */
   async lookup(path: string, signal: AbortSignal): Promise<CachedNode | 'remote' | 'closed'> {
     if (path === this.path) {
@@ -226,6 +231,7 @@ export class LeasedTree {
 
   /** Commits the changes of a node and its path. Undefined if this lease does not cover the node. */
   async flushAndStat(path: string, signal: AbortSignal): Promise<NodeInfo | undefined> {
+    if (!this.contains(path)) return undefined;
     // After the deadline of a recall the lease stays silent, and its files must still be published.
     const cached = this.#is('closed') ? undefined : this.#nodeAt(path);
     const node = cached !== undefined && this.lease.isSilent ? cached : await this.lookup(path, signal);

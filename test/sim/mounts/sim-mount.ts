@@ -2,6 +2,7 @@
 
 import { mustExist } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
+import type { Ino } from '../../../src/base/ids.ts';
 import { seededRng } from '../../../src/base/rng.ts';
 import type { RemoteFiles } from '../../../src/client/remote-files.ts';
 import type { NodeInfo } from '../../../src/model/node-info.ts';
@@ -24,7 +25,7 @@ const device = {
 };
 
 export interface SimFile {
-  readonly ino: number;
+  readonly ino: Ino;
   read(start: number, end: number): Promise<Buffer>;
   write(offset: number, data: Uint8Array): Promise<void>;
   truncate(bytes: number): Promise<void>;
@@ -100,6 +101,12 @@ export class SimMount {
 
   remove(name: string): Promise<void> {
     return this.#names.remove({ parent: this.#parent, name }, 'file', caller);
+  }
+
+  /** Gives a file a path that it no longer has, as a late report of an earlier move does. */
+  mislocate({ ino }: SimFile, path: string): void {
+    const { table } = this.#context;
+    table.foundAt(mustExist(table.ofIno(ino), 'an open file is in the table'), path);
   }
 
   async fsyncDirectory(): Promise<void> {

@@ -131,6 +131,9 @@ export class JournaledDraft implements MountDraft {
   }
 
   async publish(path: string, options: MountPublishOptions): Promise<Receipt> {
+    // A file with records cannot leave its tree, so the path is outdated. A claim on the root would wait for this file.
+    if (this.#tree?.contains(path) === false && this.#tree.state !== 'closed')
+      throw new OffshoreError('changed', { path });
     const publishing = async (): Promise<Receipt> =>
       (await this.#maybePublishLocally(path, options)) ?? this.#publishAtTrackers(path, options);
     const receipt = await this.#invalidateOnFailure(publishing());
@@ -217,7 +220,8 @@ export class JournaledDraft implements MountDraft {
   async #fence(path: string): Promise<Pick<DraftPublishOptions, 'expect'>> {
     if (this.#tree === undefined) return {};
     const node = await this.#tree.flushAndStat(path, this.#deps.signal);
-    if (node?.ino !== this.#ino) throw new OffshoreError(node === undefined ? 'lease-lost' : 'changed', { path });
+    const code = node === undefined && this.#tree.state === 'closed' ? 'lease-lost' : 'changed';
+    if (node?.ino !== this.#ino) throw new OffshoreError(code, { path });
     return { expect: { kind: 'version', ino: node.ino, version: node.version } };
   }
 
