@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { NodeTable } from './node-table.ts';
+import { type KernelNode, NodeTable, type Place } from './node-table.ts';
 
 function infoOf(ino: number, kind: NodeInfo['kind'] = 'file'): NodeInfo {
   const time = 0 as WallMillis;
@@ -56,6 +56,33 @@ test('the way to a path is followed as far as the kernel knows it', () => {
   const { table, directory } = newTable();
   assert.equal([table.nearest('/a/new'), table.nearest('/a/new/er'), table.nearest('/new/er'), table.nearest('/')], [directory, directory, table.root, table.root]);
   assert.equal([table.placeOf('/a/new'), table.placeOf('/a/new/er'), table.placeOf('/')], [{ parent: directory, name: 'new' }, undefined, undefined]);
+});
+
+test('no path leads through a file', () => {
+  const { table, directory } = newTable();
+  assert.equal([table.placeOf('/a/f/new'), table.nearest('/a/f/new')], [undefined, directory]);
+});
+
+test('a directory that seems to go below itself loses its path, and so does its new parent', () => {
+  const moves: readonly ((table: NodeTable, from: Place, to: Place) => unknown)[] = [
+    (table, from, to) => table.move(from, to),
+    (table, from, to) => table.swap(from, to),
+    (table, _, to) => table.enter(to, infoOf(2, 'directory')),
+  ];
+  for (const move of moves) {
+    for (const depth of [0, 1, 2]) {
+      const { table, directory } = newTable();
+      let parent = directory;
+      for (let level = 0; level < depth; level += 1) parent = table.enter({ parent, name: 'below' }, infoOf(10 + level, 'directory'));
+      move(table, { parent: table.root, name: 'a' }, { parent, name: 'a' });
+      const above = new Set<KernelNode>();
+      for (let node: KernelNode | undefined = directory; node !== undefined; node = node.places.at(-1)?.parent) {
+        assert.not.ok(above.has(node), 'the directories form a cycle');
+        above.add(node);
+      }
+      assert.equal([table.pathOf(directory), table.pathOf(parent)], [undefined, undefined]);
+    }
+  }
 });
 
 test('a file with two names is one node, and has a path until the last of them goes', () => {

@@ -81,7 +81,7 @@ export class NodeTable {
     if (place.parent.children.get(place.name) !== node) {
       this.leave(place);
       if (known !== undefined && info.kind === 'directory') this.displace(known);
-      addPlace(node, place);
+      this.#attach(node, place);
       if (known !== undefined) this.#epoch += 1;
     } else if (node.places.length > 1) {
       // What was found just now leads to it; another client may have taken its other names away.
@@ -132,13 +132,13 @@ export class NodeTable {
   move(from: Place, to: Place): void {
     const node = this.leave(from);
     this.leave(to);
-    if (node !== undefined) addPlace(node, to);
+    if (node !== undefined) this.#attach(node, to);
   }
 
   /** Each of two names leads to the node of the other. */
   swap(left: Place, right: Place): void {
     const moved = [[this.leave(left), right], [this.leave(right), left]] as const;
-    for (const [node, place] of moved) if (node !== undefined) addPlace(node, place);
+    for (const [node, place] of moved) if (node !== undefined) this.#attach(node, place);
   }
 
   /** From now on the inode is another node for the kernel. This one stays what it was for those who have it open. */
@@ -195,6 +195,20 @@ export class NodeTable {
     return (isWithin(path, this.rootPath) ? path.slice(this.rootPath.length) : '').split('/').filter((name) => name !== '');
   }
 
+  /**
+   * Lookups and the watch report moves in any order, so a directory may seem to go below itself. Then the link in
+   * between is outdated, or this one is. Both directories lose their paths, and `Locator` finds them again.
+   */
+  #attach(node: KernelNode, place: Place): void {
+    if (node === place.parent) return;
+    for (let above = node.children.size > 0 ? place.parent.places.at(-1) : undefined; above !== undefined; above = above.parent.places.at(-1)) {
+      if (above.parent !== node) continue;
+      this.evict(above);
+      break;
+    }
+    addPlace(node, place);
+  }
+
   #unregister(node: KernelNode): void {
     if (this.#byIno.get(node.ino) === node) this.#byIno.delete(node.ino);
     for (const { parent, name } of node.places) if (parent.children.get(name) === node) parent.children.delete(name);
@@ -218,7 +232,7 @@ export class NodeTable {
     let directory = this.root;
     while (left.length > 1) {
       const child = directory.children.get(left[0] ?? '');
-      if (child === undefined) break;
+      if (child?.info.kind !== 'directory') break;
       directory = child;
       left.shift();
     }
