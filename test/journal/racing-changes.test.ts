@@ -12,7 +12,7 @@ import { FileCalls } from '../../src/mount/file-calls.ts';
 import { MountContext } from '../../src/mount/mount-context.ts';
 import { ReadBlocks } from '../../src/mount/read-blocks.ts';
 import { fileOf, readAll } from '../support/fake-client.ts';
-import { setUpMount } from './mount-fixture.ts';
+import { codeOf, setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
 const reading = { access: 'read', writes: 'placed', content: 'kept', existing: 'taken' } as const;
@@ -108,6 +108,46 @@ test('a former name expires with the names that the kernel cached before the mov
   await script.pass(20_000);
   assert.equal([reached('/d/large'), reached('/e/large')], [[], [directory.id]]);
 });
+
+for (const first of ['lease', 'exchange'] as const) {
+  test(`a mount exchanges a directory while it takes a lease on it, and the ${first} begins first`, async () => {
+    const { script, play, context, elsewhere } = await setUp();
+    const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'make' });
+    await elsewhere(mkdir('/p/e'));
+    const holdNext = (path: string) => {
+      let count = 0;
+      return script.world.requests.holdBack(
+        (from, request) => from === 'mount' && request.path.startsWith(path) && count++ === 0,
+      );
+    };
+    const start = async (operation: Operation, heldPath: string) => {
+      const held = holdNext(heldPath);
+      const done = codeOf(context.run(operation));
+      await script.pass(200);
+      assert.is(held.count(), 1);
+      return { held, done };
+    };
+    const exchange: Operation = { kind: 'rename', from: '/d', to: '/p/e', replace: 'exchange' };
+    // Opens the session, so that the next batch is the exchange.
+    await play(() => context.direct.run([mkdir('/q')], { signal }));
+    const exchanging = first === 'exchange' ? await start(exchange, '/v1/batch') : undefined;
+    const lookup = holdNext('/v1/node');
+    const making = codeOf(context.run(mkdir('/d/new')));
+    await script.pass(200);
+    assert.is(lookup.count(), first === 'lease' ? 1 : 0, 'a lease is requested only before the exchange');
+    const exchanged = exchanging?.done ?? codeOf(context.run(exchange));
+    exchanging?.held.release();
+    await script.pass(200);
+    lookup.release();
+    assert.equal(await play(() => Promise.all([making, exchanged])), ['ok', 'ok']);
+    await play(async () => context.held?.close());
+    // The new directory is in one of the two, and no lease is left behind for other clients to wait for.
+    const other = script.client();
+    const found = Promise.all(['/d/new', '/p/e/new'].map((path) => codeOf(other.stat(path, 'never', signal))));
+    const codes = await Promise.race([found, script.pass(2000).then(() => ['waits'])]);
+    assert.equal(codes.sort(), ['not-found', 'ok']);
+  });
+}
 
 test('the link count of a file is cached only briefly if another of its names could go with a tree', async () => {
   const { context, file } = await setUp();

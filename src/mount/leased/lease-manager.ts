@@ -33,6 +33,8 @@ export type ClaimedPart = 'node' | 'name' | 'nothing';
 interface Claim {
   readonly paths: readonly string[];
   readonly released: Promise<void>;
+  /** Whether the request changes this directory, or what its path leads to. */
+  readonly changesRoot: (root: string) => boolean;
 }
 
 export class LeaseManager {
@@ -43,6 +45,8 @@ export class LeaseManager {
   readonly #quotaRoots = new Set<string>();
   /** The root whose usage is being read. An overlapping direct request clears it, because it may change the usage. */
   #measuredRoot: string | undefined;
+  /** The lease that is being acquired. It is found by its path, which must not change until it is registered. */
+  #acquiring: { readonly root: string; readonly settled: Promise<unknown> } | undefined;
   readonly #misses = new RepeatedMisses();
   readonly #mutex = new Mutex({ waitersMax: limits.mountWaitersMax });
   /** The direct requests to the trackers that are in flight. */
@@ -100,14 +104,15 @@ export class LeaseManager {
     const released = new Promise<void>((resolve) => {
       releaseClaim = resolve;
     });
-    const claim: Claim = { paths, released };
+    const changesRoot = (root: string): boolean =>
+      part !== 'nothing' && paths.some((path) => path === root || (part === 'name' && isWithin(root, path)));
+    const claim: Claim = { paths, released, changesRoot };
     this.#claims.add(claim);
     if (this.#measuredRoot !== undefined && this.claimed([this.#measuredRoot])) this.#measuredRoot = undefined;
-    const changesRoot = (tree: LeasedTree): boolean =>
-      part !== 'nothing' && paths.some((path) => path === tree.path || (part === 'name' && isWithin(tree.path, path)));
     try {
+      if (this.#acquiring !== undefined && changesRoot(this.#acquiring.root)) await this.#acquiring.settled;
       for (const tree of [...this.#trees]) {
-        if (changesRoot(tree)) await this.#release(tree);
+        if (changesRoot(tree.path)) await this.#release(tree);
         else if (paths.some((path) => isWithin(path, tree.path))) {
           // A file with journal records must not leave the tree, nor may a directory whose negative entries the kernel
           // has cached.
@@ -122,8 +127,6 @@ export class LeaseManager {
       if (part !== 'nothing') for (const tree of this.#trees) for (const path of paths) tree.invalidate(path, part);
       this.#claims.delete(claim);
       releaseClaim();
-      // A lease that was acquired meanwhile may have cached stale attributes of its root.
-      for (const tree of [...this.#trees]) if (changesRoot(tree)) await this.#release(tree);
     }
   }
 
@@ -200,25 +203,33 @@ export class LeaseManager {
 
   /** `widenable`: the leased trees that a lease on a common ancestor may replace. */
   async #take(directory: string, widenable: readonly string[]): Promise<boolean> {
-    const { clock, leases } = this.#deps;
+    const { clock } = this.#deps;
     for (const root of this.#backoff.candidates(directory, widenable, clock.monotonicMs())) {
+      if ([...this.#claims].some((claim) => claim.changesRoot(root))) continue;
       this.#quotaRoots.delete(root);
-      const lease = await leases.take(root, this.#neverAborted, 'enforced').catch((error: unknown) => {
-        // For example, the directory does not exist. The change itself will get the same error.
-        if (isOffshoreError(error) && error.row.retry === 'never' && error.code !== 'no-tracker')
-          return 'impossible' as const;
-        throw error;
+      const taking = this.#takeAt(root);
+      this.#acquiring = { root, settled: taking.catch(() => undefined) };
+      const outcome = await taking.finally(() => {
+        this.#acquiring = undefined;
       });
-      if (lease === 'impossible') continue;
-      if (lease !== undefined) {
-        if (await this.#register(root, lease)) return true;
-        continue;
-      }
+      if (outcome === 'held') return true;
+      if (outcome === 'impossible') continue;
       const quotaRoot = root === directory ? await this.#findQuotaRoot(root) : undefined;
       if (quotaRoot !== undefined && quotaRoot !== root && (await this.#take(quotaRoot, []))) return true;
       this.#backoff.record(root, 'refused', clock.monotonicMs());
     }
     return false;
+  }
+
+  async #takeAt(root: string): Promise<'held' | 'refused' | 'impossible'> {
+    const lease = await this.#deps.leases.take(root, this.#neverAborted, 'enforced').catch((error: unknown) => {
+      // For example, the directory does not exist. The change itself will get the same error.
+      if (isOffshoreError(error) && error.row.retry === 'never' && error.code !== 'no-tracker')
+        return 'impossible' as const;
+      throw error;
+    });
+    if (lease === undefined) return 'refused';
+    return lease !== 'impossible' && (await this.#register(root, lease)) ? 'held' : 'impossible';
   }
 
   /** Undefined unless exactly one quota applies. */
