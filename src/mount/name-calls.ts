@@ -4,7 +4,7 @@
 import { concatBytes, emptyBytes } from '../base/bytes.ts';
 import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
-import type { ContentId } from '../base/ids.ts';
+import type { ContentId, Ino } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import { encodeUtf8, exceedsUtf8 } from '../base/utf8.ts';
 import type { NodeInfo } from '../model/node-info.ts';
@@ -57,7 +57,7 @@ export class NameCalls {
     const place = { parent, name };
     const { epoch } = this.#context.attributes;
     try {
-      const info = await this.#remote.stat(this.#pathIn(place), 'never', signal, parent === this.#context.table.root ? undefined : parent.ino);
+      const info = await this.#remote.stat(this.#pathIn(place), 'never', signal, this.#expectedIno(parent));
       const known = this.#context.table.ofIno(info.ino);
       const old = known?.info.kind === 'directory' ? known.expiredAt ?? known.places[0] : undefined;
       const sight = this.#seen(place, known !== undefined && await this.#files.meet(known, info, signal) ? known.info : info, epoch);
@@ -71,7 +71,7 @@ export class NameCalls {
 
   /** True when a lease of this mount shows that the name leads nowhere. False: `lookup` has to find out. */
   isKnownAbsent(place: Place, keptMs: number): boolean {
-    return !place.parent.children.has(place.name) && this.#context.held?.isKnownAbsent(this.#pathIn(place), keptMs) === true;
+    return !place.parent.children.has(place.name) && this.#context.held?.isKnownAbsent(this.#pathIn(place), keptMs, this.#expectedIno(place.parent)) === true;
   }
 
   /** A shortcut of `lookup` for a node that a lease shows to be unchanged. */
@@ -375,6 +375,11 @@ export class NameCalls {
     node.expiredAt = undefined;
     const attributesMs = epoch === undefined || this.#files.of(node)?.isAhead === true ? 0 : this.#context.attributesMs(node, epoch);
     return { node: node.id, info: this.#attributes.infoOf(node), nameMs: this.#context.cacheMs, attributesMs };
+  }
+
+  /** The mounted directory is whichever has its path. */
+  #expectedIno(directory: KernelNode): Ino | undefined {
+    return directory === this.#context.table.root ? undefined : directory.ino;
   }
 
   #pathIn({ parent, name }: Place): string {

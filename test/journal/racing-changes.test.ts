@@ -4,12 +4,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { seededRng } from '../../src/base/rng.ts';
 import type { Operation } from '../../src/model/operation.ts';
+import { AttributeCalls } from '../../src/mount/attribute-calls.ts';
 import { followChanges } from '../../src/mount/change-follower.ts';
 import { invalidateInode, invalidateName } from '../../src/mount/core/answer.ts';
 import { NodeTable } from '../../src/mount/core/node-table.ts';
 import type { KernelDevice } from '../../src/mount/device.ts';
 import { FileCalls } from '../../src/mount/file-calls.ts';
 import { MountContext } from '../../src/mount/mount-context.ts';
+import { NameCalls } from '../../src/mount/name-calls.ts';
 import { ReadBlocks } from '../../src/mount/read-blocks.ts';
 import { fileOf, readAll } from '../support/fake-client.ts';
 import { codeOf, setUpMount } from './mount-fixture.ts';
@@ -148,6 +150,30 @@ for (const first of ['lease', 'exchange'] as const) {
     assert.equal(codes.sort(), ['not-found', 'ok']);
   });
 }
+
+test('a lookup under a lease notices that another directory has taken the path of its own', async () => {
+  for (const leased of ['/d', '/d/sub']) {
+    const { play, context, directory, elsewhere } = await setUp();
+    const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'make' });
+    await elsewhere(move('/d', '/e'), mkdir('/d/sub'));
+    await play(() => context.run(mkdir(`${leased}/new`)));
+    const files = new FileCalls(context, new ReadBlocks(signal));
+    const names = new NameCalls(context, files, new AttributeCalls(context, files));
+    await play(() => codeOf(context.deps.remote.stat('/d/absent', 'never', signal)));
+    assert.is(context.held?.isKnownAbsent('/d/absent'), leased === '/d');
+    assert.not.ok(names.isKnownAbsent({ parent: directory, name: 'absent' }, 0));
+    for (const name of ['absent', 'sub'])
+      assert.is(await play(() => codeOf(names.lookup(directory, name, signal))), 'changed', `${name} in ${leased}`);
+  }
+});
+
+test('a lookup under a lease does not take the absence of its directory for that of the name', async () => {
+  const { play, context, directory, elsewhere } = await setUp();
+  await elsewhere(move('/d', '/e'));
+  await play(() => context.run({ kind: 'make-directory', path: '/new', mode: 0o755, parents: 'make' }));
+  const lookup = () => context.deps.remote.stat('/d/large', 'never', signal, directory.ino);
+  assert.is(await play(() => codeOf(lookup())), 'changed');
+});
 
 test('the link count of a file is cached only briefly if another of its names could go with a tree', async () => {
   const { context, file } = await setUp();

@@ -110,6 +110,7 @@ export class LeasedFiles implements MountFiles {
   async stat(path: string, follow: 'never', signal: AbortSignal, directory?: Ino): Promise<NodeInfo> {
     for (;;) {
       const tree = this.#trees.covering(path);
+      if (tree !== undefined && directory !== undefined) await this.#mustBeIn(directory, tree, path, signal);
       const node = tree === undefined ? 'remote' : await tree.lookup(path, signal);
       if (node === 'closed') continue;
       if (tree !== undefined && node !== 'remote') return tree.attributesOf(node);
@@ -124,9 +125,9 @@ export class LeasedFiles implements MountFiles {
   }
 
   /** A fast path of `stat`; false is inconclusive. If true, no other client creates the name for `pinMs`. */
-  isKnownAbsent(path: string, pinMs = 0): boolean {
+  isKnownAbsent(path: string, pinMs = 0, directory?: Ino): boolean {
     const tree = this.#trees.covering(path);
-    if (tree?.isKnownAbsent(path) !== true) return false;
+    if (tree?.isKnownAbsent(path, directory) !== true) return false;
     tree.lease.pinFor(pinMs);
     return true;
   }
@@ -282,6 +283,16 @@ export class LeasedFiles implements MountFiles {
       this.#versions.observe(node.version);
       yield { name, node: this.#rootInfoOf(node.ino) ?? node };
     }
+  }
+
+  /** Before the lease was granted, another directory may have taken the path of the one that the caller means. */
+  async #mustBeIn(directory: Ino, tree: LeasedTree, path: string, signal: AbortSignal): Promise<void> {
+    // The lease does not cover the parent of its root.
+    if (path === tree.path) return void (await this.#deps.remote.stat(path, 'never', signal, directory));
+    const parent = await tree.lookup(parentOf(path), signal).catch((error: unknown) => {
+      if (!isOffshoreError(error, 'not-found')) throw error;
+    });
+    if (typeof parent !== 'string' && parent?.ino !== directory) throw new OffshoreError('changed', { path });
   }
 
   #maybeOpenCached(path: string, node: CachedNode): RemoteFile | undefined {

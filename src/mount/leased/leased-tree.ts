@@ -143,9 +143,10 @@ export class LeasedTree {
     return hasExternalLinks(dentry.node) ? 'remote' : dentry.node;
   }
 
-  /** Whether the path is known not to exist, without a request or a wait. */
-  isKnownAbsent(path: string): boolean {
+  /** Whether the path is known not to exist, without a request or a wait. If given, `directory` must be its parent. */
+  isKnownAbsent(path: string, directory?: Ino): boolean {
     const dentry = this.#maybeCachedDentry(path);
+    if (directory !== undefined && dentry?.directory.ino !== directory) return false;
     return dentry !== undefined && dentry.node === undefined;
   }
 
