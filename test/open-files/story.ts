@@ -140,7 +140,9 @@ export class Story {
       }
       const bytes = Buffer.from(await readAll(files, `${path}/${name}`)).toString('latin1');
       mustContain(expected, bytes, expected.contents.visibleTo('shell'));
-      const found = `mode ${node.mode.toString(8)} and ${node.links} links`;
+      // A listing does not recall the lease on another name of the file, so its link count may be a second old.
+      const { links } = await files.stat(`${path}/${name}`, 'never', new AbortController().signal);
+      const found = `mode ${node.mode.toString(8)} and ${links} links`;
       const wanted = `mode ${expected.mode} and ${this.#world.placesOf(expected).length} links`;
       if (found !== wanted) throw new Error(`${expected.label} has ${found}, expected ${wanted}`);
     }
