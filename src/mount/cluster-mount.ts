@@ -12,9 +12,10 @@ import { followChanges } from './change-follower.ts';
 import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, type Sight, sightAnswer, spaceAnswer } from './core/answer.ts';
 import { type Errno, errnoOfCode } from './core/errno.ts';
 import { type KernelNode, NodeTable } from './core/node-table.ts';
-import { allocateKeepsSize, version } from './core/protocol.ts';
+import { allocateKeepsSize, renameFlags, version } from './core/protocol.ts';
 import { type AttributeWish, parseRequest, type KernelCall, type KernelRequest } from './core/request.ts';
 import type { KernelMessage } from './device.ts';
+import { ExchangeGate } from './exchange-gate.ts';
 import { FileCalls } from './file-calls.ts';
 import { ImmediateCalls } from './immediate-calls.ts';
 import { LockCalls } from './lock-calls.ts';
@@ -42,6 +43,7 @@ export class ClusterMount {
   readonly #locks: LockCalls;
   readonly #syncRuns: SyncBatcher;
   readonly #immediate: ImmediateCalls;
+  readonly #gate = new ExchangeGate();
   readonly #ending = new AbortController();
   /** Requests that can be given up, by their id. */
   readonly #waits = new Map<number, { readonly thread: number; readonly stop: Canceller; readonly endsBy: 'any-signal' | 'death' }>();
@@ -197,7 +199,10 @@ export class ClusterMount {
     const { locator } = this.#context;
     const work = (): Promise<Parts> => this.#callNode(node, call, caller, signal);
     if (!inDirectory.has(call.kind)) return work();
-    return locator.at(node, call.kind === 'rename' ? () => locator.at(this.#context.nodeOf(call.newParent), work) : work, signal);
+    const located = (): Promise<Parts> => locator.at(node, call.kind === 'rename' ? () => locator.at(this.#context.nodeOf(call.newParent), work) : work, signal);
+    if (call.kind === 'lookup' || call.kind === 'read-directory') return located();
+    const exchanged = call.kind === 'rename' && call.flags === renameFlags.exchange ? [node.children.get(call.name), this.#context.nodeOf(call.newParent).children.get(call.newName)] : [];
+    return exchanged.some((each) => each?.info.kind === 'directory') ? this.#gate.exchange(located) : this.#gate.change(located);
   }
 
   async #callNode(node: KernelNode, call: NodeCall, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {

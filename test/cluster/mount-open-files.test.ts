@@ -7,7 +7,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import { s3Attributes, toAttribute } from '../../src/model/s3.ts';
+import { renameFlags } from '../../src/mount/core/protocol.ts';
 import { rootOf, ShellUser } from '../access/shell-user.ts';
+import { FileWorker } from '../mount-files/file-worker.ts';
 import { MountedCluster, missingForMount, type RunningMount } from '../support/mounted-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { skipGroupIf } from '../support/skip.ts';
@@ -64,6 +66,29 @@ skipGroupIf(missingForMount(), () => {
     await stat(`${mnt}/moves/b/one-again`);
     await rename(`${mnt}/moves/b/one-again`, `${mnt}/moves/a/one`);
     await inUse.close();
+  });
+
+  test('files are created in the working directory while the same mount exchanges it with another', async () => {
+    await root.script('mkdir -p /exchanged/a /exchanged/b');
+    const directory = mounted.cluster.path('synced');
+    await mkdir(directory);
+    mounts.push(await mounted.mount(['-o', 'sync'], { directory }));
+    const [a, b] = [`${directory}/exchanged/a`, `${directory}/exchanged/b`];
+    const [creator, exchanger] = [new FileWorker('/'), new FileWorker('/')];
+    const names = Array.from({ length: 40 }, (_, i) => `new-${i}`);
+    try {
+      await creator.call(['chdir', a]);
+      for (const name of names) {
+        const calls = [exchanger.call(['rename', a, b, renameFlags.exchange]), creator.call(['mkdir', name])];
+        for (const { result } of await Promise.all(calls)) assert.match(result, /^\d/);
+      }
+    } finally {
+      await Promise.all([creator.stop(), exchanger.stop()]);
+    }
+    assert.equal(
+      [(await readdir(`${mnt}/exchanged/a`)).length, await readdir(`${mnt}/exchanged/b`)],
+      [names.length, []],
+    );
   });
 
   test('a directory that was moved as a copy can be restored and moved again', async () => {
