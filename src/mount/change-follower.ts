@@ -84,7 +84,7 @@ function tellThroughFormerNames({ ino, paths, what }: WatchedChange, context: Mo
       const named = parent.children.get(name);
       if (isLast || named === undefined) void context.attributes.invalidate(parent);
       if (!isLast || named === undefined || what.startsWith('set-')) continue;
-      // Another directory may be a mere namesake, and somebody's working directory.
+      // An unrelated directory with the same name may be the working directory of a process.
       if (named !== node && named.info.kind === 'directory') continue;
       void context.forgetName({ parent, name });
       void context.attributes.invalidate(named);

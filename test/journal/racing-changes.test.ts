@@ -18,6 +18,7 @@ import { codeOf, setUpMount } from './mount-fixture.ts';
 
 const { signal } = new AbortController();
 const reading = { access: 'read', writes: 'placed', content: 'kept', existing: 'taken' } as const;
+const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'make' });
 const move = (from: string, to: string): Operation => ({ kind: 'rename', from, to, replace: 'allowed' });
 
 /** A mount whose kernel has cached `/d/large`. */
@@ -114,7 +115,6 @@ test('a former name expires with the names that the kernel cached before the mov
 for (const first of ['lease', 'exchange'] as const) {
   test(`a mount exchanges a directory while it takes a lease on it, and the ${first} begins first`, async () => {
     const { script, play, context, elsewhere } = await setUp();
-    const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'make' });
     await elsewhere(mkdir('/p/e'));
     const holdNext = (path: string) => {
       let count = 0;
@@ -154,7 +154,6 @@ for (const first of ['lease', 'exchange'] as const) {
 test('a lookup under a lease notices that another directory has taken the path of its own', async () => {
   for (const leased of ['/d', '/d/sub']) {
     const { play, context, directory, elsewhere } = await setUp();
-    const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'make' });
     await elsewhere(move('/d', '/e'), mkdir('/d/sub'));
     await play(() => context.run(mkdir(`${leased}/new`)));
     const files = new FileCalls(context, new ReadBlocks(signal));
@@ -167,10 +166,10 @@ test('a lookup under a lease notices that another directory has taken the path o
   }
 });
 
-test('a lookup under a lease does not take the absence of its directory for that of the name', async () => {
+test('a lookup under a lease fails with `changed` if the path of its directory no longer exists', async () => {
   const { play, context, directory, elsewhere } = await setUp();
   await elsewhere(move('/d', '/e'));
-  await play(() => context.run({ kind: 'make-directory', path: '/new', mode: 0o755, parents: 'make' }));
+  await play(() => context.run(mkdir('/new')));
   const lookup = () => context.deps.remote.stat('/d/large', 'never', signal, directory.ino);
   assert.is(await play(() => codeOf(lookup())), 'changed');
 });
