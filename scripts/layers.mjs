@@ -67,6 +67,7 @@ export const packageHomes = {
   'hash-wasm': ['src/s3/body/'],
   saxes: ['src/s3/read-xml.ts', 'src/dav/read-xml.ts'],
   oauth4webapi: ['src/platform/outbound/openid-client.ts'],
+  'multicast-dns': ['src/platform/multicast.ts'],
   nodemailer: ['src/platform/outbound/mail.ts'],
   preact: ['src/console/page/'],
   '@preact/signals': ['src/console/page/'],

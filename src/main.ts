@@ -41,8 +41,11 @@ function isRole(argv: readonly string[]): boolean {
 }
 
 async function runRoles(argv: readonly string[]): Promise<number> {
-  const read = readRoleOptions(argv, process.env);
+  // These are not options of a role, so that no variable can make every start a recovery.
+  const recovers = argv.includes('--recover');
+  const read = readRoleOptions(recovers ? argv.filter((word) => word !== '--recover' && word !== '--yes') : argv, process.env);
   if (!read.ok) return refuse(read.problems, 'offshore --role=tracker --help');
+  if (recovers) return (await import('./roles/recovery/recover-tracker.ts')).recoverAndRun(read.value, argv.includes('--yes') ? 'given' : 'ask');
   return (await import('./roles/daemon/daemon.ts')).runDaemon(read.value);
 }
 

@@ -106,6 +106,8 @@ function environmentOf(path, marker) {
     // See src/platform/test-switches.ts.
     NODE_DEBUG: 'offshore-buffers',
     ...(runsAsShipped.test(path) ? {} : shortLivedEnvironment),
+    // Only tests with network namespaces of their own may send multicast.
+    OFFSHORE_DISCOVERY: 'off',
     NO_COLOR: '1',
     FORCE_COLOR: '0',
     NODE_DISABLE_COLORS: '1',

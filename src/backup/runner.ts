@@ -14,6 +14,7 @@ import {
   type BackupSettings,
   type ConfiguredTarget,
   mustFindTarget,
+  isSameMachine,
 } from '../model/backup.ts';
 import { openConfigured, type OpenedBackup } from './open-backup.ts';
 import type { RoundResult } from './round/round.ts';
@@ -29,7 +30,7 @@ export interface RunnerDeps {
   readonly openTarget: OpenTarget;
   readonly drawSecret: () => string;
   readonly clock: Clock;
-  /** This machine's host name. */
+  /** As in `BackupSettings`. */
   readonly machine: string;
   /** On a server: whether the directory would be lost with it. Undefined while that cannot be told. */
   readonly isOnOwnDisk?: (url: string, signal: AbortSignal) => Promise<boolean | undefined>;
@@ -49,6 +50,8 @@ export class BackupRunner {
   readonly #opened = new Map<string, { readonly access: string; readonly repository: Repository }>();
   readonly #checkedDisks = new Map<string, string>();
   #leaderOffsetMs = 0;
+  /** By how much the leader's safe time lags its clock. */
+  #unsafeMs = 0;
   #level = 5;
 
   constructor(deps: RunnerDeps) {
@@ -124,6 +127,7 @@ export class BackupRunner {
         cluster: files.backups,
         clock,
         nowMs: this.#nowMs,
+        unsafeMs: this.#unsafeMs,
         signal,
       });
       const task = async (inner: AbortSignal): Promise<void> => {
@@ -197,7 +201,7 @@ export class BackupRunner {
         return;
       await this.withTarget({ name: target, waitMs: 0, cache: verifies ? 'drop' : 'use' }, signal, work);
     } catch (error) {
-      const isElsewhere = !hasStarted && machine !== this.#deps.machine;
+      const isElsewhere = !hasStarted && !isSameMachine(machine, this.#deps.machine);
       if (signal.aborted || isElsewhere || isOffshoreError(error, 'locked') || isOffshoreError(error, 'aborted'))
         return;
       // A disk that has been moved to another machine needs no retry here, and must stay due for that machine.
@@ -224,7 +228,7 @@ export class BackupRunner {
   ): Promise<void> {
     const { name, url, machine } = target.settings;
     const [last, seen] = [this.#checkedDisks.get(name), `${url} ${target.report.dueMs} ${this.#level}`];
-    if ((machine !== undefined && machine !== this.#deps.machine) || seen === last) return;
+    if ((machine !== undefined && !isSameMachine(machine, this.#deps.machine)) || seen === last) return;
     this.#checkedDisks.set(name, seen);
     const isShared = machine !== undefined && (await this.#deps.isOnOwnDisk?.(url, signal));
     if (isShared && last === undefined) onEvent({ type: 'backup-same-disk', target: name });
@@ -246,8 +250,9 @@ export class BackupRunner {
   }
 
   async #targets(signal: AbortSignal): Promise<readonly ConfiguredTarget[]> {
-    const { nowMs, targets, level = 5 } = await this.#deps.files.backups.overview(signal);
+    const { nowMs, safeMs = nowMs, targets, level = 5 } = await this.#deps.files.backups.overview(signal);
     this.#level = level;
+    this.#unsafeMs = nowMs - safeMs;
     this.#leaderOffsetMs = nowMs - this.#deps.clock.wallMs();
     return targets;
   }

@@ -24,6 +24,8 @@ export interface TargetJobDeps extends KeyMaterial {
   readonly setRisk: (risk: BackupRisk, state: 'found' | 'gone') => Promise<void>;
   /** The leader's wall time. */
   readonly nowMs: () => number;
+  /** So much of the recent time may be a leap of a wrong clock. */
+  readonly unsafeMs?: number;
   /** Aborts when the lock is lost. */
   readonly signal: AbortSignal;
 }
@@ -96,7 +98,12 @@ export class TargetJob {
       signal,
     } = this.#deps;
     const result =
-      keep && (await pruneBackup(repository, { keep, nowMs: nowMs(), repacks: extent === 'repack' }, signal));
+      keep &&
+      (await pruneBackup(
+        repository,
+        { keep, nowMs: nowMs() - (this.#deps.unsafeMs ?? 0), repacks: extent === 'repack' },
+        signal,
+      ));
     await this.report({
       ...(extent === 'repack' && { prunedMs: nowMs() }),
       ...(result && { storedBytes: sizeOfPacks(repository.index.packs) }),

@@ -108,6 +108,9 @@ export const errorCodes = {
   'aborted': { status: 499, retry: 'never', exit: 130, text: 'Interrupted' },
   'bad-answer': { status: 502, retry: 'other-copy', exit: 1, text: 'Invalid response' },
   'local-io': { status: 500, retry: 'never', exit: 1, text: 'Local input/output error' },
+  'superseded': { status: 410, retry: 'never', exit: 1, text: 'The cluster was recovered without this tracker' },
+  'rolled-back': { status: 500, retry: 'never', exit: 1, text: 'This tracker was put back to an earlier state' },
+  'already-running': { status: 409, retry: 'never', exit: 1, text: 'This node is already running at another address', hint: 'Start a copy of a machine only if the original will never run again. To add a machine, use empty directories: offshore invite machine NAME' },
   'internal': { status: 500, retry: 'never', exit: 1, text: 'Internal error' },
 } as const satisfies Record<string, ErrorCode>;
 

@@ -16,6 +16,7 @@ import { journalLimits } from './limits/journal.ts';
 import { linkLimits } from './limits/links.ts';
 import { day, GiB, hour, KiB, MiB, minute, second } from './limits/measures.ts';
 import { mountLimits } from './limits/mount.ts';
+import { recoveryLimits } from './limits/recovery.ts';
 import { s3Limits } from './limits/s3.ts';
 import { sharingLimits } from './limits/sharing.ts';
 import { stateLimits } from './limits/state.ts';
@@ -38,6 +39,7 @@ export const limits = {
   ...mountLimits,
   ...s3Limits,
   ...sharingLimits,
+  ...recoveryLimits,
   ...stateLimits,
   ...uploadLimits,
 

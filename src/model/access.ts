@@ -57,14 +57,16 @@ export interface Actor {
 export interface LeaderTime {
   readonly age: ClusterAge;
   readonly wallMs: WallMillis;
+  /** While the clock is doubted: deadlines expire by the earliest possible time, and begin at the latest. Never stored. */
+  readonly bounds?: { readonly earliestMs: number; readonly latestMs: number };
 }
 
 export function hasExpired(expiry: LeaderTime | undefined, now: LeaderTime): boolean {
-  return expiry !== undefined && (now.age >= expiry.age || now.wallMs >= expiry.wallMs);
+  return expiry !== undefined && (now.age >= expiry.age || (now.bounds?.earliestMs ?? now.wallMs) >= expiry.wallMs);
 }
 
 export function timeAfter(now: LeaderTime, ms: number): LeaderTime {
-  return { age: (now.age + ms) as ClusterAge, wallMs: (now.wallMs + ms) as WallMillis };
+  return { age: (now.age + ms) as ClusterAge, wallMs: ((now.bounds?.latestMs ?? now.wallMs) + ms) as WallMillis };
 }
 
 /**

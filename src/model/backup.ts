@@ -21,13 +21,19 @@ export interface BackupSettings {
   readonly name: string;
   /** An absolute path, or the URL of a bucket with an optional prefix. */
   readonly url: string;
-  /** The host name of the machine on which a directory was added. Other machines are not expected to have it. */
+  /** `HOST` or `HOST (ID)` of the machine on which a directory was added. Other machines are not expected to have it. */
   readonly machine?: string;
   readonly everyMs: number;
   readonly overdueMs: number;
   /** Absent: nothing is ever deleted from the target. */
   readonly keep?: KeepPolicy;
   readonly state: 'active' | 'paused';
+}
+
+/** Host names change, and are often the same on all machines, so they count only if an id is missing. */
+export function isSameMachine(left: string, right: string): boolean {
+  const [[leftHost, leftId], [rightHost, rightId]] = [left.split(' '), right.split(' ')];
+  return leftId === undefined || rightId === undefined ? leftHost === rightHost : leftId === rightId;
 }
 
 /** A target that is added again keeps its schedule, and what it keeps. */
@@ -112,10 +118,12 @@ export interface BackupHealth {
 
 export function backupHealthOf(target: BackupSettings, report: BackupReport, nowMs: number): BackupHealth {
   const { addedMs, completeMs, verifiedMs, failure } = report;
+  const ageMs = nowMs - (completeMs ?? addedMs);
   return {
     name: target.name,
     state: target.state === 'paused' ? 'paused' : failure ? 'failing' : 'ok',
-    isOverdue: nowMs - (completeMs ?? addedMs) > target.overdueMs,
+    // A time in the future was recorded by a wrong clock, and says nothing about the backup's age.
+    isOverdue: ageMs > target.overdueMs || ageMs < -limits.clockToleranceMs,
     ...(completeMs !== undefined && { completeAgeMs: Math.max(0, nowMs - completeMs) }),
     ...(verifiedMs !== undefined && { verifiedAgeMs: Math.max(0, nowMs - verifiedMs) }),
   };

@@ -9,6 +9,8 @@ export interface UpkeepOrders {
   readonly purgeThrough: LogIndex;
   /** Chunks stamped before it that no file ever named are strays: to be reported, so that the log condemns them. */
   readonly straysBefore: LogIndex;
+  /** After a recovery: chunks stamped before it that no file names are neither reported nor released. */
+  readonly keptBefore?: LogIndex;
   /** Time in which everything that is held is read once. */
   readonly scrubMs: number;
   /** Somebody asked for a whole pass now. */

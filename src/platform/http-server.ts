@@ -67,6 +67,8 @@ const serverOptions = {
   noDelay: true,
 } as const;
 
+const listening = new Map<Server, Traffic>();
+
 /** Resolves when it listens. Throws `bad-option` when the address is taken or not ours. */
 export async function startHttpServer(options: HttpServerOptions, deps: { readonly clock: Clock }): Promise<HttpServer> {
   const traffic = new Traffic();
@@ -94,6 +96,7 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
     if (url === routes.readPages.pattern) noteIdle(socket.once('close', () => noteIdle(socket, false)), true);
   });
   await listen(server, options);
+  listening.set(server, traffic);
   const address = server.address() as AddressInfo;
   const host = address.family === 'IPv6' ? `[${address.address}]` : address.address;
   return {
@@ -102,6 +105,7 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
     url: `http://${host}:${address.port}`,
     close: () => {
       endEarly?.();
+      listening.delete(server);
       return closeServer(server, traffic, deps.clock);
     },
   };
@@ -221,11 +225,18 @@ const listenReasons: Readonly<Record<string, string>> = {
   ENOTFOUND: 'no such host',
 };
 
+/** Ends the requests in progress on every server of this process. Those from an address that is gone would never end. */
+export function cutAllConnections(): void {
+  for (const [server, traffic] of listening) cutConnections(server, traffic);
+}
+
+function cutConnections(server: Server, traffic: Traffic): void {
+  server.closeAllConnections();
+  for (const socket of traffic.framed.keys()) socket.destroy();
+}
+
 async function closeServer(server: Server, traffic: Traffic, clock: Clock): Promise<void> {
-  const cancel = clock.schedule(limits.drainMsMax, () => {
-    server.closeAllConnections();
-    for (const socket of traffic.framed.keys()) socket.destroy();
-  });
+  const cancel = clock.schedule(limits.drainMsMax, () => cutConnections(server, traffic));
   await new Promise<void>((resolve) => {
     server.close(() => resolve());
     traffic.beginClose();

@@ -17,13 +17,18 @@ export function addressToward(host: string): Promise<string | undefined> {
   }).finally(() => socket.close());
 }
 
-/** The first IPv4 address of an interface that is not a container's bridge or a tunnel. Private addresses come first. */
-export function localNetworkAddress(): string | undefined {
-  const candidates = Object.entries(networkInterfaces())
+/** The IPv4 addresses of the interfaces that are not a container's bridge or a tunnel. */
+export function localNetworkAddresses(): readonly string[] {
+  return Object.entries(networkInterfaces())
     .filter(([name]) => !/^(?:docker|br-|virbr|lxc|lxd|cni|podman|tun|tap|wg|tailscale|zt)/.test(name))
     .flatMap(([, addresses]) => addresses ?? [])
     .flatMap(({ family, internal, address }) =>
       family === 'IPv4' && !internal && !address.startsWith('169.254.') ? [address] : [],
     );
+}
+
+/** Private addresses come first. */
+export function localNetworkAddress(): string | undefined {
+  const candidates = localNetworkAddresses();
   return candidates.find((address) => /^(?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./.test(address)) ?? candidates[0];
 }

@@ -193,6 +193,7 @@ function toHeaders(hello: Hello): Record<string, string> {
     'x-offshore-incarnation': hello.incarnation,
     'x-offshore-to': String(hello.to),
     'x-offshore-lane': hello.lane,
+    ...(hello.log && { 'x-offshore-log': `${hello.log.term} ${hello.log.commit} ${hello.log.last}` }),
   };
 }
 
@@ -206,8 +207,9 @@ function parseHello(headers: IncomingHttpHeaders): Hello | undefined {
   const fromName = decodeName(text('from-name'));
   const whole = [protocol, from, to].every((number) => Number.isSafeInteger(number) && number > 0);
   if (!whole || lane === undefined || fromName === undefined || !/^[0-9a-f]{32}$/.test(text('incarnation'))) return undefined;
+  const [, term, commit = 0, last = 0] = /^(\d{1,15}) (\d{1,15}) (\d{1,15})$/.exec(text('log'))?.map(Number) ?? [];
   return {
-    protocol, lane, fromName,
+    protocol, lane, fromName, ...(term !== undefined && { log: { term, commit, last } }),
     cluster: text('cluster') as ClusterId,
     from: from as NodeId,
     fromUrl: text('from-url'),

@@ -34,7 +34,7 @@ export function encodeBackupHeader(header: BackupHeader): Uint8Array {
   });
 }
 
-function decodeBackupHeader(bytes: Uint8Array): BackupHeader {
+export function decodeBackupHeader(bytes: Uint8Array): BackupHeader {
   return openRecord(headerKey, 1, bytes, (reader) => ({
     cluster: reader.text() as ClusterId, founding: reader.bytes(), nextId: reader.varint() as NodeId, index: reader.varint() as LogIndex,
     term: reader.varint() as Term, config: reader.bytes(), clusterAge: reader.varint() as ClusterAge, wallMs: reader.varint() as WallMillis,

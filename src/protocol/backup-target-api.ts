@@ -55,6 +55,8 @@ export type BackupReportUpdate = TypeOf<typeof reportUpdate>;
 
 export const backupOverview = v.object({
   nowMs: whole,
+  /** Points after this time are not pruned, and do not count, because the clock may have leapt. */
+  safeMs: v.exactOptional(whole),
   targets: v.array(
     v.object({
       settings: backupSettings,

@@ -82,6 +82,7 @@ const inventoryReport = objectOf<InventoryReport>({
 });
 
 export const heartbeatRequest = v.object({
+  wallMs: v.exactOptional(finite),
   seeder: seederId,
   incarnation,
   freeBytes: whole,
@@ -121,6 +122,7 @@ export const heartbeatAnswer = v.object({
     quarantineMs: whole,
     purgeThrough: logIndex,
     straysBefore: logIndex,
+    keptBefore: v.exactOptional(logIndex),
     scrubMs: whole,
     scrubJob: v.exactOptional(jobId),
     restFactor: finite,

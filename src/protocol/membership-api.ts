@@ -89,6 +89,9 @@ export const stateMarks = v.array(v.object({ index: logIndex, hash: v.string() }
 
 /** What a tracker says of itself, without asking another node. */
 export const trackerSelfAnswer = v.object({
+  wallMs: v.exactOptional(finite),
+  /** The disks of its machine that have a current copy of the names. */
+  nameCopies: v.exactOptional(whole),
   id: v.exactOptional(nodeId),
   name: nodeName,
   role: trackerRole,

@@ -30,6 +30,14 @@ const trackerStatus = v.object({
   receiving: v.exactOptional(receivingState),
   /** Its state compared with the queried tracker's state, at the newest index that both know. */
   state: v.exactOptional(v.picklist(['equal', 'differs'])),
+  /** It responds, but stores no new entries. */
+  stalled: v.exactOptional(v.literal(true)),
+  /** It had lost entries that it had acknowledged, and was refilled. */
+  rolledBack: v.exactOptional(v.literal(true)),
+  /** Present if its clock disagrees with the cluster's time; negative if it is behind. */
+  clockAheadMs: v.exactOptional(finite),
+  /** The disks of its machine that have a current copy of the names. */
+  nameCopies: v.exactOptional(whole),
 });
 export type TrackerStatus = TypeOf<typeof trackerStatus>;
 
@@ -49,6 +57,9 @@ const seederStatus = v.object({
   upkeep: v.exactOptional(upkeepReport),
   /** A seeder with an empty disk is trying to join under this name: the disk was replaced. */
   wiped: v.exactOptional(v.literal(true)),
+  /** No partition lists it for writes, so files are stored without it. */
+  unlisted: v.exactOptional(v.literal(true)),
+  clockAheadMs: v.exactOptional(finite),
 });
 export type SeederStatus = TypeOf<typeof seederStatus>;
 
@@ -119,6 +130,8 @@ export const clusterStatus = v.object({
   ),
   /** The cluster was restored without its seeders, and `backup refill` has not finished. */
   restoring: v.exactOptional(v.literal(true)),
+  /** `doubted`: entries do not get the time of the leader's clock. `leapMs`: by so much, deletions by time are delayed. */
+  clock: v.exactOptional(v.object({ wallMs: finite, doubted: v.boolean(), leapMs: finite })),
   /** Absent while encryption at rest is off. */
   encryption: v.exactOptional(encryptionStatus),
   /** The whole tree, the root excluded. */

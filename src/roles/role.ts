@@ -8,6 +8,7 @@ import type { Logger } from '../observe/log.ts';
 import type { LogMemory } from '../observe/log-memory.ts';
 import type { OpenMetrics } from '../observe/metrics.ts';
 import type { Send } from '../protocol/send.ts';
+import { ClusterSecret } from '../security/cluster-secret.ts';
 
 export interface RoleDeps {
   readonly log: Logger;
@@ -20,6 +21,8 @@ export interface RoleDeps {
   readonly program: ProgramVersion;
   /** S3 requests and probes wait for this, so that none finds the first key or bucket missing. */
   readonly provisioned?: Promise<unknown> | undefined;
+  /** Unlocks an encrypted tracker: after a recovery, or when `serve` restarts its roles. */
+  readonly unlockSecret?: ClusterSecret | undefined;
 }
 
 export interface RunningRole {
@@ -30,6 +33,16 @@ export interface RunningRole {
   readonly ready: Promise<void>;
   /** Resolves with the reason when the role cannot go on; never when it is stopped. */
   readonly failed: Promise<Error>;
+  readonly tracker?: LocalTracker;
   /** Drains, hands over, closes stores. When `signal` aborts, only what durability needs is still done. */
   stop(signal: AbortSignal): Promise<void>;
+}
+
+/** What `serve` needs of the tracker in its process, also while that is locked or has no leader. */
+export interface LocalTracker {
+  secret(): ClusterSecret | undefined;
+  /** The members to which it has no connection. Undefined while it is locked or starting. */
+  absentMembers(): readonly { readonly name: string; readonly url: string }[] | undefined;
+  /** Makes the role fail if one of these trackers continues the cluster without it. */
+  stopIfSuperseded(urls: readonly string[]): Promise<void>;
 }

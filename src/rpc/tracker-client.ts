@@ -219,6 +219,11 @@ export class TrackerClient {
   /** Learns from the failure; answers what to throw, so that the table's row for it says how to go on. */
   #afterFailure(url: string, ask: Ask, error: unknown, signal: AbortSignal): unknown {
     if (!isOffshoreError(error)) return error;
+    const { moved } = error.details;
+    if (Array.isArray(moved) && moved.length > 0) {
+      this.#view = newLeaderView(moved.map(String));
+      this.#contact = { kind: 'made' };
+    }
     // One that takes the connection and does not answer in time is there: without a leader, trackers keep reads waiting.
     if (error.code !== 'unreachable') this.#contact = { kind: 'made' };
     if (this.#contact.kind === 'sought' && error.code === 'unreachable' && this.#soughtForMs() >= this.#firstContactMsMax) {

@@ -87,6 +87,7 @@ import { Secure } from './commands/access/secure.ts';
 import { User } from './commands/access/user.ts';
 import { S3 } from './commands/access/s3.ts';
 import { Console } from './commands/access/console.ts';
+import { MachineCommand, ClockCommand } from './commands/cluster/machine.ts';
 
 export function allCommands(): Registry {
   const classes: readonly ShellCommandClass[] = [
@@ -94,7 +95,7 @@ export function allCommands(): Registry {
     Put, Get, Sync, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
     Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Backup, Locate, Doctor, Metrics, Logs, Events, Trace,
-    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, Secret, Secure, Encrypt, Unlock, S3, Webhook, Console,
+    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, MachineCommand, ClockCommand, Secret, Secure, Encrypt, Unlock, S3, Webhook, Console,
     helpClass(() => classes), Exit, Ping, Pwd, Cd, Lpwd, Lcd, Lls, History, SetCommand, Unset, Env, Alias, Unalias, Echo, Time, Lock, Sleep, Test, True, False, Source, LocalShell, Completion, Clear, Version,
   ];
   return new Registry(classes);

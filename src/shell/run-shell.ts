@@ -4,7 +4,7 @@
 import { isOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { allCommands } from './all-commands.ts';
-import { backupConnection } from './backup/backup-connection.ts';
+import { backupConnection, disksConnection } from './backup/backup-connection.ts';
 import { reportWarning } from './framework/base-command.ts';
 import { fromArgv, globMark } from './framework/command-run.ts';
 import { callerWord, completeForCaller } from './completion/complete-for-caller.ts';
@@ -32,7 +32,7 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
   const stdout = new StreamSink(io.stdout);
   const stderr = new StreamSink(io.stderr);
   if (argv[0] === callerWord) return completeForCaller(argv.slice(1), { stdout, io, deps, registry: allCommands() });
-  const parsed = parseShellArguments(argv);
+  const parsed = parseShellArguments(argv, (word) => allCommands().find(word) !== undefined);
   if (parsed.kind !== 'ok') {
     const isHelp = parsed.kind === 'help';
     await (isHelp ? stdout : stderr).write(isHelp ? shellUsage : `offshore: ${escapeControls(parsed.message)}\n  Try 'offshore shell --help'.\n`);
@@ -54,7 +54,8 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
     await stderr.flush();
   } });
   const isQuiet = argv.some((word) => ['-q', '--quiet', '--json'].includes(word));
-  const backup = options.backup && { connect: backupConnection({ ...options.backup, isQuiet }, { sessionOf: () => session, deps }) };
+  const late = { sessionOf: () => session, deps };
+  const backup = options.disks ? { connect: disksConnection({ paths: options.disks, isQuiet }, late) } : options.backup && { connect: backupConnection({ ...options.backup, isQuiet }, late) };
   const session: ShellSession = new ShellSession({
     trackers: () => findTrackers({ flag: options.tracker, profile: deps.keyTrackers?.()?.join(',') ?? configuration.options.get('tracker') }, io), configuration, env: { ...(backup && { OFFSHORE_TRANSFERS: String(limits.backupRestoredFilesInFlight) }), ...io.env, ...options.variables },
     localCwd: io.cwd, cwd: configuration.firstDirectory(io.env), stdin, stdout, stderr,

@@ -174,7 +174,10 @@ test('nodes replace certificates that lack key identifiers, and a tracker keeps 
     leafBytes.fill(0, leafBytes.indexOf('551d0e', 0, 'hex') + 7, leafBytes.indexOf('551d0e', 0, 'hex') + 27);
     const pem = certificate.pem.replace(/^.*?-----END CERTIFICATE-----\n/s, toPem(leafBytes));
     assert.not.ok(hasKeyIds(pem));
-    writeFileSync(`${cluster.dir}/${node}/trust.json`, JSON.stringify({ ...rest, certificate: { number: 2, pem } }));
+    writeFileSync(
+      `${cluster.dir}/${node}/trust.json`,
+      JSON.stringify({ ...rest, certificate: { number: 2, pem }, crc: undefined }),
+    );
   }
 
   await cluster.cluster('start', ...nodes);

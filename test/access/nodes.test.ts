@@ -160,6 +160,8 @@ test('a cluster starts after ten years offline', async () => {
     },
   };
   await assertReadWrite(later);
+  assert.is((await cluster.start(['clock', 'confirm'], { env }).done).code, 0);
+  await assertReadWrite(later);
   const year = Number((await later.must(['stat', '-c', '%y', `/home/alice/${writeCount}`])).stdout.slice(0, 4));
   assert.ok(year >= new Date().getFullYear() + 9, String(year));
   assert.is(await (await fetch((await later.must(['share', '/home/alice/first'])).stdout.trim())).text(), large);

@@ -255,6 +255,7 @@ test('only the expected routes are open to unauthenticated callers', () => {
     'calls',
     'authority',
     'joinMachine',
+    'lineage',
     'login',
     'joinNode',
     'unlock',

@@ -65,7 +65,7 @@ test('the secret alone reads files, their versions and earlier points, and canno
   assert.is(await output(`--backup ./usb cat /note --at ${index}`, alone), first);
   assert.is(await output('--backup ./usb --point 1 cat /note', alone), first);
   await assertFails('--backup ./usb --point 9 ls /', 4, 'has no such point', alone);
-  await assertFails('--backup ./usb rm /note', 6, 'A backup is read-only', alone);
+  await assertFails('--backup ./usb rm /note', 6, 'Backups and disks are read-only', alone);
   await assertFails('--backup ./usb ls /', 6, 'The secret does not open the backup', {
     stdin: await output('secret make'),
   });

@@ -171,7 +171,13 @@ test('every other subcommand of a command with --dry-run only reads, or refuses 
     const accepting = allCommands().classes.filter((each) => optionNames(each).includes('--dry-run'));
     const untried = accepting
       .flatMap(subcommandsOf)
-      .filter((form) => !neverChanging.includes(form) && !changing.some((line) => `${line} `.startsWith(`${form} `)));
+      // test/recovery/machines.test.ts tries the subcommands of `machine` on a real cluster.
+      .filter(
+        (form) =>
+          !form.startsWith('machine ') &&
+          !neverChanging.includes(form) &&
+          !changing.some((line) => `${line} `.startsWith(`${form} `)),
+      );
     assert.ok(untried.includes('config edit') && untried.includes('backup prune'));
     for (const form of untried) {
       const options = { remote: new MemoryRemoteFiles(), cwd };

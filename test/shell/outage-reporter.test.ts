@@ -64,7 +64,7 @@ test('a waiting command reports once, within seconds, which trackers are up, whi
   assert.equal(messages, []);
   await clock.advance(1500);
   const text =
-    'the cluster is not available: 2 of 3 trackers must be up, but only tracker-3 is responding: start tracker-1, tracker-2. No data is lost. Waiting for the cluster until --timeout; press Ctrl-C to stop';
+    'the cluster is not available: 2 of 3 trackers must be up, but only tracker-3 is responding: start tracker-1, tracker-2. No data is lost. If tracker-1 and tracker-2 will never return, stop tracker-3, and start it once with --recover. Waiting for the cluster until --timeout; press Ctrl-C to stop';
   assert.equal(messages, [text]);
   await clock.advance(30_000);
   assert.is(await running, 5);

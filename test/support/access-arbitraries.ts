@@ -120,6 +120,7 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   'count-files': variant('count-files', { next: smallIno, from: smallIno }),
   purge: variant('purge', { ino: smallIno }),
   'add-former-editors': variant('add-former-editors', { inos: list(smallIno), uids: list(fc.nat()) }),
+  'rename-machine': variant('rename-machine', { from: text, to: text }),
   'move-links': variant('move-links', { ids: list(hex(8)), from: text, to: text }),
 };
 

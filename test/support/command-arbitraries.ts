@@ -150,6 +150,7 @@ const commands: { readonly [Kind in SystemCommand['kind']]: fc.Arbitrary<Of<Syst
   access: plain({ kind: fc.constant('access'), by: requester, change: accessChange }, 'by'),
   backup: plain({ kind: fc.constant('backup'), change: backupChange }),
   events: plain({ kind: fc.constant('events'), change: eventQueueChange }),
+  clock: plain({ kind: fc.constant('clock'), review: plain({ verdict: fc.constantFrom('doubted', 'believed', 'confirmed'), expectedMs: fc.nat(), clockMs: fc.nat() }) }),
   encryption: plain({ kind: fc.constant('encryption'), change: fc.oneof(
     plain({ kind: fc.constant('begin') }),
     plain({ kind: fc.constant('advance'), generation: number, from: fc.constantFrom(...encryptionPhases) }),

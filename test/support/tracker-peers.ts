@@ -15,7 +15,7 @@ export function fakePeers(world: TrackerWorld, peers: { t2: PeerKind; t3: PeerKi
   return async ({ to }) => {
     const name = to === 'http://t2' ? 't2' : 't3';
     if (peers[name] === 'silent') throw new OffshoreError('unreachable', { node: name });
-    const { level, ...self } = trackerSelf(world.raft);
+    const { level, ...self } = trackerSelf(world);
     const id = Number(name.slice(1)) as NodeId;
     return {
       status: 200,

@@ -25,7 +25,7 @@ import { clusterId, copies3, incarnationOf, StateWorld } from '../meta/state-wor
 import { ManualClock } from './manual-clock.ts';
 
 export class TrackerWorld {
-  readonly clock = new ManualClock({ wallMs: 1_000 });
+  readonly clock = new ManualClock({ wallMs: 1_700_000_000_000 });
   readonly state: StateWorld;
   readonly roster: Roster;
   /** What the roster told the duties. */

@@ -87,19 +87,25 @@ function listHint(url: string): string {
   return `To list the points: offshore backup points ${shellWord(url)}`;
 }
 
-/** For a client's `chunkSource`. The files of a bundle share its download. */
-export function chunkSourceOf(
-  repository: Repository,
-): (chunk: ChunkToRead, signal: AbortSignal) => Promise<Uint8Array> {
+type ChunkSource = (chunk: ChunkToRead, signal: AbortSignal) => Promise<Uint8Array>;
+
+/** For a client's `chunkSource`. */
+export function chunkSourceOf(repository: Repository): ChunkSource {
+  return cachingBundles(async ({ path, chunk, bytes }, signal) => {
+    const found = await repository.read({ id: chunk, bytes }, signal);
+    if (found !== undefined) return found;
+    const hint =
+      'Its directory was skipped, the point is incomplete, or the target is damaged. Other files are not affected.';
+    throw new OffshoreError('backup-damaged', { path, hint }, { message: 'The content is missing from the backup' });
+  });
+}
+
+/** The files of a bundle share one read. */
+export function cachingBundles(read: ChunkSource): ChunkSource {
   const recent = new LruCache<ChunkId, Uint8Array>(limits.backupCacheBytes, { weightOf: ({ length }) => length });
-  return async ({ path, chunk, bytes, isBundle }, signal) => {
-    const found = (isBundle && recent.get(chunk)) ?? (await repository.read({ id: chunk, bytes }, signal));
-    if (found === undefined) {
-      const hint =
-        'Its directory was skipped, the point is incomplete, or the target is damaged. Other files are not affected.';
-      throw new OffshoreError('backup-damaged', { path, hint }, { message: 'The content is missing from the backup' });
-    }
-    if (isBundle) recent.set(chunk, found);
+  return async (wanted, signal) => {
+    const found = (wanted.isBundle && recent.get(wanted.chunk)) ?? (await read(wanted, signal));
+    if (wanted.isBundle) recent.set(wanted.chunk, found);
     return found;
   };
 }

@@ -32,7 +32,10 @@ export async function pruneBackup(
   // A first upload is under way, or the target is too damaged to tell what is needed.
   if (points[0] === undefined || points[0].isDamaged || points[0].name !== names[0])
     return { forgottenPoints: 0, freedBytes: 0, retiredBytes: 0 };
-  const kept = keptPoints(points, keep);
+  // A point that a wrong clock has put into the future must not use up an hour, a day or a month.
+  const future = points.filter(({ wallMs }) => wallMs > nowMs + limits.clockToleranceMs);
+  const counted = points.filter((point) => !future.includes(point));
+  const kept = new Set([...keptPoints(future, keep), ...keptPoints(counted, keep)]);
   // A point that cannot be read today may be readable tomorrow, so it stays until a newer one has become too old.
   const tooOld = points[points.findLastIndex(({ name }) => kept.has(name)) + 1]?.name ?? '';
   const readable = new Set(points.map(({ name }) => name));

@@ -15,7 +15,14 @@ import {
   type SetGrantRequest,
 } from '../../protocol/account-api.ts';
 import { alarmSettings, type AlarmSettings } from '../../protocol/alarm-api.ts';
-import { gatewayUrlAnswer, type InviteMachineRequest } from '../../protocol/machine-api.ts';
+import {
+  gatewayUrlAnswer,
+  type InviteMachineRequest,
+  type RenameMachineRequest,
+  type RemoveMachineRequest,
+  type RemoveMachineAnswer,
+  removeMachineAnswer,
+} from '../../protocol/machine-api.ts';
 import type { RouteName } from '../../protocol/routes.ts';
 import { empty } from '../../protocol/schema/values.ts';
 import { type SetWebhookRequest, type WebhookInfo, webhooksAnswer } from '../../protocol/webhook-api.ts';
@@ -29,6 +36,10 @@ export interface AccountAdmin {
   /** Starts counting `usedBytes` for all users. */
   countUsage(signal: AbortSignal): Promise<void>;
   inviteMachine(request: InviteMachineRequest, signal: AbortSignal): Promise<InviteAnswer>;
+  renameMachine(request: RenameMachineRequest, signal: AbortSignal): Promise<void>;
+  /** Must be repeated while the response is `moving`. */
+  removeMachine(request: RemoveMachineRequest, signal: AbortSignal): Promise<RemoveMachineAnswer>;
+  confirmClock(request: { readonly wallMs: number }, signal: AbortSignal): Promise<void>;
   /** The base URL for links, of a gateway that is up if possible. */
   gatewayUrl(signal: AbortSignal): Promise<string | undefined>;
   /** Permanently deletes an entry of the trash. */
@@ -67,6 +78,12 @@ export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
     countUsage: (signal) => change('countUsage')({}, signal),
     inviteMachine: (request, signal) =>
       trackers.ask('inviteMachine', request, inviteAnswer, signal).catch(explainOldLeader),
+    confirmClock: change('confirmClock'),
+    renameMachine: change('renameMachine'),
+    removeMachine: (request, signal) =>
+      trackers
+        .ask('removeMachine', request, removeMachineAnswer, signal, limits.changeStepMsMax)
+        .catch(explainOldLeader),
     gatewayUrl: async (signal) => (await trackers.read('gatewayUrl', {}, gatewayUrlAnswer, signal)).url,
     purge: (ino, signal) => change('purge')({ ino }, signal),
     linkToken: async (id, signal) => (await trackers.ask('linkToken', { id }, linkTokenAnswer, signal)).token,

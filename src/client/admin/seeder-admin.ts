@@ -4,6 +4,7 @@ import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { type SeederChangeAnswer, seederChangeAnswer, type SeederChangeRequest, type SeederRow, seedersAnswer } from '../../protocol/seeder-admin-api.ts';
+import { clusterStatus } from '../../protocol/status-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
 export interface SeederAdmin {
@@ -33,10 +34,18 @@ export class ClusterSeeders implements SeederAdmin {
 
   async successor(old: SeederRow, { signal, onProgress }: Parameters<SeederAdmin['successor']>[1]): Promise<SeederRow> {
     for (;;) {
-      const found = (await this.list(signal)).find((seeder) => seeder.name === old.name && seeder.id !== old.id);
-      if (found !== undefined && (found.partitions > 0 || old.partitions === 0) && found.unsettled === 0) return found;
+      const seeders = await this.list(signal);
+      const found = seeders.find((seeder) => seeder.name === old.name && seeder.id !== old.id);
+      const isListed = found !== undefined && (found.partitions > 0 || old.partitions === 0);
+      if (isListed && (found.unsettled === 0 || (seeders.length < 3 && await this.#hasAllPossibleCopies(signal)))) return found;
       await onProgress?.(found);
       await sleep(limits.jobPollMs, this.#clock, signal);
     }
+  }
+
+  /** Below format level 6, a list with fewer seeders than its class has copies never settles. */
+  async #hasAllPossibleCopies(signal: AbortSignal): Promise<boolean> {
+    const { classes } = await this.#trackers.read('status', {}, clusterStatus, signal, 'lead');
+    return classes.every(({ whole, partitions }) => whole === partitions);
   }
 }

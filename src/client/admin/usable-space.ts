@@ -71,6 +71,7 @@ export async function ownQuota(
 export function hasNamesOnOneDisk({ trackers, seeders }: Pick<ClusterStatus, 'trackers' | 'seeders'>): boolean {
   return (
     trackers.length === 1 &&
+    (trackers[0]?.nameCopies ?? 0) < 2 &&
     seeders.length > 1 &&
     seeders.every(({ name }) => name.startsWith(`${trackers[0]?.name}-disk`))
   );

@@ -43,7 +43,8 @@ Usage:
 Name one empty directory on each disk. One process runs a tracker, a seeder for
 each directory, the console, WebDAV and S3. The first start creates a closed
 cluster and prints a link to finish the setup in a browser. The names of all
-files are stored in the first directory.
+files are stored in the first directory. With fewer than three machines, each
+disk also has a recent copy of them.
 
 ${describe(serveTable)}
 
@@ -54,6 +55,7 @@ Examples:
   offshore serve ~/offshore
   sudo offshore service add /mnt/disk1/offshore /mnt/disk2/offshore
   sudo offshore service add --join /srv/offshore
+  sudo offshore service add --recover /srv/offshore
 `;
 
 export const joinHelp = `offshore join: add this machine to a closed cluster as a node
@@ -87,6 +89,9 @@ export function roleHelp(role: RoleName): string {
     case 'tracker': return `offshore --role=tracker: store file system metadata, replicated with Raft
 
 ${describe({ ...trackerTable, ...processTable })}
+
+If a majority of the trackers is lost, start one survivor once with --recover.
+It asks for the secret and for confirmation (--yes), and continues alone.
 
 Examples:
   offshore --role=tracker --id=tracker-1 --listen=127.0.0.1:7001 --data=/var/lib/offshore/tracker-1 \\

@@ -27,6 +27,12 @@ export interface TrackerOptions extends Invited {
   /** Absent: all keys of the backup count again. */
   readonly restoredKeys?: 'root';
   readonly restoredSeeders?: 'lost';
+  /** Where `serve` has just found the other trackers. */
+  readonly found?: readonly { readonly name: NodeName; readonly url: string }[];
+  /** The seeders' directories in which `serve` keeps copies of the names. */
+  readonly nameCopyDirectories?: readonly string[];
+  /** The first settings of a cluster that this tracker creates. */
+  readonly settings?: readonly { readonly name: 'degraded-writes'; readonly value: string }[];
   /** For a cluster that gets its first secret; absent: TLS. */
   readonly chunks?: ChunkTransport;
   /** A file outside the data disk which records that this tracker has run. */

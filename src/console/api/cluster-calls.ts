@@ -10,6 +10,7 @@ import { seederChangeRequest } from '../../protocol/seeder-admin-api.ts';
 import { settingChangeRequest } from '../../protocol/settings-api.ts';
 import { streamingCall, takeFirst, text, unaryCall } from './call.ts';
 import { events } from '../../observe/catalogue.ts';
+import { renameMachineRequest, removeMachineRequest } from '../../protocol/machine-api.ts';
 import { suggestedFixFor } from '../core/suggested-fixes.ts';
 
 const nodes = v.pipe(v.array(text), v.maxLength(limits.nodesMax));
@@ -35,8 +36,17 @@ export const clusterCalls = {
     return (await alarms?.sendTest(me.name, signal)) ?? [];
   }),
 
-  inviteMachine: unaryCall('root', { name: text }, (params, { files, signal }) =>
-    files.accounts.inviteMachine({ ...params, lastsMs: limits.nodeInvitationMsDefault }, signal),
+  inviteMachine: unaryCall(
+    'root',
+    { name: text, replaces: v.exactOptional(v.boolean()) },
+    (params, { files, signal }) =>
+      files.accounts.inviteMachine({ ...params, lastsMs: limits.nodeInvitationMsDefault }, signal),
+  ),
+  renameMachine: unaryCall('root', renameMachineRequest.entries, (request, { files, signal }) =>
+    files.accounts.renameMachine(request, signal),
+  ),
+  removeMachine: unaryCall('root', { request: removeMachineRequest }, ({ request }, { files, signal }) =>
+    files.accounts.removeMachine(request, signal),
   ),
   nodes: unaryCall('operator', {}, (_, { files, signal }) => files.access.nodes(signal)),
   deeds: streamingCall('operator', {}, (_, { files, signal }) =>

@@ -5,6 +5,7 @@ import { hasNamesOnOneDisk } from '../../client/admin/usable-space.ts';
 import { machineNameOf } from '../../model/machine-name.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
 import { countText, durationText, listText, sizeText } from '../../base/human-format.ts';
+import { soleWritingDisk, wrongClocks, hasProblem } from '../../client/admin/node-problems.ts';
 
 export interface HealthVerdict {
   readonly alarm: 'none' | 'look' | 'act';
@@ -22,9 +23,23 @@ export const unreachableBanner: StatusBanner = {
 };
 
 export function statusBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {
-  const [banner, overdue] = [storageBannerOf(status, verdict), overdueBackupText(status)];
-  if (overdue === undefined) return banner;
-  return banner.alarm === 'none' ? { alarm: 'look', text: overdue } : { ...banner, text: `${banner.text} ${overdue}` };
+  const banner = storageBannerOf(status, verdict);
+  const text = [...machineProblemTexts(status), overdueBackupText(status) ?? []].flat().join(' ');
+  if (text === '') return banner;
+  return banner.alarm === 'none' ? { alarm: 'look', text } : { ...banner, text: `${banner.text} ${text}` };
+}
+
+function machineProblemTexts(status: ClusterStatus): readonly string[] {
+  const sole = soleWritingDisk(status);
+  return [
+    ...(sole === undefined ? [] : [`New files are stored with one copy, on ${sole}.`]),
+    ...[...wrongClocks(status).keys()].map((name) => `The clock of ${name} is wrong. Set it.`),
+    ...status.trackers.flatMap(({ name, disk, stalled }) => {
+      if (disk === 'low' || disk === 'critical')
+        return `The first disk of ${name} is nearly full. Free some space on it.`;
+      return stalled ? `${name} does not follow the others. Stop it, and choose Replace on the Machines page.` : [];
+    }),
+  ];
 }
 
 export function overdueBackupText({ backups = [], restoring, leader }: ClusterStatus): string | undefined {
@@ -75,16 +90,15 @@ export function userBannerOf(verdict: HealthVerdict | undefined): StatusBanner {
 }
 
 /** Whether all nodes work, and files lack copies only because the cluster has just one or two disks. */
-export function isHealthySmallCluster(
-  { seeders, trackers, classes }: ClusterStatus,
-  { alarm, text }: HealthVerdict,
-): boolean {
+export function isHealthySmallCluster(status: ClusterStatus, { alarm, text }: HealthVerdict): boolean {
+  const { seeders, trackers, classes } = status;
   return (
     alarm !== 'act' &&
     !text.includes('cannot be stored') &&
     (seeders.length === 1 || seeders.length === 2) &&
     seeders.every(({ state, condition, wiped }) => state === 'up' && condition !== 'closed' && wiped !== true) &&
-    trackers.every(({ role }) => role !== 'unreachable') &&
+    !trackers.some(hasProblem) &&
+    wrongClocks(status).size === 0 &&
     classes.every(({ survival }) =>
       survival.every(
         ({ state, losses, bytes }) =>
@@ -142,7 +156,10 @@ function mainBanner(status: ClusterStatus, { alarm, word, text }: HealthVerdict)
     case 'DEGRADED': {
       if (status.classes.every(({ belowClass }) => belowClass === 0))
         return banner(`All files are safe.${advice === '' ? ` However, ${text.replace(/^.*but /, '')}.` : advice}`);
-      const nextSteps = advice + repair === '' ? ' If repair does not start soon, add more disks.' : advice + repair;
+      const nextSteps =
+        advice + repair === '' && machineProblemTexts(status).length === 0
+          ? ' If repair does not start soon, add more disks.'
+          : advice + repair;
       if (losses === 0)
         return banner(
           `If one more disk fails, ${sizeOf(readable.filter((row) => row.losses === 0))} could be lost.${nextSteps} Do not shut down any machines.`,
@@ -160,7 +177,7 @@ function mainBanner(status: ClusterStatus, { alarm, word, text }: HealthVerdict)
       if (2 * trackers.length < status.trackers.length)
         return banner('The trackers are electing a leader, which takes a few seconds. No data has been lost.', 'look');
       return banner(
-        `Files are unavailable because ${trackers.length} of ${countText(status.trackers.length, 'tracker')} ${trackers.length === 1 ? 'is' : 'are'} not responding. No data has been lost. Start ${listText(trackers)}.`,
+        `Files are unavailable because ${trackers.length} of ${countText(status.trackers.length, 'tracker')} ${trackers.length === 1 ? 'is' : 'are'} not responding. No data has been lost. Start ${listText(trackers)}. If that is impossible, run “offshore status” on a machine that is left.`,
       );
     case 'DATA LOST':
       return banner(

@@ -7,6 +7,8 @@ const fixes = new Map([
   ['raft.failed', stoppedNodeFix],
   ['bug', stoppedNodeFix],
   ['state.differs', 'Replace this tracker, and keep its data folder for diagnosis.'],
+  ['raft.rolled-back', 'Do not restore snapshots or images of a machine. It has fetched what it had lost.'],
+  ['raft.log-repaired', corruptionFix],
   ['raft.disk-slow', 'Check this tracker’s disk.'],
   ['raft.disk-floor', 'Free up disk space on this tracker.'],
   ['store.closed', 'If the kernel reports I/O errors, replace the disk. Otherwise, restart the node.'],

@@ -71,6 +71,12 @@ export class Progress {
     this.#pendingSnapshot = 0;
   }
 
+  /** The follower has lost entries that it had acknowledged. The next probes find out what it still has. */
+  forget(): void {
+    this.match = 0;
+    this.#enter('probe');
+  }
+
   /** Nothing more until the follower is heard of. */
   pause(): void {
     this.#flowPaused = true;

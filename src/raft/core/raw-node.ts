@@ -133,6 +133,11 @@ export class RawNode {
     this.#stepLocally('MsgUnreachable', { from: id });
   }
 
+  /** The peer has lost entries that it had acknowledged, which Raft assumes never to happen. */
+  forgetProgress(id: RaftId): void {
+    this.#raft.tracker.progress().get(id)?.forget();
+  }
+
   /** Must be called for every MsgSnap sent, or the peer stays paused (pitfall P15). */
   reportSnapshot(id: RaftId, outcome: 'finished' | 'failed'): void {
     this.#stepLocally('MsgSnapStatus', { from: id, reject: outcome === 'failed' });

@@ -1,7 +1,7 @@
 // What the loop works with once a tracker has its place: everything that was opened or restored before it starts.
 
 import type { Clock } from '../../base/clock.ts';
-import type { ClusterId, Incarnation } from '../../base/ids.ts';
+import type { ClusterId } from '../../base/ids.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { FileIo } from '../../storage/file-io.ts';
@@ -11,7 +11,7 @@ import type { CurrentState } from './state/current-state.ts';
 import type { LogStore } from './log/log-store.ts';
 import type { Member, TrackerAddress } from './members/members.ts';
 import type { RaftEvent } from './raft-events.ts';
-import type { LogTail, RaftTiming } from './raft-options.ts';
+import { type LogTail, type RaftTiming, type RaftDeps } from './raft-options.ts';
 import type { RaftDial } from './transport/stream.ts';
 
 export interface LoopParts<Result> {
@@ -39,7 +39,7 @@ export interface LoopDeps<Result> {
   readonly send: Send;
   readonly dial: RaftDial;
   readonly mayBeQuiet?: () => boolean;
-  readonly registeredUrl?: (incarnation: Incarnation) => string | undefined;
+  readonly registered?: RaftDeps<Result>['registered'];
   readonly observe: (event: RaftEvent) => void;
   /** Called once; the process must end. */
   readonly failed: (error: unknown) => void;

@@ -17,6 +17,7 @@ export type RaftEvent =
   | { readonly kind: 'quiet-changed'; readonly isQuiet: boolean }
   | { readonly kind: 'disk-floor'; readonly floor: DiskFloor }
   | { readonly kind: 'disk-hung'; readonly ms: number }
+  | { readonly kind: 'rolled-back'; readonly peer: NodeId; readonly entries: number }
   | { readonly kind: 'membership-changed'; readonly index: LogIndex }
   | { readonly kind: 'waiting-for-trackers'; readonly missing: readonly string[] }
   | { readonly kind: 'failed'; readonly error: unknown };

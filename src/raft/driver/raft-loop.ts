@@ -9,7 +9,6 @@ import type { RawNode } from '../core/raw-node.ts';
 import { localAppendThread, localApplyThread, type Message, type Ready, type Status } from '../core/types.ts';
 import { AppliedWaits } from './state/applied-waits.ts';
 import { AppendThread } from './log/append-thread.ts';
-import type { ClusterConfig } from './members/cluster-config.ts';
 import type { PreparedEntry } from './state/applier.ts';
 import { DiskFloors } from './disk/disk-floors.ts';
 import { DiskWatchdog } from './disk/disk-watchdog.ts';
@@ -30,6 +29,7 @@ import { Proposer } from './proposer.ts';
 import { QuietMode } from './quiet-mode.ts';
 import type { FetchedPart } from './raft-status.ts';
 import { Reads } from './reads.ts';
+import { RollbackWatch } from './rollback-watch.ts';
 import { SnapshotReceiver } from './snapshots/snapshot-receiver.ts';
 import { SnapshotSender } from './snapshots/snapshot-sender.ts';
 import { StateOffers } from './snapshots/state-offers.ts';
@@ -50,6 +50,7 @@ export class RaftLoop<Result> {
   readonly proposer: Proposer<Result>;
   readonly quiet: QuietMode;
   readonly house: Housekeeping;
+  readonly rollbacks: RollbackWatch;
   readonly #parts: LoopParts<Result>;
   readonly #deps: LoopDeps<Result>;
   readonly #core: RawNode;
@@ -91,6 +92,7 @@ export class RaftLoop<Result> {
       clock: deps.clock, rng: deps.rng, core: this.#core, leader: this.leader,
       voters: () => this.side.config.confState.voters, guard: (call) => this.#guard(call), wake: () => this.wake(),
     });
+    this.rollbacks = new RollbackWatch(parts.config.confState, { ...deps, core: this.#core });
     this.quiet = this.#makeQuiet();
     this.house = this.#makeHouse();
     this.proposer = new Proposer({
@@ -101,7 +103,7 @@ export class RaftLoop<Result> {
 
   start(): void {
     this.#phase = 'running';
-    this.#meet(this.side.config);
+    this.transport.setMembers(this.side.config);
     this.#ticker.start();
     // The only voter need not wait for anybody.
     const { voters } = this.side.config.confState;
@@ -172,7 +174,12 @@ export class RaftLoop<Result> {
     const { clock, rng, dial, observe } = this.#deps;
     return new Transport({ self, cluster }, {
       clock, rng, dial, observe, failed: this.#failed,
-      currentUrl: ({ name, incarnation }) => (this.#parts.addresses.some((each) => each.name === name) ? undefined : this.#deps.registeredUrl?.(incarnation)),
+      currentUrl: ({ name, incarnation }) => {
+        const registered = this.#deps.registered?.(incarnation);
+        return this.#parts.addresses.find((each) => each.name === (registered?.name ?? name))?.url ?? (registered?.url || undefined);
+      },
+      logEnd: () => this.rollbacks.logEnd(),
+      called: (hello) => this.#guard(() => this.rollbacks.onCall(hello)),
       received: (message, bytes) => this.#arrived(message, bytes),
       floorHeard: (peer, floor) => this.floors.heard(peer, floor),
       woken: (by) => this.#guard(() => (by === 'peer' ? this.quiet.leave() : this.quiet.wake())),
@@ -186,12 +193,6 @@ export class RaftLoop<Result> {
     });
   }
 
-  /** A tracker that moved is looked for where the options say, not where it was when the cluster was founded. */
-  #meet(config: ClusterConfig): void {
-    const addressed = config.members.map((member) => ({ ...member, url: this.#parts.addresses.find((each) => each.name === member.name)?.url ?? member.url }));
-    this.transport.setMembers({ nextId: config.nextId, members: addressed });
-  }
-
   #makeSide(): StateSide<Result> {
     const { clock, states, observe } = this.#deps;
     return new StateSide({ state: this.#parts.state, config: this.#parts.config }, {
@@ -201,7 +202,7 @@ export class RaftLoop<Result> {
       applied: (group, results, ms) => this.#applied(group, results, ms),
       installed: (at) => this.#installed(at),
       configured: (config, index) => {
-        this.#meet(config);
+        this.transport.setMembers(config);
         this.snapshots.membersChanged(index);
         observe({ kind: 'membership-changed', index });
       },
@@ -309,6 +310,7 @@ export class RaftLoop<Result> {
     this.proposals.expire(this.#deps.clock.monotonicMs());
     this.#receiver.tick();
     this.house.tick();
+    this.rollbacks.tick();
   }
 
   #handleReady(ready: Ready, heartbeats: 'all' | 'majority'): void {
@@ -328,7 +330,7 @@ export class RaftLoop<Result> {
   }
 
   #sendOut(messages: readonly Message[]): void {
-    const leaving = this.house.leaving(messages);
+    const leaving = this.house.leaving(messages.filter(({ to }) => this.rollbacks.maySendTo(to)));
     if (leaving.length > 0) this.transport.send(this.quiet.mark(leaving));
   }
 

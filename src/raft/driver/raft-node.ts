@@ -4,7 +4,7 @@
 import { anySignal, mustNotBeAborted } from '../../async/abort.ts';
 import { sleep } from '../../async/sleep.ts';
 import { assert, mustExist } from '../../base/assert.ts';
-import { OffshoreError } from '../../base/errors.ts';
+import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import type { ClusterId, LogIndex, NodeId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Answer } from '../../protocol/send.ts';
@@ -140,7 +140,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   }
 
   status(): RaftStatus {
-    return statusOf({ phase: this.#phase, identity: this.#identity, log: this.#seated?.log, loop: this.#seated?.loop });
+    return statusOf({ phase: this.#phase, identity: this.#identity, log: this.#seated?.log, loop: this.#seated?.loop, registered: this.#deps.registered });
   }
 
   isLeader(): boolean {
@@ -149,6 +149,20 @@ export class RaftNode<Result> implements AsyncDisposable {
 
   get isQuiet(): boolean {
     return this.#phase === 'running' && this.#seated?.loop.quiet.isOn === true;
+  }
+
+  isConnectedTo(id: NodeId): boolean {
+    return this.#seated?.loop.transport.isConnectedTo(id) === true;
+  }
+
+  /** The first Raft id of the trackers that created, restored or recovered the cluster last. Lower ids are superseded. */
+  get firstId(): NodeId | undefined {
+    return this.#seated && decodeFounding(this.#seated.log.founding)[0]?.id;
+  }
+
+  /** Stops at once, as after a failure: nothing more is acknowledged. */
+  abort(error: Error): void {
+    this.#seated?.loop.fail(error);
   }
 
   /** Ends quiet mode on all trackers, so that they notice a leader that does not answer. */
@@ -181,6 +195,10 @@ export class RaftNode<Result> implements AsyncDisposable {
   /** Waits for the catch-up rounds, then makes the learner a voter. */
   promote(id: NodeId, signal: AbortSignal): Promise<void> {
     return this.#changing((membership) => membership.promote(id, signal));
+  }
+
+  demote(id: NodeId, signal: AbortSignal): Promise<void> {
+    return this.#changing((membership) => membership.demote(id, signal));
   }
 
   remove(id: NodeId, signal: AbortSignal): Promise<void> {
@@ -220,6 +238,20 @@ export class RaftNode<Result> implements AsyncDisposable {
   }
 
   async #start(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#open(signal).catch(async (error: unknown) => {
+        if (!isOffshoreError(error, 'log-damaged') || await this.#deps.repairLog?.() !== true) throw error;
+        await this.#open(signal);
+      });
+    } catch (error) {
+      this.#phase = 'failed';
+      throw error;
+    }
+    this.#phase = 'running';
+    this.#mustBeSeated().loop.start();
+  }
+
+  async #open(signal: AbortSignal): Promise<void> {
     const store = await openLog(this.#options.folder, this.#deps.openKv);
     try {
       const log = store.identity() ?? await this.#takeSeat(store, signal);
@@ -229,12 +261,9 @@ export class RaftNode<Result> implements AsyncDisposable {
       mustNotBeAborted(signal);
       this.#seated = await this.#seat(store, log);
     } catch (error) {
-      this.#phase = 'failed';
       await store.close();
       throw error;
     }
-    this.#phase = 'running';
-    this.#seated.loop.start();
   }
 
   /** A tracker that once had a log and lost it must never begin again under the same id. */
@@ -258,7 +287,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     const self = { id: log.id, name, url, incarnation: log.incarnation };
     const { state, config } = await restoreState(store, log, this.#deps.states);
     const loop = new RaftLoop<Result>({
-      self, cluster: log.cluster, store, state, config, addresses: newAddresses(this.#options.initial, log), folder, timing: this.#timing,
+      self, cluster: log.cluster, store, state, config, addresses: [...this.#options.found ?? [], ...newAddresses(this.#options.initial, log)], folder, timing: this.#timing,
       run: Number.parseInt(this.#deps.drawIncarnation().slice(0, 12), 16),
       logTail: { entries: limits.logTailEntries, bytes: limits.logTailBytes, heldBytes: limits.logHeldBytes, ...logTail },
     }, { ...this.#deps, observe: this.#observe, failed: (error) => this.#fail(error) });

@@ -32,6 +32,10 @@ export interface RaftOptions {
   readonly url: string;
   /** The trackers that found the cluster, this one included; equal on all of them. A tracker added later lists existing ones (itself may be absent). */
   readonly initial: readonly TrackerAddress[];
+  /** Where members were found just now. These addresses override all others, until the member calls from another. */
+  readonly found?: readonly TrackerAddress[] | undefined;
+  /** The cluster lists this tracker under `name`, so a different name in its directory is outdated. */
+  readonly isListed?: boolean;
   /** Holds `identity`, `raft-log/` and is where `states` keeps its folders. */
   readonly folder: string;
   /** A tracker whose name the cluster knows with other data: end with `wiped-member` (default), or wait until somebody replaces it. */
@@ -62,8 +66,10 @@ export interface RaftDeps<Result> {
   readonly dial: RaftDial;
   /** Whether every member knows quiet mode. Without it the group never goes quiet. */
   readonly mayBeQuiet?: () => boolean;
-  /** The current address of a member, which may have moved since it was added. */
-  readonly registeredUrl?: (incarnation: Incarnation) => string | undefined;
+  /** The current name and address of a member, which may have changed since it was added. The address may be empty. */
+  readonly registered?: (incarnation: Incarnation) => { readonly name: string; readonly url: string } | undefined;
+  /** Called once if the log is damaged at the start. Resolves to true if it has written the log again without loss. */
+  readonly repairLog?: () => Promise<boolean>;
   /** Calls `propose` when the members may change, or throws. */
   readonly aroundChange?: (propose: () => Promise<unknown>, signal: AbortSignal) => Promise<unknown>;
   /** Receives what is worth a log line or a metric; must not throw. */

@@ -15,6 +15,8 @@ export interface PeerStatus {
   readonly match: LogIndex;
   readonly next: LogIndex;
   readonly active: 'recently' | 'silent';
+  readonly isStalled?: boolean;
+  readonly wasRolledBack?: boolean;
 }
 
 /** Of the state that this tracker fetches from the leader. */

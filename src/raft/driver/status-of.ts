@@ -1,12 +1,13 @@
 // Puts a tracker's status together from what it knows at this moment.
 
-import type { ClusterId, LogIndex, NodeId, Term } from '../../base/ids.ts';
+import { type ClusterId, type LogIndex, type NodeId, type Term, type NodeName } from '../../base/ids.ts';
 import type { ProgressStatus, Status } from '../core/types.ts';
 import type { Identity } from './members/identity-file.ts';
 import type { LogIdentity } from './log/log-store.ts';
 import type { Member } from './members/members.ts';
 import type { RaftRole } from './raft-events.ts';
 import type { RaftLoop } from './raft-loop.ts';
+import type { RaftDeps } from './raft-options.ts';
 import type { PeerStatus, RaftPhase, RaftStatus } from './raft-status.ts';
 
 export interface StatusParts<Result> {
@@ -14,6 +15,7 @@ export interface StatusParts<Result> {
   readonly identity: Identity;
   readonly log: LogIdentity | undefined;
   readonly loop: RaftLoop<Result> | undefined;
+  readonly registered: RaftDeps<Result>['registered'];
 }
 
 export function statusOf<Result>(parts: StatusParts<Result>): RaftStatus {
@@ -22,7 +24,7 @@ export function statusOf<Result>(parts: StatusParts<Result>): RaftStatus {
   if (log === undefined || loop === undefined) return { ...who, ...blank };
   const core = loop.status();
   const { confState } = loop.side.config;
-  const members = loop.side.config.members.map((member) => ({ ...member, url: loop.transport.urlOf(member.id) ?? member.url }));
+  const members = loop.side.config.members.map((member) => ({ ...member, name: (parts.registered?.(member.incarnation)?.name ?? member.name) as NodeName, url: loop.transport.urlOf(member.id) ?? member.url }));
   const leader = memberOf(members, core.lead);
   return {
     ...who,
@@ -34,7 +36,7 @@ export function statusOf<Result>(parts: StatusParts<Result>): RaftStatus {
     first: core.firstIndex as LogIndex, last: core.lastIndex as LogIndex,
     members, voters: confState.voters as readonly NodeId[], learners: confState.learners as readonly NodeId[],
     ...(confState.votersOutgoing.length > 0 ? { isJoint: true } : {}),
-    peers: [...core.progress].flatMap(([id, progress]) => toPeer(memberOf(members, id), progress)),
+    peers: [...core.progress].flatMap(([id, progress]) => toPeer(memberOf(members, id), progress).map((peer) => ({ ...peer, ...loop.rollbacks.notesOn(id, progress.match) }))),
     disk: loop.floors.own,
     ...(loop.receiving === undefined ? {} : { receiving: loop.receiving }),
     proposalsWaiting: loop.proposals.size, readsWaiting: loop.reads.size,

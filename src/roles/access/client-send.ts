@@ -11,6 +11,7 @@ import type { Headers, Send } from '../../protocol/send.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
 import { Dialer, notTrusted } from './dialer.ts';
+import { type FollowDeps, followTrackers } from './follow-trackers.ts';
 import { Passes } from './passes.ts';
 import type { PeerList } from './peer-list.ts';
 
@@ -21,6 +22,8 @@ export interface ClientSendDeps {
   readonly rng: Rng;
   /** A gateway shows its certificate too. */
   readonly context?: () => SecureContext;
+  /** Finds the trackers when none responds. */
+  readonly search?: FollowDeps['search'] | undefined;
 }
 
 export function clientSend(
@@ -34,7 +37,12 @@ export function clientSend(
     { sender: 'client', trackers, credential },
     { list, context, passes: () => passes, plain, clock },
   );
-  const send = withWrongClusterCheck(trackers, dialer.send);
+  const { search } = deps;
+  const isTracker = (url: string): boolean => list.peers.findByUrl(url)?.role === 'tracker';
+  const send = withWrongClusterCheck(
+    trackers,
+    search ? followTrackers(trackers, dialer.send, { clock, isTracker, search }) : dialer.send,
+  );
   const passes: Passes = new Passes({
     trackers: new TrackerClient(
       { trackers, timeoutMs: limits.requestTimeoutMs },
@@ -62,6 +70,7 @@ function withWrongClusterCheck(trackers: readonly string[], send: Send): Send {
       remaining = undefined;
       return response;
     } catch (error) {
+      if (isOffshoreError(error) && 'moved' in error.details) remaining = undefined;
       const reason = isOffshoreError(error, 'unreachable') ? String(error.details['reason']) : '';
       if (reason === notTrusted || reason === 'EPROTO' || reason.startsWith('ERR_SSL_')) remaining?.delete(message.to);
       if (remaining?.size !== 0) throw error;

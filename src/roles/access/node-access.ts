@@ -117,6 +117,7 @@ export class NodeAccess implements Gate {
         await this.#passes.renew(signal);
         // A seeder's address is updated when it registers.
         if (!hasReportedMove && isFrontendRole(this.identity.role) && this.identity.hasMovedTo(node.url)) {
+          await this.identity.mustNotRunElsewhere(node.url);
           await this.#register(node, {}, signal);
           hasReportedMove = true;
           // The next pass brings a certificate for the new address.
@@ -126,7 +127,7 @@ export class NodeAccess implements Gate {
         await sleep(limits.passRenewMs, this.#deps.clock, signal);
       } catch (error) {
         if (signal.aborted) return;
-        if (!isOffshoreError(error) || error.code === 'member-removed') throw error;
+        if (!isOffshoreError(error) || error.code === 'member-removed' || error.code === 'already-running') throw error;
         // Trackers restored from a backup may not know this node.
         if (error.code === 'permission-denied') await this.#join(node, signal).catch(() => undefined);
         await sleep(limits.heartbeatMs, this.#deps.clock, signal).catch(() => undefined);

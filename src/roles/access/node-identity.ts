@@ -5,8 +5,11 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
 import * as v from 'valibot';
+import { DecodeError } from '../../base/codec.ts';
+import { crc32c } from '../../base/crc32c.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { memoizeLast } from '../../base/memoize-last.ts';
+import { encodeUtf8 } from '../../base/utf8.ts';
 import { type NodeRole, type Trust, isFrontendRole } from '../../model/access.ts';
 import { type Invitation, invitationString } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
@@ -25,7 +28,9 @@ import {
   pointOf,
   toPem,
 } from '../../security/certificate.ts';
+import { processRun } from '../http/process-run.ts';
 import { initialTrust, PeerList } from './peer-list.ts';
+import { probeNode } from './probe-node.ts';
 
 export interface NodeIdentityOptions {
   readonly directory: string;
@@ -138,9 +143,26 @@ export class NodeIdentity {
     return this.list.peers.findByKey(this.key).standing === 'listed';
   }
 
+  /** False after its machine was renamed, until the node starts with the new name. */
+  get hasListedName(): boolean {
+    return this.list.trust.nodes.some(({ key, name }) => key === this.key && name === this.name);
+  }
+
   /** Whether the list of nodes has another address for this node. */
   hasMovedTo(url: string): boolean {
     return this.list.trust.nodes.some((node) => node.key === this.key && node.state !== 'removed' && node.url !== url);
+  }
+
+  /** Throws `already-running` if another process has this node's key at the listed address, which is not `url`. */
+  async mustNotRunElsewhere(url: string): Promise<void> {
+    const listed = this.list.trust.nodes.find(({ key }) => key === this.key)?.url;
+    const other = listed && this.hasMovedTo(url) ? await probeNode(listed) : undefined;
+    if (other?.key === this.key && !v.is(v.object({ run: v.literal(processRun) }), other.body))
+      throw new OffshoreError(
+        'already-running',
+        {},
+        { message: `${this.#options.directory} is a copy of ${this.name}, which is running at ${listed}` },
+      );
   }
 
   /** The SHA-256 of the certificate, as browsers show it. */
@@ -214,7 +236,8 @@ export class NodeIdentity {
     const { directory } = this.#options;
     const { trust } = this.list;
     if (this.isClosed && trust.changed > 0 && !hasClosedMarker(directory)) writeClosedMarker(directory);
-    writePrivate(`${directory}/trust.json`, `${JSON.stringify({ trust, certificate: this.#certificate })}\n`);
+    const contents = { trust, certificate: this.#certificate };
+    writePrivate(`${directory}/trust.json`, `${JSON.stringify({ ...contents, crc: checksumOf(contents) })}\n`);
     if (!this.isClosed) removePrivate(`${directory}/closed`);
   }
 }
@@ -241,7 +264,11 @@ function invitationFor({ directory, role, name, invitation: configured }: NodeId
 export function readTrustFile(path: string): v.InferOutput<typeof trustFileSchema> | undefined {
   const text = readPrivate(path);
   try {
-    return text === undefined ? undefined : v.parse(trustFileSchema, JSON.parse(text));
+    if (text === undefined) return undefined;
+    // Older programs write no checksum.
+    const { crc, ...contents } = JSON.parse(text);
+    if (crc !== undefined && crc !== checksumOf(contents)) throw new DecodeError('checksum mismatch');
+    return v.parse(trustFileSchema, contents);
   } catch (cause) {
     throw new OffshoreError(
       'bad-option',
@@ -249,6 +276,10 @@ export function readTrustFile(path: string): v.InferOutput<typeof trustFileSchem
       { cause, message: `${path} is damaged` },
     );
   }
+}
+
+function checksumOf(contents: unknown): number {
+  return crc32c(encodeUtf8(JSON.stringify(contents)));
 }
 
 function missingKeyError({ directory, role, name }: NodeIdentityOptions): OffshoreError {

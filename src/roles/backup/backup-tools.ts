@@ -76,6 +76,7 @@ export function backupTools(hasher: ChunkHasher): BackupTools {
     isOnSystemDisk: async (url, signal) => !isBucketUrl(url) && (await sharesDisk(url, ['/'], signal)) === true,
     openWithSecret: async (address, askSecret, signal) =>
       readerOf(await openWithSecret(address, askSecret, backupDeps, signal)),
+    openDisks: async (request) => (await import('../recovery/read-disks.ts')).readDisks(request, hasher),
     installService: async (...call) => (await import('./backup-service.ts')).installBackupService(...call),
   };
 }

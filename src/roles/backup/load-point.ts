@@ -16,7 +16,8 @@ import { blockKv } from '../../storage/kv/kv-blocks.ts';
 import { encryptionFact } from '../../storage/meta/core/encryption/records.ts';
 import { MetaMachine } from '../../storage/meta/machine.ts';
 import { saveFetchedSecret } from '../access/secret-store.ts';
-import { downloadState, toBackupFile } from './point-state.ts';
+import { toBackupFile, pagesOfBlocks } from '../tracker/recovery/state-pages.ts';
+import { blocksOf, downloadState } from './point-state.ts';
 import { pointTracker } from './point-tracker.ts';
 
 export async function loadPoint(
@@ -42,7 +43,7 @@ export async function loadPoint(
     files: Object.assign(files, { close: () => closeClient().finally(state.close) }),
     historyHorizon: await machine.queries.historyHorizon(),
     classes: (await machine.queries.totals()).classes,
-    backupFile: () => toBackupFile(point.header, state, backupSecret),
+    backupFile: () => toBackupFile(point.header, pagesOfBlocks(blocksOf(state)), backupSecret),
     saveSecret: (path) => saveFetchedSecret(path, point.secret),
   };
 }

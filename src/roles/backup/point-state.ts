@@ -5,17 +5,10 @@ import { open, unlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { concatBytes } from '../../base/bytes.ts';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
-import { limits } from '../../base/limits.ts';
-import { decodeShape } from '../../base/shape.ts';
-import { blockRowsShape, type StateBlock } from '../../model/backup.ts';
-import { drawSecret, sha256Of } from '../../platform/node-crypto.ts';
-import { BackupWriter } from '../../protocol/backup-file.ts';
-import { encodeSnapshotPage } from '../../raft/driver/snapshots/snapshot-page.ts';
-import type { ClusterSecret } from '../../security/cluster-secret.ts';
+import type { StateBlock } from '../../model/backup.ts';
+import { drawSecret } from '../../platform/node-crypto.ts';
 import { keyFromHex, unwrap, wrap } from '../../storage/encryption/cipher.ts';
 import type { BlockSource } from '../../storage/kv/kv-blocks.ts';
-import type { KvEntry } from '../../storage/kv/kv.ts';
-import { encryptBackupPage } from '../tracker/encryption/backup-pages.ts';
 
 export interface PointState extends BlockSource {
   close(): Promise<void>;
@@ -50,25 +43,8 @@ export async function downloadState(blocks: AsyncIterable<StateBlock>): Promise<
   return { lastKeys, rowsOf, close: () => file.close() };
 }
 
-/** The bytes of a file for `--restore`. With `secret`, its pages are encrypted. */
-export async function* toBackupFile(
-  header: Uint8Array,
-  state: BlockSource,
-  secret?: ClusterSecret,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  const writer = new BackupWriter({ sha256: sha256Of });
-  yield concatBytes([writer.begin(), ...writer.frame(header)]);
-  let [entries, bytes] = [[] as KvEntry[], 0];
-  for (const position of state.lastKeys.keys()) {
-    const rows = state.rowsOf(position);
-    entries.push(...decodeShape(blockRowsShape, rows));
-    bytes += rows.length;
-    if (bytes < limits.snapshotChunkBytes && position < state.lastKeys.length - 1) continue;
-    const page = encodeSnapshotPage({ entries, place: 'more' });
-    yield concatBytes(writer.frame(secret === undefined ? page : encryptBackupPage(page, secret)));
-    [entries, bytes] = [[], 0];
-  }
-  yield concatBytes(writer.end());
+export function* blocksOf({ lastKeys, rowsOf }: BlockSource): Iterable<Uint8Array> {
+  for (const position of lastKeys.keys()) yield rowsOf(position);
 }
 
 function explainFileError(cause: unknown): never {

@@ -27,10 +27,8 @@ import type { TreeRecalls } from '../tracker/tree-recalls.ts';
 export function pointTracker(machine: MetaMachine, clock: Clock): Send {
   const { index } = machine.progress();
   const cluster = mustExist(machine.rows.get(foundedFact, 'only'), 'a backup has a cluster').cluster;
-  const by = {
-    kind: 'key',
-    id: mustExist(machine.rows.get(accessFact, 'only'), 'a backup has a secret').firstKey,
-  } as const;
+  const id = machine.rows.get(accessFact, 'only')?.firstKey;
+  const by = id === undefined ? {} : ({ by: { kind: 'key', id } } as const);
   const raft: StateReader = { readBarrier: async () => index, useMachine: (use) => use(machine) };
   const deps = {
     raft,
@@ -43,7 +41,7 @@ export function pointTracker(machine: MetaMachine, clock: Clock): Send {
     log: openLog({ node: 'backup', level: 'error' }, { sink: () => undefined, clock }),
     metrics: noMetrics,
     cluster: () => cluster,
-    gate: { isClosed: () => true, authenticate: () => ({ parties: partiesOf.root, user: rootUser.name, by }) },
+    gate: { isClosed: () => true, authenticate: () => ({ parties: partiesOf.root, user: rootUser.name, ...by }) },
     onBug: () => undefined,
   });
   mountNamespaceApi(app, { ...deps, bundled: { read: refuse } });
@@ -83,6 +81,6 @@ function readOnlyError(): OffshoreError {
   return new OffshoreError(
     'permission-denied',
     { hint },
-    { message: 'A backup is read-only, and has no running nodes' },
+    { message: 'Backups and disks are read-only, and have no running nodes' },
   );
 }

@@ -7,6 +7,7 @@ import type { OpenTarget } from '../../backup/target.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { isBucketUrl, newTargetSettings, type TargetAddress } from '../../model/backup.ts';
+import { machineTag } from '../../platform/machine-tag.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { drawSecret } from '../../platform/node-crypto.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
@@ -34,7 +35,7 @@ export const backupDeps = {
   drawSecret,
   clock: nodeClock,
   nowMs: (): number => Math.round(nodeClock.wallMs()),
-  machine: hostname() || 'machine',
+  machine: `${hostname() || 'machine'} (${machineTag(0)})`,
 } as const;
 
 export async function addTargetFromConsole(

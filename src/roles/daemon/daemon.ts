@@ -7,7 +7,7 @@ import { within } from '../../async/deadline.ts';
 import { sleep } from '../../async/sleep.ts';
 import { AssertionError, mustExist, unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import { hintOf, isOffshoreError } from '../../base/errors.ts';
+import { hintOf, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { ProcessOptions, RoleOptions } from '../../config/core/role-options.ts';
 import { errorFields, type Logger, type LogSink, openLog } from '../../observe/log.ts';
@@ -28,7 +28,7 @@ import { testSwitches } from '../../platform/test-switches.ts';
 import { tuneCompiler, type Tuning } from '../../platform/tune-compiler.ts';
 import { allowHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
-import type { RoleDeps, RunningRole } from '../role.ts';
+import { type RoleDeps, type RunningRole, type LocalTracker } from '../role.ts';
 import { withLastDay } from '../../observe/last-day.ts';
 import { variableWarnings } from '../variable-warnings.ts';
 import { checkFirstStart, writeMarker } from './first-start.ts';
@@ -38,17 +38,24 @@ const exitFailed = 1;
 /** 128 + SIGTERM, as shells count it: a second signal did not wait for a clean stop. */
 const exitInsisted = 143;
 
-type End = { readonly kind: 'signal'; readonly signal: string } | { readonly kind: 'failed'; readonly role: string; readonly error: unknown };
+/** Never the code of a process: its roles have stopped, and are to be started again. */
+export const restartCode = -1;
+
+type End = { readonly kind: 'restart' } | { readonly kind: 'signal'; readonly signal: string } | { readonly kind: 'failed'; readonly role: string; readonly error: unknown };
 
 /** A process that is a whole machine outlives its seeders, so that a failed disk takes nothing else down and can be reported. */
 export interface MachineHooks extends Pick<RoleDeps, 'provisioned'> {
   readonly onReady: () => Promise<void>;
   /** Starts when the machine is ready, and is stopped before its roles. */
   readonly background: (log: Logger, signal: AbortSignal) => Promise<void>;
+  /** Runs while the roles do, ready or not. They restart when it resolves. */
+  readonly watch: (tracker: LocalTracker | undefined, log: Logger, signal: AbortSignal) => Promise<void>;
+  /** Gives a role's error the remedy for a whole machine. */
+  readonly advise: (role: string, error: unknown) => unknown;
 }
 
 /** Runs until it is over; resolves with the exit code. */
-export async function runDaemon(options: ProcessOptions, machine?: MachineHooks): Promise<number> {
+export async function runDaemon(options: ProcessOptions, { machine, unlockSecret }: { readonly machine?: MachineHooks } & Pick<RoleDeps, 'unlockSecret'> = {}): Promise<number> {
   const delays = new TimerDelays(nodeClock);
   const { clock } = delays;
   const startMs = clock.monotonicMs();
@@ -65,9 +72,10 @@ export async function runDaemon(options: ProcessOptions, machine?: MachineHooks)
   const log = openLog({ node, level }, { sink: memories[0]?.remembering(stderr) ?? stderr, clock });
   // One that does not stop leaves the others time to do so.
   const lifecycle = new Lifecycle({ clock }, limits.roleStopMsMax / options.roles.length, limits.roleStopMsMax);
+  const listeners: (() => void)[] = [];
   const ended = new Promise<End>((resolve) => {
-    onStopSignals({ first: (signal) => resolve({ kind: 'signal', signal }), again: () => process.exit(exitInsisted) });
-    onUncaught((error) => resolve({ kind: 'failed', role: 'process', error }), log);
+    listeners.push(onStopSignals({ first: (signal) => resolve({ kind: 'signal', signal }), again: () => process.exit(exitInsisted) }));
+    listeners.push(onUncaught((error) => resolve({ kind: 'failed', role: 'process', error }), log));
   });
   log.info('process.started', { roles: options.roles.map(({ role }) => role), version: program.version, revision: program.revision, pid: process.pid });
 
@@ -76,7 +84,7 @@ export async function runDaemon(options: ProcessOptions, machine?: MachineHooks)
     if (options.mountPoint !== undefined) mustBeMounted(options.mountPoint);
     for (const each of options.roles) if (each.role === 'tracker') await checkFirstStart(each.options);
   } catch (error) {
-    return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs });
+    return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs, machine });
   }
   if (testSwitches.poisonsBuffers) chunkBuffers.onReturn = (bytes) => bytes.fill(0xdb);
   allowHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
@@ -87,10 +95,14 @@ export async function runDaemon(options: ProcessOptions, machine?: MachineHooks)
     const { role, options: { id } } = mustExist(options.roles[at], 'one of the roles');
     const counted = withLastDay(await openMetrics(delays), clock);
     const metrics = role === 'tracker' ? withOnBusy(counted, clock, () => tuneCompiler('early')) : counted;
-    return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program };
+    return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program, unlockSecret };
   };
   const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock, log, machine })]);
-  return finish(end, { lifecycle, log, clock, startMs });
+  const code = await finish(end, { lifecycle, log, clock, startMs, machine });
+  if (end.kind !== 'restart') return code;
+  for (const off of listeners) off();
+  // A signal may have arrived while the roles were stopping.
+  return (await Promise.race([ended, end])) === end ? restartCode : code;
 }
 
 /** All nodes that it knows: a name may lead to several of them. */
@@ -112,12 +124,15 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
   return new Promise((fail) => {
     const ready: Promise<unknown>[] = [];
     let isStopping = false;
+    // The trackers may be out of reach then, so nothing waits for them.
+    const restarting = new AbortController();
+    let tracker: LocalTracker | undefined;
     const start = async (each: RoleOptions, at: number): Promise<'started' | 'failed'> => {
       const { role, options: { id } } = each;
       const deps = await depsOf(at);
       const report = (error: unknown): 'started' | 'failed' => {
         if (machine !== undefined && role === 'seeder' && !(error instanceof AssertionError)) {
-          deps.log.error('role.failed', { role, ...errorFields(error), hint: hintOf(error) });
+          deps.log.error('role.failed', { role, ...errorFields(error), hint: hintOf(machine.advise(role, error)) });
           return 'started';
         }
         isStopping = true;
@@ -127,11 +142,12 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
       try {
         const running = await startRole(each, { ...deps, provisioned: machine?.provisioned });
         let stopped: Promise<void> | undefined;
-        const stop = (): Promise<void> => (stopped ??= within(new AbortController().signal, limits.drainMsMax, clock, (signal) => running.stop(signal)).then(() => deps.log.info('role.stopped', { role })));
+        const stop = (): Promise<void> => (stopped ??= (restarting.signal.aborted ? running.stop(restarting.signal) : within(restarting.signal, limits.drainMsMax, clock, (signal) => running.stop(signal))).then(() => deps.log.info('role.stopped', { role })));
         lifecycle.own(id, running, () => {
           isStopping = true;
           return stop();
         });
+        tracker ??= running.tracker;
         if (each.role === 'tracker') writeMarker(each.options);
         void running.failed.then((error) => (report(error) === 'started' ? stop().catch(() => undefined) : undefined));
         // A new disk that replaces an old one waits for an administrator.
@@ -146,13 +162,17 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
       // Only now, so that code which runs once at the start is not optimized.
       tuneCompiler(tuningOf(roles.map(({ role }) => role)));
       boundYoungGeneration();
+      if (machine !== undefined) {
+        const { signal } = lifecycle.own('network', new AbortController(), (each) => each.abort());
+        machine.watch(tracker, log, signal).then(() => (restarting.abort(new OffshoreError('stopping')), fail({ kind: 'restart' })), (error: unknown) => signal.aborted || fail({ kind: 'failed', role: 'process', error }));
+      }
       await Promise.all(ready);
       if (!isStopping) await machine?.onReady();
       if (isStopping || machine === undefined) return;
       const stopping = new AbortController();
       lifecycle.own('background', machine.background(log, stopping.signal), (running) => {
         stopping.abort();
-        return running;
+        return restarting.signal.aborted ? undefined : running;
       });
     })();
   });
@@ -175,30 +195,36 @@ async function startRole(each: RoleOptions, deps: RoleDeps): Promise<RunningRole
 }
 
 interface Finishing {
+  readonly machine: MachineHooks | undefined;
   readonly lifecycle: Lifecycle;
   readonly log: Logger;
   readonly clock: Clock;
   readonly startMs: number;
 }
 
-async function finish(end: End, { lifecycle, log, clock, startMs }: Finishing): Promise<number> {
-  if (end.kind === 'failed') log.error('role.failed', { role: end.role, ...errorFields(end.error), hint: hintOf(end.error) });
+async function finish(end: End, { lifecycle, log, clock, startMs, machine }: Finishing): Promise<number> {
+  const error = end.kind === 'failed' ? machine?.advise(end.role, end.error) ?? end.error : undefined;
+  if (end.kind === 'failed') log.error('role.failed', { role: end.role, ...errorFields(error), hint: hintOf(error) });
   // A broken invariant may have damaged what is in memory: nothing more is written, not even to stop cleanly.
   if (end.kind === 'failed' && end.error instanceof AssertionError) return exitFailed;
-  log.info('process.stopping', end.kind === 'signal' ? { signal: end.signal } : { reason: 'a role failed' });
+  log.info('process.stopping', end.kind === 'signal' ? { signal: end.signal } : { reason: end.kind === 'restart' ? 'an address has changed' : 'a role failed' });
+  if (end.kind === 'restart') (await import('../../platform/http-server.ts')).cutAllConnections();
   const failures = await lifecycle.stop();
   for (const failure of failures) log.error('process.stop-failed', { resource: failure.resource, error: failure.reason });
   log.info('process.stopped', { ms: Math.round(clock.monotonicMs() - startMs) });
+  // The owner of a machine reads its last lines, and no JSON.
+  if (machine !== undefined && isOffshoreError(error)) process.stderr.write(`offshore: serve: ${error.message}\n  ${hintOf(error) ?? ''}\n`);
   if (end.kind === 'failed') return isOffshoreError(end.error) && end.error.row.exit > 0 ? end.error.row.exit : exitFailed;
   return failures.length === 0 ? exitOk : exitFailed;
 }
 
 /** Errors that nobody caught: bugs. They are logged like a failed role instead of as a bare stack. */
-function onUncaught(fail: (error: unknown) => void, log: Logger): void {
+function onUncaught(fail: (error: unknown) => void, log: Logger): () => void {
   const report = (error: unknown): void => {
     log.error('bug', errorFields(error));
     fail(error instanceof AssertionError ? error : new AssertionError(`uncaught: ${error instanceof Error ? error.message : String(error)}`));
   };
   process.on('uncaughtException', report);
   process.on('unhandledRejection', report);
+  return () => void process.off('uncaughtException', report).off('unhandledRejection', report);
 }

@@ -7,6 +7,7 @@ import type { TrackerOptions } from '../../config/core/role-options.ts';
 import { writePrivate } from '../../platform/private-files.ts';
 import { readFetchedSecret, SecretStore } from '../access/secret-store.ts';
 import { isEncryptedNode } from '../access/tracker-secret.ts';
+import { finishReplacement } from '../recovery/data-directory.ts';
 import { prepareRestore } from '../tracker/encryption/prepare-restore.ts';
 
 /** Runs before the tracker writes anything. A tracker that has data or is joining creates no cluster, so it passes. */
@@ -19,6 +20,7 @@ export async function checkFirstStart({
   restore,
   restoredSeeders,
 }: TrackerOptions): Promise<void> {
+  await finishReplacement(data);
   if (start === 'join' || existsSync(`${data}/identity`)) return;
   if (markerFile !== undefined && existsSync(markerFile)) {
     const hint = `Mount its disk. If the disk is lost, set OFFSHORE_JOIN=true and run \`offshore tracker replace\`. To restore a backup or create a new cluster: rm ${shellWord(markerFile)}`;

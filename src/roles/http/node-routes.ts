@@ -12,6 +12,7 @@ import { headerNames, protocolVersion } from '../../protocol/headers.ts';
 import { type LogsAnswer, logsQuery } from '../../protocol/log-api.ts';
 import { mountAlarmArbiter } from './alarm-arbiter.ts';
 import { answer, answerJson, mount, readQuery } from './exchange.ts';
+import { processRun } from './process-run.ts';
 
 export interface NodeRoutesDeps {
   readonly name: string;
@@ -54,7 +55,7 @@ export function mountNodeRoutes(app: Hono, deps: NodeRoutesDeps): void {
     await deps.measure?.();
     return answerJson(c, { minutes: deps.metrics.lastDay?.() ?? [] });
   });
-  mount(app, 'version', (c) => answerJson(c, { ...deps.program, protocol: protocolVersion, node: deps.name, role: deps.role }));
+  mount(app, 'version', (c) => answerJson(c, { ...deps.program, protocol: protocolVersion, node: deps.name, role: deps.role, run: processRun }));
 }
 
 function health(c: Context, checks: readonly HealthCheck[], deps: NodeRoutesDeps): Promise<Response> {

@@ -21,7 +21,7 @@ import type { RoleDeps } from '../role.ts';
 import type { Trackers } from './trackers.ts';
 
 /** The encrypted contents of a seeder's disk.key. The keys are in hex, oldest first. */
-interface SeederKeys {
+export interface SeederKeys {
   readonly generation: number;
   readonly diskKeys: readonly string[];
 }

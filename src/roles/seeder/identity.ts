@@ -28,8 +28,8 @@ export class SeederIdentity {
     this.#files = files;
   }
 
-  /** Reads the identity of a folder, or draws one when the folder is new. Throws `bad-option` when the folder is another seeder's. */
-  static async open(options: { readonly folder: string; readonly name: NodeName }, deps: { readonly files: FileIo; readonly drawIncarnation: () => Incarnation }): Promise<SeederIdentity> {
+  /** Reads the identity of a folder, or draws one when the folder is new. Throws `bad-option` when the folder is another seeder's, unless the cluster lists it under this name. */
+  static async open(options: { readonly folder: string; readonly name: NodeName; readonly isListed?: boolean | undefined }, deps: { readonly files: FileIo; readonly drawIncarnation: () => Incarnation }): Promise<SeederIdentity> {
     const path = `${options.folder}/identity`;
     await deps.files.makeFolder(options.folder);
     const bytes = await deps.files.readFile(path);
@@ -38,11 +38,13 @@ export class SeederIdentity {
       await identity.#save(identity.#membership);
       return identity;
     }
-    const fields = decode(bytes, path);
-    if (fields.name !== options.name) {
+    const fields = decodeSeederIdentity(bytes, path);
+    if (fields.name !== options.name && options.isListed !== true) {
       throw new OffshoreError('bad-option', { option: '--id', value: options.name }, { message: `--id: the directory ${options.folder} belongs to ${fields.name}` });
     }
-    return new SeederIdentity(fields, path, deps.files);
+    const identity = new SeederIdentity({ ...fields, name: options.name }, path, deps.files);
+    if (fields.name !== options.name) await identity.#save(fields.membership);
+    return identity;
   }
 
   membership(): Membership {
@@ -79,7 +81,7 @@ export class SeederIdentity {
   }
 }
 
-function decode(bytes: Uint8Array, path: string): { readonly name: NodeName; readonly incarnation: Incarnation; readonly membership: Membership } {
+export function decodeSeederIdentity(bytes: Uint8Array, path: string): { readonly name: NodeName; readonly incarnation: Incarnation; readonly membership: Membership } {
   try {
     return openRecord(recordKey, recordVersion, bytes, (reader) => {
       const name = reader.text() as NodeName;

@@ -30,7 +30,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   const dialer = access?.dialer;
   const relays = new RelaySenders({ clock, allowsPlain: (url) => dialer?.isPlainTo(url) ?? true });
   const intake = new RelayIntake({}, { ...deps, hasher, dialer, station: () => seeder.station() });
-  const seeder = await Seeder.open({ ...options, host: options.host ?? hostname() }, {
+  const seeder = await Seeder.open({ ...options, host: options.host ?? hostname(), isListed: identity?.hasListedName }, {
     ...deps, files, openKv: checkedOpen(openLevelKv, files), hasher, sha256: sha256Of, drawIncarnation, relays, invited: (text) => intake.acceptInvitation(text),
     gate: access, send: dialer?.send ?? deps.send,
   });
@@ -54,10 +54,12 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   );
   lifecycle.own('station', seeder, (each) => each.close());
   lifecycle.own('relays', intake, (each) => each.close());
-  lifecycle.own('membership', seeder, (each) => each.signOut());
+  let isHurried = false;
+  lifecycle.own('membership', seeder, (each) => (isHurried ? undefined : each.signOut()));
   return {
     name: options.id, url: options.advertise, ready, failed: Promise.race([seeder.failed, intake.failed, ...(membership === undefined ? [] : [membership.failed])]),
-    stop: async () => {
+    stop: async (signal) => {
+      isHurried = signal.aborted;
       const failures = await lifecycle.stop();
       for (const each of failures) log.error('process.stop-failed', { resource: each.resource, error: each.reason });
     },

@@ -53,7 +53,7 @@ export interface SeederPorts {
   readonly losesWakeUp?: () => boolean;
 }
 
-export type OpenSeederOptions = RegistrationOptions & Pick<StationOptions, 'sizes'> & { readonly id: NodeName };
+export type OpenSeederOptions = RegistrationOptions & Pick<StationOptions, 'sizes'> & { readonly id: NodeName; readonly isListed?: boolean | undefined };
 
 export class Seeder {
   readonly name: NodeName;
@@ -75,7 +75,7 @@ export class Seeder {
 
   /** Who it is, durable before anybody is told. */
   static async open(options: OpenSeederOptions, deps: RoleDeps & SeederPorts): Promise<Seeder> {
-    const identity = await SeederIdentity.open({ folder: options.data, name: options.id }, deps);
+    const identity = await SeederIdentity.open({ folder: options.data, name: options.id, isListed: options.isListed }, deps);
     const known = new ClusterIdentity();
     const cluster = identity.cluster();
     if (cluster !== undefined) known.learn(cluster, identity.name);

@@ -6,7 +6,7 @@ import { limits } from '../../base/limits.ts';
 import { noUpkeep, type UpkeepOrders, type UpkeepReport } from '../../model/upkeep.ts';
 
 export class Upkeep {
-  #orders: UpkeepOrders = { quarantineMs: limits.quarantineMs, purgeThrough: 0 as LogIndex, straysBefore: 0 as LogIndex, scrubMs: limits.scrubMs, restFactor: limits.restFactor };
+  #orders: UpkeepOrders = { quarantineMs: limits.quarantineMs, purgeThrough: 0 as LogIndex, straysBefore: 0 as LogIndex, keptBefore: Number.MAX_SAFE_INTEGER as LogIndex, scrubMs: limits.scrubMs, restFactor: limits.restFactor };
   #report: UpkeepReport = noUpkeep;
 
   get orders(): UpkeepOrders {

@@ -1,5 +1,6 @@
 // Connections from `serve` to its cluster: as root, or without a key to redeem an invitation.
 
+import type { ClusterId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { createOffshoreClient } from '../../client/offshore-client.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
@@ -55,7 +56,13 @@ export async function withTrackers<Result>(
     trackers,
     authority,
     key,
-  }: { readonly trackers: readonly string[]; readonly authority: Authority; readonly key?: KeyPair },
+    cluster,
+  }: {
+    readonly trackers: readonly string[];
+    readonly authority: Authority;
+    readonly key?: KeyPair;
+    readonly cluster?: ClusterId | undefined;
+  },
   use: UseCluster<Result>,
 ): Promise<Result> {
   const deps = { clock: nodeClock, rng: nodeRng() };
@@ -65,11 +72,10 @@ export async function withTrackers<Result>(
     { trackers, credential },
     { ...deps, plain, list: new PeerList(initialTrust(authority, 'closed')) },
   );
+  const identity = new ClusterIdentity();
+  if (cluster !== undefined) identity.learn(cluster, 'this machine');
   try {
-    const client = new TrackerClient(
-      { trackers, timeoutMs: limits.requestTimeoutMs },
-      { ...deps, send, identity: new ClusterIdentity() },
-    );
+    const client = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send, identity });
     return await use(client, new AbortController().signal, send);
   } finally {
     send.close();

@@ -6,9 +6,13 @@ import * as v from 'valibot';
 import { mustExist } from '../../base/assert.ts';
 import { isOffshoreError, messageOf, OffshoreError } from '../../base/errors.ts';
 import { listText } from '../../base/human-format.ts';
+import type { NodeName } from '../../base/ids.ts';
+import { machineNameOf } from '../../model/machine-name.ts';
 import { listPrivate, readPrivate, writePrivate } from '../../platform/private-files.ts';
 import type { TypeOf } from '../../protocol/schema/typed.ts';
 import { validNodeName } from '../../protocol/schema/values.ts';
+import { orUndefined, listedNameOf, newestTrustOf } from '../access/node-files.ts';
+import { rejoinOrRecoverText } from './machine-advice.ts';
 import { serveError, type ServeOptions } from './serve-options.ts';
 
 const machineFile = v.object({
@@ -20,6 +24,15 @@ const machineFile = v.object({
   /** As of the last start. */
   address: v.optional(v.string()),
   publicUrl: v.optional(v.string()),
+  /** The value of `--address`, which `address` may have replaced since. */
+  addressOption: v.optional(v.string()),
+  /** The network interface of `address`. */
+  interface: v.optional(v.string()),
+  formerNames: v.optional(v.array(v.string())),
+  /** A hash of the invitation with which it joined last, because that may stay in its environment. */
+  invitation: v.optional(v.string()),
+  /** It has recovered the cluster, and has not yet looked for missing contents in the backups. */
+  isRefillDue: v.optional(v.literal(true)),
 });
 export type MachineFile = TypeOf<typeof machineFile>;
 
@@ -37,7 +50,8 @@ export interface DirectorySurvey {
 }
 
 /** A failed or missing disk is only a warning, so that the machine's other disks keep working. Throws `bad-option`. */
-export function surveyDirectories({ directories, unattended, join }: ServeOptions): DirectorySurvey {
+export function surveyDirectories(options: ServeOptions): DirectorySurvey {
+  const { directories, unattended, join, recover, restore } = options;
   const homes = directories.filter((directory) => existsSync(`${directory}/machine.json`));
   if (homes.length > 1)
     throw serveError(
@@ -45,11 +59,11 @@ export function surveyDirectories({ directories, unattended, join }: ServeOption
       'Serve each with its own command and --base-port.',
     );
   const home = homes[0] ?? mustExist(directories[0], 'a directory is required');
-  const file = readMachineFile(home);
+  const file = homes.length === 0 ? undefined : (readMachineFile(home) ?? rebuiltMachineFile(home));
   const warnings: string[] = [];
   const usable = directories.flatMap((directory) => {
     try {
-      const number = diskNumberOf(directory);
+      const number = diskNumberOf(directory, options);
       if (number !== undefined || !unattended) return [{ directory, number }];
       warnings.push(
         `${directory} is empty and is not used. Mount its disk, or run "offshore service add" again for a new disk.`,
@@ -60,10 +74,11 @@ export function surveyDirectories({ directories, unattended, join }: ServeOption
     }
     return [];
   });
-  if (file === undefined && (unattended || (!join && usable.some(({ number }) => number !== undefined))))
+  const hasData = usable.some(({ number }) => number !== undefined);
+  if (file === undefined && (unattended || (hasData && !join && !recover && restore === undefined)))
     throw serveError(
       'None of the directories contains machine.json',
-      "Mount the machine's first disk. If it is lost, replace the machine (docs/three-pcs.md).",
+      `Mount the machine's first disk, unless it is lost. ${rejoinOrRecoverText(formerNameOf(directories) ?? 'NAME', options)}`,
     );
   const taken = new Set(usable.flatMap(({ number }) => number ?? []));
   const disks = usable.map(({ directory, number: own }) => {
@@ -88,11 +103,33 @@ export function sameDiskWarnings(disks: readonly Disk[]): readonly string[] {
       ];
 }
 
+/** Undefined if it is missing or damaged. */
 export function readMachineFile(home: string): MachineFile | undefined {
-  const text = readPrivate(`${home}/machine.json`);
-  const parsed = v.safeParse(v.optional(v.pipe(v.string(), v.parseJson(), machineFile)), text);
-  if (!parsed.success) throw new OffshoreError('state-damaged', {}, { message: `${home}/machine.json is damaged` });
-  return parsed.output;
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), machineFile), readPrivate(`${home}/machine.json`));
+  return parsed.success ? parsed.output : undefined;
+}
+
+export function seederDirectoryOf({ directory, number }: Disk): string {
+  return `${directory}/seeder-${number}`;
+}
+
+/** The name of the machine that has used these directories, as its nodes know it. */
+export function formerNameOf(directories: readonly string[]): string | undefined {
+  const names = directories.flatMap((directory) =>
+    (orUndefined(() => listPrivate(directory)) ?? []).flatMap((node) => listedNameOf(`${directory}/${node}`) ?? []),
+  );
+  return names.map(machineNameOf)[0];
+}
+
+function rebuiltMachineFile(home: string): MachineFile {
+  const name = formerNameOf([home]);
+  if (name === undefined) throw new OffshoreError('state-damaged', {}, { message: `${home}/machine.json is damaged` });
+  const trackers = newestTrustOf([`${home}/tracker`, `${home}/gateway`])?.nodes.flatMap((node) =>
+    node.role === 'tracker' && node.state !== 'removed' && node.name !== name
+      ? [{ name: node.name as NodeName, url: node.url }]
+      : [],
+  );
+  return { name, trackers: trackers ?? [], disks: [] };
 }
 
 export function writeMachineFile(home: string, file: MachineFile): void {
@@ -101,12 +138,14 @@ export function writeMachineFile(home: string, file: MachineFile): void {
 }
 
 /** Undefined for a directory that is empty or does not exist. */
-function diskNumberOf(directory: string): number | undefined {
+function diskNumberOf(directory: string, options: ServeOptions): number | undefined {
   if (existsSync(directory) && !statSync(directory).isDirectory()) throw serveError(`${directory} is not a directory`);
   const names = listPrivate(directory).filter((name) => name !== 'lost+found');
   const seeders = names.flatMap((name) => /^seeder-([1-9]\d?)$/.exec(name)?.[1] ?? []);
   if (seeders.length === 1 && !names.includes('cluster.json')) return Number(seeders[0]);
-  if (names.length === 0 || names.includes('machine.json')) return undefined;
+  // A recovery that was interrupted may have left nothing but the tracker.
+  const isRecovering = names.join() === 'tracker' && options.recover;
+  if (names.length === 0 || names.includes('machine.json') || isRecovering) return undefined;
   throw serveError(
     `${directory} is not empty`,
     `OFFSHORE stores data in its own format. Name a new directory, such as ${directory}/offshore, and upload your files afterwards.`,

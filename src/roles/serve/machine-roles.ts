@@ -5,7 +5,8 @@ import type { NodeName } from '../../base/ids.ts';
 import { publicUrlOf, toBaseUrl } from '../../config/core/address.ts';
 import type { RoleOptions, TrackerOptions } from '../../config/core/role-options.ts';
 import { isLocalUrl } from '../../model/access.ts';
-import type { Disk } from './machine-directory.ts';
+import { listedNameOf } from '../access/node-files.ts';
+import { type Disk, seederDirectoryOf } from './machine-directory.ts';
 import { pendingRestoreOf } from './machine-restore.ts';
 import type { ServeOptions } from './serve-options.ts';
 
@@ -16,6 +17,8 @@ export interface MachineLayout {
   readonly address: string;
   /** The trackers of the other machines. */
   readonly peers: TrackerOptions['peers'];
+  /** Those of them that have shown their keys at these addresses. */
+  readonly found?: TrackerOptions['peers'];
   readonly tracker: TrackerOptions['start'] | 'none';
 }
 
@@ -32,7 +35,9 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
     return { listen: { host, port }, advertise: toBaseUrl({ host: address, port }) };
   };
   const own = { name: id, url: at(1).advertise };
-  const trackers = [...(start === 'none' ? [] : [own]), ...peers].map(({ url }) => url);
+  const trackers = [...(start === 'none' ? [] : [own]), ...peers].flatMap(({ url }) => url || []);
+  // A node learns its new name from the cluster, so one that was off during a rename starts once more with the old one.
+  const idOf = (data: string, usual: string): NodeName => (listedNameOf(data) ?? usual) as NodeName;
   // People also come through a VPN, and a proxy or a shell on this machine uses 127.0.0.1.
   const publicHost =
     options.address !== undefined || isLocalUrl(own.url) || address.includes(':') ? address : '0.0.0.0';
@@ -42,7 +47,14 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
   const membership =
     start === 'join'
       ? ({ start, peers, requestsSeat: true } as const)
-      : ({ start: 'found', peers: [own], requiresSecret: true, expectedSeeders: disks.length, ...restore } as const);
+      : ({
+          start: 'found',
+          peers: [own],
+          requiresSecret: true,
+          expectedSeeders: disks.length,
+          settings: [{ name: 'degraded-writes', value: 'on' }],
+          ...restore,
+        } as const);
   return [
     ...(start === 'none'
       ? []
@@ -50,7 +62,9 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
           {
             role: 'tracker',
             options: {
-              id,
+              id: idOf(`${home}/tracker`, id),
+              found: layout.found ?? [],
+              nameCopyDirectories: disks.map(seederDirectoryOf),
               ...at(1, publicHost),
               ...membership,
               unlockFile: options['unlock-file'],
@@ -62,10 +76,10 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
       ({ directory, number }): RoleOptions => ({
         role: 'seeder',
         options: {
-          id: `${id}-disk${number}` as NodeName,
+          id: idOf(seederDirectoryOf({ directory, number }), `${id}-disk${number}`),
           ...at(100 + number),
           trackers,
-          data: `${directory}/seeder-${number}`,
+          data: seederDirectoryOf({ directory, number }),
           zone: 'default',
           host: id,
           ...(capacity !== undefined && { capacityBytes: capacity }),
@@ -83,7 +97,13 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
     },
     {
       role: 's3',
-      options: { ...frontend, ...at(100, publicHost), data: `${home}/s3`, ...(domain !== undefined && { domain }) },
+      options: {
+        ...frontend,
+        id: idOf(`${home}/s3`, id),
+        ...at(100, publicHost),
+        data: `${home}/s3`,
+        ...(domain !== undefined && { domain }),
+      },
     },
   ];
 }

@@ -1,24 +1,41 @@
 // `offshore serve` runs all roles of one machine in one process. `offshore service add DIRECTORY…` installs the same as a
 // systemd service.
 
+import { mustExist } from '../../base/assert.ts';
 import { isOffshoreError } from '../../base/errors.ts';
-import { runDaemon } from '../daemon/daemon.ts';
+import type { ClusterSecret } from '../../security/cluster-secret.ts';
+import type { FoundTracker } from '../access/find-trackers.ts';
+import { runDaemon, type MachineHooks, restartCode } from '../daemon/daemon.ts';
 import { type Service, serviceText } from '../join/service-unit.ts';
 import { giveToServiceUser, prepareServiceUser, startService, waitUntilReady, whileStopped } from '../join/systemd.ts';
 import { ownProgram } from '../local-cluster/node-process.ts';
-import { provisionS3, readS3Provision } from './first-buckets.ts';
+import { provisionS3, readS3Provision, type S3Provision } from './first-buckets.ts';
+import { withMachineAdvice } from './machine-advice.ts';
 import { runMachineBackups } from './machine-backups.ts';
 import { surveyDirectories } from './machine-directory.ts';
+import { watchNetwork } from './machine-network.ts';
 import { removePendingRestore, unlockRestoredService } from './machine-restore.ts';
 import { type Machine, prepareMachine } from './prepare-machine.ts';
-import { parseServeOptions, serviceArguments } from './serve-options.ts';
+import { parseServeOptions, serviceArguments, type ServeOptions } from './serve-options.ts';
 import { updatePublicUrl, welcomeText } from './welcome.ts';
 
 export async function serve(argv: readonly string[]): Promise<number> {
   const options = parseServeOptions(argv);
   const provision = readS3Provision(process.env);
-  const machine = await prepareMachine(options);
+  // A closed pipe must not stop the server.
+  process.stdout.on('error', () => undefined);
+  let machine = await prepareMachine(options);
   for (const warning of machine.warnings) warn(warning);
+  for (;;) {
+    const end = await runMachine(machine, options, provision);
+    if (typeof end === 'number') return end;
+    const again = { ...options, join: false, recover: false, restore: undefined };
+    machine = { ...(await prepareMachine(again, end.found)), unlockSecret: end.unlockSecret };
+  }
+}
+
+/** Resolves with the exit code, or with what the next start needs after an address has changed. */
+async function runMachine(machine: Machine, options: ServeOptions, provision: S3Provision | undefined) {
   let onProvisioned = (): void => undefined;
   const provisioned =
     provision &&
@@ -31,13 +48,22 @@ export async function serve(argv: readonly string[]): Promise<number> {
     await updatePublicUrl(machine, options);
     process.stdout.write(await welcomeText(machine, options));
   };
-  // A closed pipe must not stop the server.
-  process.stdout.on('error', () => undefined);
-  const onReady = () => announce().catch(warnOf);
-  return runDaemon(
-    { logLevel: options['log-level'], roles: machine.roles },
-    { provisioned, onReady, background: (log, signal) => runMachineBackups(machine, log, signal) },
-  );
+  let restart:
+    | { readonly found: readonly FoundTracker[]; readonly unlockSecret: ClusterSecret | undefined }
+    | undefined;
+  const hooks: MachineHooks = {
+    provisioned,
+    onReady: () => announce().catch(warnOf),
+    background: (log, signal) => runMachineBackups(machine, log, signal),
+    advise: (role, error) => withMachineAdvice(error, { role, name: machine.name, options }),
+    watch: async (tracker, log, signal) => {
+      const found = await watchNetwork(machine, { options, tracker, log }, signal);
+      restart = { found, unlockSecret: tracker?.secret() ?? machine.unlockSecret };
+    },
+  };
+  const { roles, unlockSecret } = machine;
+  const end = await runDaemon({ logLevel: options['log-level'], roles }, { machine: hooks, unlockSecret });
+  return end === restartCode ? mustExist(restart, 'only the watch restarts the roles') : end;
 }
 
 export async function addServeService(argv: readonly string[]): Promise<number> {
@@ -59,7 +85,9 @@ export async function addServeService(argv: readonly string[]): Promise<number> 
   }
   prepareServiceUser(options.certificate);
   const prepare = (): Promise<Machine> => prepareMachine(options);
-  const machine = await (file === undefined ? prepare() : whileStopped(service.name, prepare));
+  const machine = await (file === undefined && !options.recover && !options.join
+    ? prepare()
+    : whileStopped(service.name, prepare));
   for (const warning of machine.warnings) warn(warning);
   for (const { directory } of machine.disks) giveToServiceUser(directory);
   startService(service);

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { shellWord } from '../../base/shell-word.ts';
 import { serveTable } from '../../config/core/option-table.ts';
 import { readTable, splitArguments, switchesOf, unknownFlags, type ValuesOf } from '../../config/core/parse.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
@@ -28,6 +29,8 @@ export function parseServeOptions(argv: readonly string[]): ServeOptions {
   const { certificate: chain, 'certificate-key': key, ...values } = table.values as ValuesOf<typeof serveTable>;
   if ((chain === undefined) !== (key === undefined))
     throw serveError('--certificate and --certificate-key must be used together');
+  if (values.recover && values.join) throw serveError('--recover cannot be used with --join');
+  if (values.yes && !values.recover) throw serveError('--yes requires --recover');
   if (given.words.length === 0 || given.words.includes(''))
     throw serveError('A directory for the data is required, such as: offshore serve ~/offshore');
   const directories = given.words.map((directory) => resolve(directory));
@@ -64,6 +67,7 @@ export function serviceArguments({
     domain,
     certificate: certificate?.chain,
     'certificate-key': certificate?.key,
+    peer: options.peer,
     'unlock-file': options['unlock-file'],
     'base-port': options['base-port'],
     'log-level': options['log-level'],
@@ -74,6 +78,24 @@ export function serviceArguments({
     ...Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`])),
     ...directories,
   ];
+}
+
+/** The command that a person types to start this machine again, with one more option. */
+export function serveCommand(options: ServeOptions, option: string): string {
+  const defaults = ['--base-port=7000', '--log-level=warn'];
+  const words = serviceArguments(options).filter((word, at) => at > 1 && !defaults.includes(word));
+  const quoted = words.map((word) =>
+    word.replace(/^(--[\w-]+=)?(.*)$/s, (_, name = '', value) => name + shellWord(value)),
+  );
+  return `${options.unattended ? 'sudo offshore service add' : 'offshore serve'} ${option} ${quoted.join(' ')}`;
+}
+
+/** The URLs of `--peer`. The names are not needed, because each tracker shows its key. */
+export function peerOptionUrls(options: ServeOptions): readonly string[] {
+  return (options.peer?.split(',').filter(Boolean) ?? []).map((each) => {
+    const host = each.replace(/^[^=]*=/, '').replace(/^http:\/\//i, '');
+    return `http://${host}${/:\d+$/.test(host) ? '' : `:${options['base-port'] + 1}`}`;
+  });
 }
 
 export function serveError(message: string, hint = "Try 'offshore serve --help'."): OffshoreError {

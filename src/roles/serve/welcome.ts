@@ -50,7 +50,8 @@ export async function welcomeText(machine: Machine, options: ServeOptions): Prom
     `  Shell    offshore shell --tracker ${trackerUrlsOf(machine)[0]}`,
     '',
   ];
-  if (options.restore !== undefined) lines.push('To bring back the file contents: offshore backup refill TARGET', '');
+  if (options.restore !== undefined && machine.unlockSecret === undefined)
+    lines.push('To bring back the file contents: offshore backup refill TARGET', '');
   if (code !== undefined)
     lines.push(
       'To finish the setup, open this link. It works once, within a day:',

@@ -21,6 +21,8 @@ export interface FoundKey {
   readonly credential: Credential;
   /** The file in which to record a later authority; absent unless the key is stored for this user. */
   readonly path?: string;
+  /** Where the trackers are now, if they have left the addresses that the command was given. */
+  readonly movedTo?: readonly string[] | undefined;
 }
 
 export function userKeyStore(env: Env): SavedKeys {
@@ -36,13 +38,15 @@ export async function findKey(
   if (fromEnvironment !== undefined) return { credential: fromEnvironment };
   const store = userKeyStore(env);
   const stored = store.forTrackers(trackers);
-  if (stored !== undefined) return stored;
+  if (stored !== undefined) return { ...stored, movedTo: store.movedFrom(stored.path, trackers) };
   const fallback = sudoKeys(env)?.forTrackers(trackers)?.credential ?? (await localFirstKey(trackers, env));
   if (fallback !== undefined) return { credential: fallback };
   const all = store.all();
   // The cluster may be known under another name.
   const authority = all.length === 0 ? undefined : await fetchAuthority(trackers, deps);
-  const found = all.find(({ credential }) => credential.authority.key === authority);
+  const found =
+    all.find(({ credential }) => credential.authority.key === authority) ??
+    (authority === undefined ? undefined : await (await import('./machine-logins.ts')).findEndorsedKey(all, trackers));
   if (found !== undefined) readPrivate(found.path, 'owner-only');
   return found;
 }

@@ -1,12 +1,14 @@
 // The shell's keys on this machine, and connections authenticated with them. Only commands that use or manage a key
 // load this module.
 
+import { dirname } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { Authority } from '../../model/access.ts';
 import { keyString } from '../../model/access-strings.ts';
 import type { HttpSend } from '../../platform/http-send.ts';
+import { localNetworkAddresses } from '../../platform/local-address.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
 import { addKeyAnswer, type LoginRequest, meAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
@@ -15,9 +17,14 @@ import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { generateAccessKey, hashOfSecret, keyIdOf, toBearer } from '../../security/key-pair.ts';
+import { Peers } from '../../security/peers.ts';
 import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
+import { findTrackers } from '../access/find-trackers.ts';
+import { orUndefined } from '../access/node-files.ts';
 import { initialTrust, PeerList } from '../access/peer-list.ts';
+import { probeNode } from '../access/probe-node.ts';
+import { SavedKeys, type SavedKey } from '../access/saved-keys.ts';
 import { type FoundKey, userKeyStore } from './find-key.ts';
 
 export interface LoginDeps {
@@ -38,7 +45,33 @@ export function sendWithKey(
     [headerNames.key]: toBearer(credential),
     ...(as === undefined ? {} : { [headerNames.as]: String(as) }),
   };
-  return clientSend({ trackers, credential: headers }, { ...deps, list });
+  const search = async (): Promise<readonly string[]> => {
+    const { trust } = list;
+    const listed = trust.nodes.flatMap(({ role, state, url }) =>
+      role === 'tracker' && state !== 'removed' ? url : [],
+    );
+    const known = await findTrackers({ trust, urls: [...listed, ...credential.trackers, ...trackers] });
+    const found = known.length > 0 ? known : await findTrackers({ trust, urls: [], askFrom: localNetworkAddresses() });
+    const to = found.map(({ url }) => url);
+    if (path !== undefined && to.length > 0 && !to.some((url) => trackers.includes(url)))
+      orUndefined(() => new SavedKeys(dirname(path)).saveMove(path, { from: trackers, to }));
+    return to;
+  };
+  // A name is followed by DNS, and a cluster on this machine does not move.
+  const isOnNetwork = trackers.some((url) => /^http:\/\/(?!127\.)[\d.]+:/.test(url));
+  return clientSend({ trackers, credential: headers }, { ...deps, list, search: isOnNetwork ? search : undefined });
+}
+
+/** The saved key whose authority has endorsed the one that these trackers have now. */
+export async function findEndorsedKey(
+  keys: readonly SavedKey[],
+  trackers: readonly string[],
+): Promise<SavedKey | undefined> {
+  const nodes = await Promise.all(trackers.map((url) => probeNode(url)));
+  return keys.find(({ credential }) => {
+    const peers = new Peers(initialTrust(credential.authority, 'closed'));
+    return nodes.some((node) => node && peers.authenticate(node.certificate).standing === 'vouched');
+  });
 }
 
 export function machineLogins(

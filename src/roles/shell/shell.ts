@@ -69,14 +69,16 @@ importBuckets: async (options, given, signal) => {
     },
     variableWarnings: async () => [...await variableWarnings(io.env, 'misspelt'), ...keyWarnings(io.env)],
     keyTrackers: () => keyFromEnvironment(io.env)?.trackers,
-    connect: async (trackers, { exchanges, contact, ...options }) => {
-      const key = await findKey(trackers, io.env, { send: plain, clock: nodeClock });
+    connect: async (given, { exchanges, contact, ...options }) => {
+      const key = await findKey(given, io.env, { send: plain, clock: nodeClock });
+      const trackers = key?.movedTo ?? given;
       const own = key === undefined ? plain : (await keyedSends(key, trackers))(undefined);
       const send = contact?.wrap(trackers, own) ?? own;
       return clientOn(exchanges === undefined ? send : tracedSend(send, nodeClock, exchanges), { trackers, hasKey: key !== undefined, ...options });
     },
-    connectAs: async (trackers, options) => {
-      const key = await findKey(trackers, io.env, { send: plain, clock: nodeClock });
+    connectAs: async (given, options) => {
+      const key = await findKey(given, io.env, { send: plain, clock: nodeClock });
+      const trackers = key?.movedTo ?? given;
       const sendAs = key === undefined ? undefined : await keyedSends(key, trackers);
       return sendAs && ((uid) => clientOn(sendAs(uid), { trackers, hasKey: true, ...options }));
     },

@@ -18,7 +18,7 @@ test('the hint for an empty data directory first warns that the tracker may be r
   );
   assert.match(
     hintOf(withCure(new OffshoreError('log-damaged'), own)) ?? '',
-    /^The other trackers have all the metadata\. 1\. Move/,
+    /^If the other trackers have a leader, they have all the metadata\. 1\. Move.* with --recover\.$/,
   );
 });
 

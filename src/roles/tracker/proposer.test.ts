@@ -20,7 +20,7 @@ test('an entry carries wall time and cluster age, and its index and results come
 
   assert.is(index, world.state.index);
   assert.equal(results.map((each) => each.kind), ['session', 'session']);
-  assert.equal([world.entries[0]?.wallMs, world.entries[0]?.clusterAge], [1_040, 40]);
+  assert.equal([world.entries[0]?.wallMs, world.entries[0]?.clusterAge], [1_700_000_000_040, 40]);
 });
 
 test('a refusal of the state is the error it names', async () => {

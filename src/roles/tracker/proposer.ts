@@ -4,13 +4,14 @@
 import { mustExist } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { ClusterAge, LogIndex, WallMillis } from '../../base/ids.ts';
+import type { ClusterAge, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Leadership, ProposalUrgency } from '../../raft/driver/raft-status.ts';
 import type { Command, CommandResult } from '../../storage/meta/core/command.ts';
 import { encodeCommand, encodeEntry } from '../../storage/meta/core/codec/command-codec.ts';
 import { firstLevel, levelOf } from '../../storage/meta/core/levels.ts';
 import { ClusterAgeCounter } from './cluster-age.ts';
+import { Timekeeper, type TimekeeperDeps } from './time/timekeeper.ts';
 import { metaMachine, type TrackerRaft } from './tracker-raft.ts';
 
 export interface Committed<Results> {
@@ -19,25 +20,27 @@ export interface Committed<Results> {
 }
 
 export class Proposer {
+  readonly time: Timekeeper;
   readonly #raft: TrackerRaft;
-  readonly #clock: Clock;
   readonly #age: ClusterAgeCounter;
   #witnessPauses = 0;
 
-  constructor(deps: { readonly raft: TrackerRaft; readonly clock: Clock }) {
+  constructor(deps: { readonly raft: TrackerRaft; readonly clock: Clock } & Pick<TimekeeperDeps, 'peerClocks'>) {
     this.#raft = deps.raft;
-    this.#clock = deps.clock;
     this.#age = new ClusterAgeCounter(deps);
+    this.time = new Timekeeper({
+      ...deps, clusterAge: () => this.clusterAge(), append: (time, command, signal) => deps.raft.propose(encodeEntry(time, [encodeCommand(command)]), signal, 'frees'),
+    });
   }
 
   /** One entry; one result a command, in order. Throws what `RaftNode.propose` throws. */
   async propose(wanted: readonly Command[], signal: AbortSignal, urgency: ProposalUrgency = 'ordinary'): Promise<Committed<readonly CommandResult[]>> {
     if (this.#raft.leadership() === undefined) await this.#mustLead(signal);
+    if (this.time.isReviewDue) await this.time.review(signal);
     const level = metaMachine(this.#raft).level();
     const commands = wanted.map((command) => forLevel(this.#witnessPauses > 0 ? withoutWitnesses(command) : command, level));
     mustKnow(commands, level);
-    const clusterAge = this.clusterAge();
-    const data = encodeEntry({ wallMs: this.#clock.wallMs() as WallMillis, clusterAge }, commands.map(encodeCommand));
+    const data = encodeEntry(this.time.stamp(), commands.map(encodeCommand));
     if (data.length > limits.entryBytesMax) throw new OffshoreError('body-too-large', { bytes: data.length, bytesMax: limits.entryBytesMax });
     const { index, result } = await this.#raft.propose(data, signal, urgency);
     return { index, results: result };

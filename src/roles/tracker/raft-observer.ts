@@ -26,6 +26,7 @@ export function raftObserver(log: Logger, metrics: Metrics): (event: RaftEvent) 
       case 'quiet-changed': return;
       case 'disk-floor': return event.floor === 'ample' ? log.info('raft.disk-floor', { floor: event.floor }) : log.warn('raft.disk-floor', { floor: event.floor });
       case 'disk-hung': return log.error('raft.disk-slow', { ms: Math.round(event.ms) });
+      case 'rolled-back': return log.warn('raft.rolled-back', { peer: event.peer, entries: event.entries });
       case 'membership-changed': return log.info('raft.membership-changed', { index: event.index });
       case 'waiting-for-trackers': return log.info('raft.waiting-for-trackers', { missing: event.missing });
       case 'failed': return log.error('raft.failed', errorFields(event.error));

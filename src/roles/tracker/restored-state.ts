@@ -10,7 +10,7 @@ import type { Sha256 } from '../../model/chunk.ts';
 import type { OperationId } from '../../model/operation.ts';
 import { readBackup, type BackupHeader } from '../../protocol/backup-file.ts';
 import type { FoundingBackup } from '../../raft/driver/members/founding-backup.ts';
-import { decodeSnapshotPage, type SnapshotPage } from '../../raft/driver/snapshots/snapshot-page.ts';
+import { decodeSnapshotPage } from '../../raft/driver/snapshots/snapshot-page.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import { encodeCommand, encodeEntry } from '../../storage/meta/core/codec/command-codec.ts';
 import type { MetaFolders } from '../../storage/meta/folders.ts';
@@ -19,6 +19,7 @@ import { accessFact } from '../../storage/meta/core/access/records.ts';
 import type { Command } from '../../storage/meta/core/command.ts';
 import { type TrackerIdentity, missingSecretError } from './access/tracker-identity.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
+import type { KvEntry } from '../../storage/kv/kv.ts';
 import { adaptToLostSeeders } from './backup/lost-seeders.ts';
 import { decryptBackupPage } from './encryption/backup-pages.ts';
 
@@ -70,7 +71,7 @@ async function load({ path, data, keys, seeders, digest, header, folder, progres
   const { last } = staging.part;
   try {
     for await (const part of readBackup(chunksOf(path, deps.files), deps.sha256)) {
-      if (part.kind === 'page') await staging.put(mustDecode(decryptBackupPage(part.bytes, { secrets: deps.identity?.secrets.all ?? [], data })).entries.filter((entry) => last === undefined || compareBytes(entry.key, last) > 0));
+      if (part.kind === 'page') await staging.put(decodeBackupPage(part.bytes, { secrets: deps.identity?.secrets.all ?? [], data }).filter((entry) => last === undefined || compareBytes(entry.key, last) > 0));
     }
     await staging.seal({ index, term, confState });
   } catch (error) {
@@ -93,9 +94,9 @@ async function load({ path, data, keys, seeders, digest, header, folder, progres
   }
 }
 
-function mustDecode(bytes: Uint8Array): SnapshotPage {
+export function decodeBackupPage(...page: Parameters<typeof decryptBackupPage>): readonly KvEntry[] {
   try {
-    return decodeSnapshotPage(bytes);
+    return decodeSnapshotPage(decryptBackupPage(...page)).entries;
   } catch (error) {
     if (error instanceof DecodeError) throw new OffshoreError('backup-damaged', {}, { cause: error });
     throw error;

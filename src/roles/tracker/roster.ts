@@ -20,6 +20,8 @@ export type SeederSpace = Omit<HeartbeatRequest, 'inventory' | 'seeder' | 'incar
 
 interface Heard {
   atMs: number;
+  /** Its clock at that time. */
+  wallMs?: number | undefined;
   space: SeederSpace;
   /** What the duties heard of its space last. */
   roomNews: SeederSpace;
@@ -67,6 +69,7 @@ export class Roster {
     if (isRoomNews) heard.roomNews = space;
     this.holds.release(seeder);
     heard.atMs = nowMs;
+    heard.wallMs = beat.wallMs;
     heard.speed = measureSpeed(heard.speed, { atMs: nowMs, fetchedBytes: beat.upkeep.fetchedBytes });
     heard.presence = 'here';
     heard.space = space;
@@ -164,6 +167,12 @@ export class Roster {
   canStore(): boolean {
     const spaces = [...this.#heard].filter(([id]) => this.isAlive(id)).map(([, { space }]) => space);
     return spaces.length >= (this.#heard.size > 1 ? 2 : 1) && bytesToReclaim(spaces) === 0;
+  }
+
+  /** What the clock of a seeder that is alive says now. */
+  wallMsOf(seeder: SeederId): number | undefined {
+    const wallMs = this.isAlive(seeder) ? this.#heard.get(seeder)?.wallMs : undefined;
+    return wallMs === undefined ? undefined : wallMs + this.sinceHeartbeatMs(seeder);
   }
 
   space(seeder: SeederId): SeederSpace | undefined {

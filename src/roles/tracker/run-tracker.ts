@@ -15,19 +15,22 @@ import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { lockedTrackerApp } from './encryption/lock-api.ts';
 import { TrackerLock } from './encryption/tracker-lock.ts';
-import { upgradeAdvice } from './cure.ts';
-import { openTracker, type Tracker } from './tracker.ts';
+import { upgradeAdvice, withCure } from './cure.ts';
+import { openTracker, type Tracker, peerUrlsOf } from './tracker.ts';
 import { Dialer } from '../access/dialer.ts';
 import { GuardedUpgrades } from '../http/guarded-upgrades.ts';
 import type { RouteCaller } from '../http/gate.ts';
 import type { Hello } from '../../raft/driver/transport/stream.ts';
 import { openTrackerIdentity, type TrackerIdentity } from './access/tracker-identity.ts';
+import { SpaceReserve } from './recovery/space-reserve.ts';
+import { Supersession } from './recovery/supersession.ts';
 
 export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log } = deps;
   const lifecycle = new Lifecycle({ clock });
   const stopping = new AbortController();
-  const files = nodeFileIo();
+  const reserve = new SpaceReserve(options.data, nodeFileIo());
+  const { files } = reserve;
   await files.makeFolder(options.data);
 
   const identity = openTrackerIdentity(options, deps);
@@ -36,6 +39,13 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
   const dialer = identity && lifecycle.own('connections', new Dialer({ sender: 'tracker', trackers }, { list: identity.node.list, context: identity.node.context, passes: () => undefined, plain: deps.send, clock }), (each) => each.close());
 
   const send = dialer?.send ?? deps.send;
+  const supersession = new Supersession({ ...options, peers: () => peerUrlsOf(options, identity) }, { ...deps, files, send });
+  const explain = async (error: Error): Promise<Error> => withCure(await supersession.explain(error), options);
+  await supersession.mustNotHaveStopped().catch(async (error: Error) => {
+    await lifecycle.stop();
+    throw withCure(error, options);
+  });
+  await identity?.node.mustNotRunElsewhere(options.advertise);
   const lock = identity && await TrackerLock.open(options, { ...deps, files, identity, send });
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((resolve) => { fail = resolve; });
@@ -43,7 +53,7 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
 
   /** The seat: identity is drawn and durable before anybody can ask for it. */
   const open = (): Promise<Tracker> => openTracker({ ...options, layout: testSwitches.isShortLived ? { partitions: shortLivedPartitions } : {}, whenWiped: options.start === 'join' ? 'wait' : 'refuse' }, {
-    ...deps, files, openKv: checkedOpen(openLevelKv, files), drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock, secured: dialer?.stream }),
+    ...deps, files, openKv: reserve.guard(checkedOpen(openLevelKv, files)), canSalvage: true, drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock, secured: dialer?.stream }),
     onQuiet: (isQuiet) => (isQuiet ? streamTicker(clock).pause() : streamTicker(clock).resume()),
     identity, lock, send,
   }).catch((error: Error) => Promise.reject(upgradeAdvice(error, options.data) ?? error));
@@ -71,7 +81,7 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
     return { ready: started.then(() => tracker.raft.readBarrier(stopping.signal)) };
   };
   const starting = run();
-  const settled = starting.catch((error: Error) => stopping.signal.aborted || fail(error));
+  const settled = starting.catch(async (error: Error) => stopping.signal.aborted || fail(await explain(error)));
   const ready = starting.then((running) => running.ready).then(
     () => log.info('role.ready', { role: 'tracker', ms: Math.round(clock.monotonicMs() - startMs) }),
     // Stopped or failed before it was ready: `failed` tells which.
@@ -80,6 +90,20 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
 
   return {
     name: options.id, url: options.advertise, ready, failed,
+    tracker: {
+      secret: () => identity?.secrets.newest,
+      absentMembers: () => {
+        const raft = served.tracker?.raft;
+        const status = raft?.status();
+        return status?.phase === 'running' ? status.members.filter(({ id }) => id !== status.id && raft?.isConnectedTo(id) !== true) : undefined;
+      },
+      stopIfSuperseded: async (urls) => {
+        const error = await supersession.find(urls);
+        if (error === undefined) return;
+        served.tracker?.raft.abort(error);
+        fail(await explain(error));
+      },
+    },
     stop: async () => {
       stopping.abort(new OffshoreError('stopping'));
       await settled;
@@ -108,5 +132,5 @@ function serve(tracker: Tracker, identity: TrackerIdentity | undefined, deps: Ro
 
 /** A tracker speaks for itself alone. */
 function isOwn({ fromName, incarnation }: Hello, { peer }: RouteCaller): boolean {
-  return peer === undefined || (peer.name === fromName && (peer.standing !== 'listed' || peer.incarnation === incarnation));
+  return peer === undefined || (peer.standing === 'listed' ? peer.incarnation === incarnation : peer.name === fromName);
 }

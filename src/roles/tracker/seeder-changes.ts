@@ -17,7 +17,7 @@ import type { Proposer } from './proposer.ts';
 import type { Roster } from './roster.ts';
 import { readSeederFacts, type SeederFacts } from './seeder-facts.ts';
 import { refuseDraining, refuseFull, refuseNeeded, refuseRisky, refuseStuck } from './seeder-refusals.ts';
-import { readState, type TrackerRaft } from './tracker-raft.ts';
+import { readState, type TrackerRaft, metaMachine } from './tracker-raft.ts';
 
 export interface SeederChangesDeps {
   readonly raft: TrackerRaft;
@@ -35,7 +35,9 @@ interface Plan {
   readonly risk: Risk;
 }
 
-type Danger = SeederChangeRequest['danger'];
+/** `fewer-copies`: accepts only that a drain leaves fewer seeders than a class has copies. */
+type Danger = SeederChangeRequest['danger'] | 'fewer-copies';
+type Request = Omit<SeederChangeRequest, 'danger'> & { readonly danger: Danger };
 
 const noRisk: Risk = { rows: [], pillars: [] };
 const nothing: Plan = { moves: 0, arriving: new Map(), risk: noRisk };
@@ -51,11 +53,11 @@ export class SeederChanges {
   }
 
   /** `user`: who a job is started for. */
-  run(request: SeederChangeRequest, signal: AbortSignal, user: string = anyone): Promise<SeederChangeAnswer> {
+  run(request: Request, signal: AbortSignal, user: string = anyone): Promise<SeederChangeAnswer> {
     return this.#alone.run(signal, () => this.#run(request, user, signal));
   }
 
-  async #run({ change, mode, danger }: SeederChangeRequest, user: string, signal: AbortSignal): Promise<SeederChangeAnswer> {
+  async #run({ change, mode, danger }: Request, user: string, signal: AbortSignal): Promise<SeederChangeAnswer> {
     this.#deps.roster.enter(mustLead(this.#deps.raft));
     const { value: facts } = await readState(this.#deps.raft, signal, (queries) => readSeederFacts(change.seeder, queries, this.#deps));
     const { command, moves, arriving, risk } = this.#plan(change, facts, danger);
@@ -80,16 +82,17 @@ export class SeederChanges {
 
   #planDrain(facts: SeederFacts, danger: Danger): Plan {
     const { layout, seeder } = facts;
+    const level = metaMachine(this.#deps.raft).level();
     if (seeder.state === 'draining' || facts.drain !== undefined) return nothing;
-    const planned = planWith(layout, seeder.id, { full: this.#deps.roster.full(layout.seeders), optionalMovesMax: 0 }, (each) => ({ ...each, state: 'draining' }));
+    const planned = planWith(layout, seeder.id, { full: this.#deps.roster.full(layout.seeders), optionalMovesMax: 0, ...(danger !== 'refuse' && { level }) }, (each) => ({ ...each, state: 'draining' }));
     const stuck = layout.classes.filter((each, i) => {
       const moved = new Map(planned[i]?.moves.map((move) => [move.partition, move.now]));
       return each.partitions.some(({ now }, partition) => (moved.get(partition) ?? now).includes(seeder.id));
     });
-    if (stuck.length > 0) throw refuseStuck(seeder, stuck);
+    if (stuck.length > 0) throw refuseStuck(seeder, stuck, level);
     const arriving = arrivals(layout, planned, facts.bytesOf);
     const full = layout.seeders.filter(({ id, capacityBytes }) => this.#deps.roster.fullness({ id, capacityBytes }, arriving.get(id)) > limits.fullShare && arriving.has(id));
-    if (danger === 'refuse' && full.length > 0) throw refuseFull(seeder, full);
+    if (danger !== 'accept' && full.length > 0) throw refuseFull(seeder, full);
     // One that answers gives its copies away before they go.
     const risk = this.#deps.roster.isAlive(seeder.id) ? noRisk : riskWithout(seeder.id, facts.answering);
     return { command: { kind: 'start-job', user: anyone, spec: { kind: 'drain', seeder: seeder.id } }, moves: countMoves(planned), arriving, risk };

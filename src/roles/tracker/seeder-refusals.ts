@@ -5,6 +5,7 @@ import { limits, second } from '../../base/limits.ts';
 import { countText } from '../../base/human-format.ts';
 import type { Job } from '../../model/job.ts';
 import type { ClassLayout, SeederInfo } from '../../model/layout.ts';
+import { machineNameOf } from '../../model/machine-name.ts';
 import { formatStorageClass, fromClassCode } from '../../model/storage-class.ts';
 import type { Risk } from './core/seeder-plan.ts';
 
@@ -22,9 +23,14 @@ export function refuseNeeded({ name }: SeederInfo, why: number | 'answers'): Off
 }
 
 /** Without it there are too few seeders for lists as long as the class needs. */
-export function refuseStuck({ name }: SeederInfo, classes: readonly ClassLayout[]): OffshoreError {
+export function refuseStuck({ name }: SeederInfo, classes: readonly ClassLayout[], level: number): OffshoreError {
   const named = classes.map(({ classCode }) => formatStorageClass(fromClassCode(classCode))).join(', ');
-  return new OffshoreError('unsafe-change', { seeder: name, hint: 'Add a seeder first: start one with --role=seeder, an empty disk and, in a closed cluster, an invitation.' }, {
+  const machine = machineNameOf(name);
+  const add = machine === name ? 'Add a seeder first: start one with --role=seeder, an empty disk and, in a closed cluster, an invitation.' : 'Add a disk or a machine first.';
+  const shrink = level < 6 ? 'To keep fewer copies instead, first run: offshore config set format-level 6'
+    : `To keep fewer copies instead, use --force${machine === name ? '' : `, or retire the whole machine: offshore machine remove ${machine}`}`;
+  const hasShards = classes.some(({ classCode }) => fromClassCode(classCode).kind === 'ec');
+  return new OffshoreError('unsafe-change', { seeder: name, hint: hasShards ? add : `${add} ${shrink}` }, {
     message: `Without ${name} there would be too few seeders with free space for ${named}`,
   });
 }

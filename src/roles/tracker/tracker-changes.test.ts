@@ -13,7 +13,7 @@ import { encodeIdentityAnswer } from '../../raft/driver/members/identity-answer.
 import type { Member } from '../../raft/driver/members/members.ts';
 import type { RaftStatus } from '../../raft/driver/raft-status.ts';
 import { never } from '../../../test/support/seeder-world.ts';
-import type { ManualClock } from '../../../test/support/manual-clock.ts';
+import { ManualClock } from '../../../test/support/manual-clock.ts';
 import { TrackerWorld } from '../../../test/support/tracker-world.ts';
 import { TrackerChanges } from './tracker-changes.ts';
 import { trackerSelf } from './tracker-view.ts';
@@ -59,7 +59,7 @@ class Desk {
       const newcomer = this.waiting.get(to);
       if (this.silent.has(to) || (known ?? newcomer) === undefined) throw new OffshoreError('unreachable');
       const body = path === pathTo('identity') ? encodeIdentityAnswer({ kind: 'empty', ...(newcomer ?? known ?? member(0)), initial: [], drawnMs: 0 as WallMillis })
-        : encodeJson({ ...trackerSelf(raft), id: known?.id, ...(this.#isBehind(to) ? { leader: undefined } : {}) });
+        : encodeJson({ ...trackerSelf({ raft, clock: new ManualClock() }), id: known?.id, ...(this.#isBehind(to) ? { leader: undefined } : {}) });
       return { status: 200, headers: {}, body: [body] };
     };
     this.clock = world.clock;

@@ -14,6 +14,7 @@ import { mustParse } from '../../protocol/schema/matches-schema.ts';
 import type { Member } from '../../raft/driver/members/members.ts';
 import type { RaftStatus } from '../../raft/driver/raft-status.ts';
 import { firstLevel, supportedLevel } from '../../storage/meta/core/levels.ts';
+import { clocksAgree } from '../../storage/meta/core/time/judge-clock.ts';
 import { compareAtNewest, ownMarks } from './state-comparison.ts';
 import type { TrackerRaft } from './tracker-raft.ts';
 
@@ -22,6 +23,7 @@ export interface TrackerViewDeps {
   readonly send: Send;
   readonly clock: Clock;
   readonly encryption?: { readonly report: TrackerKeyReport } | undefined;
+  readonly nameCopies?: { readonly count: number } | undefined;
 }
 
 /** `self` is absent when it did not answer in time, or somebody else did. */
@@ -30,9 +32,10 @@ export interface SeenTracker {
   readonly self?: TrackerSelf;
 }
 
-export function trackerSelf(raft: TrackerRaft, encryption?: TrackerViewDeps['encryption']): TrackerSelf {
+export function trackerSelf({ raft, clock, encryption, nameCopies }: Omit<TrackerViewDeps, 'send'>): TrackerSelf {
   const { id, name, role, term, leader, commit, applied, disk, receiving } = raft.status();
   return {
+    wallMs: clock.wallMs(), ...(nameCopies && { nameCopies: nameCopies.count }),
     name, role: role === 'pre-candidate' ? 'candidate' : role, term, commit, applied, disk, level: supportedLevel, marks: ownMarks(raft), ...(encryption && { diskKey: encryption.report }),
     ...(id === undefined ? {} : { id }), ...(leader === undefined ? {} : { leader: leader.id }), ...(receiving === undefined ? {} : { receiving }),
   };
@@ -42,7 +45,7 @@ export function trackerSelf(raft: TrackerRaft, encryption?: TrackerViewDeps['enc
 export function seeTrackers(deps: TrackerViewDeps, signal: AbortSignal): Promise<readonly SeenTracker[]> {
   const { members, id } = deps.raft.status();
   return Promise.all(members.map(async (member) => {
-    const self = member.id === id ? trackerSelf(deps.raft, deps.encryption) : await maybeAsk(member, deps, signal);
+    const self = member.id === id ? trackerSelf(deps) : await maybeAsk(member, deps, signal);
     return self === undefined ? { member } : { member, self };
   }));
 }
@@ -58,17 +61,26 @@ export function wellTrackers(seen: readonly SeenTracker[], leading: Pick<RaftSta
   return new Set(well.map(({ member }) => member.id));
 }
 
-export function toTrackerStatuses(seen: readonly SeenTracker[], raft: RaftStatus): readonly TrackerStatus[] {
+export function toTrackerStatuses(seen: readonly SeenTracker[], raft: RaftStatus, nowMs?: number): readonly TrackerStatus[] {
   const own = seen.find(({ member }) => member.id === raft.id)?.self;
   const commit = Math.max(0, ...seen.map(({ self }) => self?.commit ?? 0));
   return seen.map(({ member, self }): TrackerStatus => {
     const known = { id: member.id, name: member.name, url: member.url, seat: raft.learners.includes(member.id) ? 'learner' : 'voter' } as const;
     if (self === undefined) return { ...known, role: 'unreachable' };
-    const { role, term, applied, disk, receiving } = self;
+    const { role, term, applied, disk, receiving, wallMs, nameCopies } = self;
+    const peer = raft.peers.find((each) => each.member.id === member.id);
+    const notes = {
+      ...(peer?.isStalled && receiving === undefined && { stalled: true as const }), ...(peer?.wasRolledBack && { rolledBack: true as const }),
+      ...clockNote(wallMs, nowMs), ...(nameCopies !== undefined && { nameCopies }),
+    };
     const compared = own === undefined ? undefined : compareAtNewest(own.marks, self);
     const state = compared === undefined ? {} : { state: compared.own === compared.theirs ? 'equal' as const : 'differs' as const };
-    return { ...known, role, term, commit: self.commit, applied, lag: commit - applied, disk, ...(receiving === undefined ? {} : { receiving }), ...state };
+    return { ...known, role, term, commit: self.commit, applied, lag: commit - applied, disk, ...(receiving === undefined ? {} : { receiving }), ...state, ...notes };
   });
+}
+
+export function clockNote(wallMs: number | undefined, nowMs: number | undefined): Pick<TrackerStatus, 'clockAheadMs'> {
+  return wallMs === undefined || nowMs === undefined || clocksAgree(wallMs, nowMs) ? {} : { clockAheadMs: Math.round(wallMs - nowMs) };
 }
 
 async function maybeAsk(member: Member, deps: TrackerViewDeps, signal: AbortSignal): Promise<TrackerSelf | undefined> {

@@ -60,7 +60,7 @@ import { mountEncryptionApi } from './encryption/encryption-api.ts';
 import { EncryptionDuty } from './encryption/encryption-duty.ts';
 import { mountLockApi } from './encryption/lock-api.ts';
 import { TrackerEncryption } from './encryption/tracker-encryption.ts';
-import { TrackerLock } from './encryption/tracker-lock.ts';
+import { TrackerLock, otherTrackersOf } from './encryption/tracker-lock.ts';
 import { measureWebhooks } from './events/event-api.ts';
 import { EventQueuer } from './events/event-queuer.ts';
 import { HealthMemo } from './health-memo.ts';
@@ -69,7 +69,7 @@ import { Replayer } from './journal/replayer.ts';
 import { StreamRecovery } from './journal/stream-recovery.ts';
 import { Witness } from './journal/witness.ts';
 import { LayoutMemo } from './layout-memo.ts';
-import { requestSeatUntilVoter } from './machines/seats.ts';
+import { requestSeatUntilVoter, mountSeatApi } from './machines/seats.ts';
 import { Proposer } from './proposer.ts';
 import { raftObserver } from './raft-observer.ts';
 import { openBackup } from './restored-state.ts';
@@ -85,7 +85,15 @@ import { BucketSweeper } from './s3/bucket-sweeper.ts';
 import { ConsoleDirectories } from './duties/console-directories.ts';
 import { answerJson, mount, readJson } from '../http/exchange.ts';
 import { empty } from '../../protocol/schema/values.ts';
+import { diskKeysOf } from './encryption/key-shares.ts';
+import { mountMachineChanges } from './machines/machine-changes.ts';
+import { mountMachineInvitations } from './machines/machine-invitations.ts';
 import { mustLead } from './must-lead.ts';
+import { NameCopies } from './recovery/name-copies.ts';
+import { repairLog } from './recovery/repair-log.ts';
+import { Supersession, mountSupersessionApi } from './recovery/supersession.ts';
+import { SeederChanges } from './seeder-changes.ts';
+import { peerClocks, ClockDuty, mountClockApi } from './time/clock-duty.ts';
 
 /** What only a process or a simulated one can give. */
 export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawIncarnation' | 'defer' | 'dial'> & {
@@ -97,6 +105,8 @@ export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawInc
   readonly identity?: TrackerIdentity | undefined;
   /** It comes with the identity, and must be unlocked. */
   readonly lock?: TrackerLock | undefined;
+  /** Whether the stores are LevelDB's files, whose intact parts can be read. */
+  readonly canSalvage?: boolean;
 };
 
 /** Where Raft's timing, or what a cluster begins with, differs from production's. */
@@ -125,7 +135,7 @@ export interface RunningTracker {
   readonly ended: Promise<void>;
 }
 
-export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders'> & TrackerTuning, ports: RoleDeps & TrackerPorts): Promise<Tracker> {
+export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders' | 'found' | 'nameCopyDirectories'> & TrackerTuning, ports: RoleDeps & TrackerPorts): Promise<Tracker> {
   const { clock, log, metrics, identity, lock } = ports;
   const encryption = identity && lock && new TrackerEncryption(options, { ...ports, identity, lock });
   const deps = { ...ports, openKv: encryption?.stores.open ?? ports.openKv };
@@ -134,16 +144,18 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const failed = new Promise<Error>((resolve) => {
     fail = resolve;
   });
-  const failAs = (error: unknown): void => fail(withCure(toError(error), options));
+  const supersession = new Supersession({ ...options, peers: () => [...peerUrlsOf(options, identity), ...raft.status().members.map(({ url }) => url)].filter((url) => url !== options.advertise) }, deps);
+  const failAs = (error: unknown): void => void supersession.explain(toError(error)).then((explained) => fail(withCure(explained, options)), fail);
 
   const states = new MetaFolders({ parent: `${options.data}/states`, group: 1, cacheBytes: limits.stateCacheBytes }, { open: deps.openKv, io: deps.files, sha256: deps.sha256, clock });
   const backup = options.restore === undefined ? {} : { backup: await openBackup({ path: options.restore, data: options.data, keys: options.restoredKeys ?? 'all', seeders: options.restoredSeeders }, { ...deps, states }) };
   const observe = raftObserver(log, metrics);
   const wakeUps = new WakeUps({ clock, state: () => stateOf(raft), ...(options.losesWakeUp === undefined ? {} : { isMissed: options.losesWakeUp }) });
-  const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data }, {
+  const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data, isListed: identity?.node.hasListedName === true }, {
     ...deps, sha256: (bytes) => deps.sha256([bytes]), states,
-    registeredUrl: (incarnation) => deps.identity?.node.list.trust.nodes.find((node) => node.role === 'tracker' && node.incarnation === incarnation)?.url || undefined,
+    registered: (incarnation) => deps.identity?.node.list.trust.nodes.findLast((node) => node.role === 'tracker' && node.incarnation === incarnation),
     mayBeQuiet: () => raft.status().phase === 'running' && metaMachine(raft).level() >= 5,
+    repairLog: async () => ports.canSalvage === true && repairLog(options.data, { ...deps, states, diskKeys: lock?.keys === undefined ? [] : diskKeysOf(lock.keys) }),
     aroundChange: (propose, signal) => recovery.withAllInLog(propose, signal),
     observe: (event) => {
       observe(event);
@@ -158,15 +170,17 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       if (event.kind === 'group-applied' || event.kind === 'role-changed') wakeUps.recheck();
     },
   });
+  await supersession.mustNotHaveStopped();
   raft.failed.then(failAs, () => undefined);
 
   const roster = new Roster({ clock, tell: (news) => wakeUps.notify(news) });
-  const proposer = new Proposer({ raft, clock });
+  const proposer = new Proposer({ raft, clock, peerClocks: (signal) => peerClocks({ ...deps, raft }, signal) });
   const witness = new Witness(options, { ...deps, raft, fail: failAs });
   const recovery: StreamRecovery = new StreamRecovery({ ...deps, raft, proposer, witness });
   const recalls = new TreeRecalls({ raft, proposer, wakeUps, clock });
   const access = createTrackerAccess(options, { ...deps, raft, proposer, recalls, identity, diskReady: () => diskReady, fail });
   const { gate, credentialManager, secretManager } = access;
+  const nameCopies = options.nameCopyDirectories && new NameCopies(options.nameCopyDirectories, { ...deps, raft, secretManager });
   const layouts = new LayoutMemo();
   const strays = new StrayWatch({ proposer });
   const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout, options.expectedSeeders);
@@ -180,7 +194,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
     new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer, new UsageCounter({ raft, proposer }),
     new EventQueuer({ raft, proposer, backlogs: access.eventSender.backlogs }),
-    access.eventSender, new EncryptionDuty(encryptionDeps),
+    access.eventSender, new EncryptionDuty(encryptionDeps), new ClockDuty({ ...deps, raft, proposer }),
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -192,6 +206,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountEncryptionApi(app, encryptionDeps);
   mountLockApi(app, { identity, lock });
   mountRaftApi(app, { raft });
+  mountSupersessionApi(app, raft, supersession);
   mountNamespaceApi(app, { raft, recalls, bundled: new BundledFileReader({ ...deps, raft, layouts }) });
   mountReadsApi(app, { recalls });
   mountFindApi(app, { raft, recalls, clock });
@@ -214,10 +229,13 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountDeletionApi(app, { raft, proposer, strays });
   mountCollectionApi(app, { raft, proposer, roster, bundler });
   mountSettingsApi(app, { raft, proposer, send: deps.send, clock });
-  mountSeederAdminApi(app, { raft, proposer, roster, layouts, clock });
+  const seederChanges = new SeederChanges({ raft, proposer, roster, layouts });
+  mountSeederAdminApi(app, { raft, proposer, roster, layouts }, seederChanges);
+  const machineDeps = { ...deps, raft, proposer, roster, layouts, secretManager, seederChanges };
+  for (const mountApi of [mountMachineInvitations, mountSeatApi, mountMachineChanges, mountClockApi]) mountApi(app, machineDeps);
   mountInventoryApi(app, { raft, roster, layouts });
-  mountStatusApi(app, { raft, roster, layouts, encryption, health: new HealthMemo({ clock }), send: deps.send, clock });
-  mountTrackerApi(app, { raft, proposer, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
+  mountStatusApi(app, { raft, proposer, nameCopies, roster, layouts, encryption, health: new HealthMemo({ clock }), send: deps.send, clock });
+  mountTrackerApi(app, { raft, proposer, nameCopies, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
   const backups = new Backups({ raft, recovery, secretManager, clock });
   mountBackupApi(app, backups, (by, signal) => credentialManager.auditBackup(by, signal));
 
@@ -228,14 +246,14 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       // A newcomer needs its row before the cluster lets it in.
       const kept = credentialManager.run(signal).catch(failAs);
       if (options.requestsSeat) requestSeatUntilVoter({ raft, clock, identity: deps.identity, trackers: access.trackers }, signal).catch(failAs);
-      const started = diskReady.then(() => (signal.aborted ? Promise.reject(toAbortError(signal)) : raft.start(signal)));
+      const started = diskReady.then(() => (signal.aborted ? Promise.reject(toAbortError(signal)) : raft.start(signal))).then(() => nameCopies?.verify());
       started.catch((error: unknown) => {
         if (!signal.aborted) failAs(error);
       });
       const dutyDeps = { leadership: () => raft.leadership(), wakeUps, clock, log };
       const ended = started.then(async () => {
         credentialManager.refresh();
-        await Promise.all([kept, witness.open(), encryption?.run(raft, signal), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
+        await Promise.all([kept, witness.open(), nameCopies?.run(signal), encryption?.run(raft, signal), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
         await witness.close();
       }, () => undefined);
       ended.catch(failAs);
@@ -244,6 +262,11 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       return { started, ended };
     },
   };
+}
+
+/** The addresses of other trackers that are known without the state. */
+export function peerUrlsOf({ peers, found = [], advertise }: Pick<TrackerOptions, 'peers' | 'found' | 'advertise'>, identity: TrackerIdentity | undefined): readonly string[] {
+  return [...found, ...peers, ...identity === undefined ? [] : otherTrackersOf(identity.node)].map(({ url }) => url).filter((url) => url !== advertise);
 }
 
 function stateOf(raft: TrackerRaft): ReturnType<WakeUpsDeps['state']> {

@@ -1,4 +1,5 @@
-// `offshore --backup TARGET`: the session's commands read a point of a backup instead of a cluster.
+// `offshore --backup TARGET`: the session's commands read a point of a backup instead of a cluster. With `--disks`, they
+// read the disks of machines that are not running.
 
 import type { PointChoice } from '../../backup/restore/read-point.ts';
 import type { ErrorCodeName } from '../../base/error-codes.ts';
@@ -6,9 +7,10 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { When } from '../../model/when.ts';
 import type { BackupReader, LoadedPoint } from '../cluster/backup-tools.ts';
+import { resolveLocal } from '../files/local-files.ts';
 import type { ShellSession } from '../session.ts';
 import type { ShellDeps } from '../shell-io.ts';
-import { openNamedBackup, parsePointChoice, pointNotes } from './backup-source.ts';
+import { openNamedBackup, parsePointChoice, pointNotes, askSecret } from './backup-source.ts';
 
 export function backupConnection(
   {
@@ -42,6 +44,31 @@ export function backupConnection(
     } finally {
       release();
     }
+  };
+}
+
+export function disksConnection(
+  { paths, isQuiet }: { readonly paths: readonly string[]; readonly isQuiet: boolean },
+  { sessionOf, deps }: { readonly sessionOf: () => ShellSession; readonly deps: ShellDeps },
+): ShellDeps['connect'] {
+  return async () => {
+    const [session, interrupt] = [sessionOf(), new AbortController()];
+    const { stdin: input, stderr } = session.options;
+    const release = deps.interrupts(() => interrupt.abort());
+    return (await deps.backupTools())
+      .openDisks({
+        paths: paths.map((path) => resolveLocal(session.localCwd, path, session.lookup('HOME'))),
+        askSecret: () => askSecret('encrypted disks', { session, input, signal: interrupt.signal }),
+        warn: (text) =>
+          void (
+            isQuiet ||
+            stderr.write(`${text}\n`).then(
+              () => stderr.flush(),
+              () => undefined,
+            )
+          ),
+      })
+      .finally(release);
   };
 }
 

@@ -46,7 +46,7 @@ export async function openNamedBackup(
   deps: BackupSourceDeps,
   connect = () => deps.session.remote(),
 ): Promise<BackupReader> {
-  const { session, input, signal } = deps;
+  const { session, signal } = deps;
   const tools = await session.deps.backupTools();
   if (isTargetName(typed)) {
     const access = await (await connect()).backups.access(typed, signal).catch((cause: unknown) => {
@@ -60,17 +60,19 @@ export async function openNamedBackup(
     });
     return tools.openConfigured(access);
   }
-  const askSecret = async (): Promise<string> => {
-    if (session.lookup('OFFSHORE_SECRET_FILE')) return readNamedFile(session, 'OFFSHORE_SECRET_FILE', signal);
-    const pasted = await readPasted(input, 'Paste the cluster secret: ', signal);
-    if (pasted !== '') return pasted;
-    throw new OffshoreError(
-      'bad-option',
-      { hint: 'Pass it on standard input, or set OFFSHORE_SECRET_FILE.' },
-      { message: 'Reading a backup requires the cluster secret' },
-    );
-  };
-  return tools.openWithSecret(await addressOf(locationOf(session, typed), deps), askSecret, signal);
+  const address = await addressOf(locationOf(session, typed), deps);
+  return tools.openWithSecret(address, () => askSecret('a backup', deps), signal);
+}
+
+export async function askSecret(what: string, { session, input, signal }: BackupSourceDeps): Promise<string> {
+  if (session.lookup('OFFSHORE_SECRET_FILE')) return readNamedFile(session, 'OFFSHORE_SECRET_FILE', signal);
+  const pasted = await readPasted(input, 'Paste the cluster secret: ', signal);
+  if (pasted !== '') return pasted;
+  throw new OffshoreError(
+    'bad-option',
+    { hint: 'Pass it on standard input, or set OFFSHORE_SECRET_FILE.' },
+    { message: `Reading ${what} requires the cluster secret` },
+  );
 }
 
 export function parsePointChoice(typed: string | undefined, { deps }: ShellSession): PointChoice {

@@ -45,9 +45,17 @@ export interface BackupReader {
   refill(files: RemoteFiles, onProgress: (bytesDone: number) => void, signal: AbortSignal): Promise<RefillResult>;
 }
 
+export interface DisksRequest {
+  readonly paths: readonly string[];
+  /** Called only if something is encrypted. */
+  readonly askSecret: () => Promise<string>;
+  readonly warn: (text: string) => void;
+}
+
 export interface BackupTools {
-  /** This machine's host name. */
+  /** As in `BackupSettings`. */
   readonly machine: string;
+  openDisks(request: DisksRequest): Promise<RemoteFiles>;
   /** Calls `askCredentials` only if the cluster can have backups. */
   add(
     files: RemoteFiles,

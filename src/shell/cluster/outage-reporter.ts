@@ -8,6 +8,7 @@ import { limits } from '../../base/limits.ts';
 import { cureOf } from '../core/diagnosis.ts';
 import { exitStatus } from '../failure.ts';
 import { headlineOf } from '../reports/health-text.ts';
+import { adviceLines } from '../reports/machine-advice.ts';
 import { storageShortage } from '../reports/seeder-shortage.ts';
 
 export interface MonitoredCommand {
@@ -86,7 +87,8 @@ export function outageText(probe: ClusterProbe, reported: MonitoredCommand['repo
   const shortage = storageShortage(probe.status);
   // Missing seeders must be started or added whatever else is wrong, so they are reported first.
   const { word, text } = headline.word !== 'NO LEADER' && shortage?.word === 'NO SEEDER' ? shortage : headline;
-  if (word === 'NO LEADER') return `the cluster is not available: ${text}`;
+  if (word === 'NO LEADER')
+    return [`the cluster is not available: ${text}`, ...adviceLines(probe.status).slice(-1)].join('. ');
   return blockingHeadlines.includes(word) ? `${word}: ${text}` : undefined;
 }
 

@@ -3,6 +3,8 @@
 export interface ShellArguments {
   readonly tracker: string | undefined;
   readonly profile: string | undefined;
+  /** Commands read these directories instead of a cluster. */
+  readonly disks?: readonly string[];
   /** Commands read this backup instead of a cluster. */
   readonly backup?: { readonly target: string; readonly point: string | undefined };
   readonly colour: 'auto' | 'always' | 'never';
@@ -30,6 +32,7 @@ runs one command.
   --tracker URL,URL    tracker addresses (for the default, see help config)
   --profile NAME       use this profile in your configuration file (help config)
   --backup TARGET      read an off-site backup instead of a cluster (help backup)
+  --disks DIRECTORY…   read the disks of a machine that is not running
   --point NUMBER|TIME  with --backup: read this point instead of the newest
   -c COMMAND           run this command; can be repeated
   -f FILE              run the commands in this file
@@ -48,16 +51,17 @@ Examples:
 
 /** Options of the shell itself, for TAB. */
 export const shellOptions = [
-  '--allow-local-shell', '--backup', '--color', '--debug', '--fail-fast', '--help', '--json', '--point', '--profile', '--quiet', '--retries', '--timeout', '--tracker', '--verbose',
+  '--allow-local-shell', '--backup', '--color', '--debug', '--disks', '--fail-fast', '--help', '--json', '--point', '--profile', '--quiet', '--retries', '--timeout', '--tracker', '--verbose',
 ] as const;
 
-const valued = ['--tracker', '--backup', '--point', '--profile', '--color', '--timeout', '--retries', '-c', '-f'] as const;
+const valued = ['--tracker', '--backup', '--disks', '--point', '--profile', '--color', '--timeout', '--retries', '-c', '-f'] as const;
 /** In a one-shot only these are ours: `ls -f` and `head -c` are the command's, and so is `--json`. */
 const oursEverywhere = ['--tracker', '--profile', '--color', '--debug', '--fail-fast'] as const;
 
-export function parseShellArguments(argv: readonly string[]): ShellArgumentsResult {
+/** The first command ends the list of `--disks`. */
+export function parseShellArguments(argv: readonly string[], isCommand: (word: string) => boolean = () => true): ShellArgumentsResult {
   const reader = new Reader(argv);
-  return reader.read();
+  return reader.read(isCommand);
 }
 
 class Reader {
@@ -66,6 +70,7 @@ class Reader {
   #profile: string | undefined;
   #backup: string | undefined;
   #point: string | undefined;
+  readonly #disks: string[] = [];
   #colour: ShellArguments['colour'] = 'auto';
   #debug: ShellArguments['debug'] = 'off';
   #failFast: ShellArguments['failFast'] = 'off';
@@ -79,7 +84,7 @@ class Reader {
     this.#argv = argv;
   }
 
-  read(): ShellArgumentsResult {
+  read(isCommand: (word: string) => boolean): ShellArgumentsResult {
     const words: string[] = [];
     let kind: 'unknown' | 'shell' | 'one-shot' = 'unknown';
     for (let at = 0; at < this.#argv.length && this.#problem === undefined; at += 1) {
@@ -92,6 +97,7 @@ class Reader {
       const isOurs = kind === 'one-shot' ? oursEverywhere.some((each) => each === name) || (name === '--point' && this.#backup !== undefined) : word.startsWith('-');
       if (isOurs) at += this.#option(name, { bound: word.includes('=') && name !== word ? word.slice(name.length + 1) : undefined, next: this.#argv[at + 1] });
       else if (kind === 'unknown' && word === 'shell') kind = 'shell';
+      else if (kind === 'unknown' && this.#disks.length > 0 && !isCommand(word)) this.#disks.push(word);
       else if (kind === 'shell') this.#problem = { kind: 'wrong', message: `unexpected argument '${word}'` };
       else {
         kind = 'one-shot';
@@ -101,11 +107,13 @@ class Reader {
     if (this.#problem !== undefined) return this.#problem;
     if (kind === 'one-shot' && (this.#commands.length > 0 || this.#file !== undefined)) return { kind: 'wrong', message: '-c and -f cannot be combined with a command' };
     if (this.#point !== undefined && this.#backup === undefined) return { kind: 'wrong', message: '--point requires --backup' };
+    if (this.#disks.length > 0 && this.#backup !== undefined) return { kind: 'wrong', message: '--disks cannot be used with --backup' };
     return {
       kind: 'ok',
       arguments: {
         tracker: this.#tracker, profile: this.#profile, colour: this.#colour, debug: this.#debug, failFast: this.#failFast, localShell: this.#localShell, variables: this.#variables,
         ...(this.#backup === undefined ? {} : { backup: { target: this.#backup, point: this.#point } }),
+        ...(this.#disks.length === 0 ? {} : { disks: this.#disks }),
         mode: kind === 'one-shot' ? { kind: 'one-shot', words } : { kind: 'shell', commands: this.#commands, file: this.#file },
       },
     };
@@ -119,6 +127,7 @@ class Reader {
     switch (name) {
       case '--tracker': this.#tracker = text; break;
       case '--backup': this.#backup = text; break;
+      case '--disks': this.#disks.push(text ?? ''); break;
       case '--point': this.#point = text; break;
       case '--profile': this.#profile = text; break;
       case '--color': this.#setColour(text ?? ''); break;

@@ -8,6 +8,7 @@ export const startVariables: readonly string[] = [
   ...keyVariables,
   'OFFSHORE_TRACKER',
   'OFFSHORE_PROFILE',
+  'OFFSHORE_DISCOVERY',
   'OFFSHORE_DISKS',
   'OFFSHORE_SECRET_FILE',
 ];

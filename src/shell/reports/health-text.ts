@@ -3,6 +3,7 @@
 
 import { assert } from '../../base/assert.ts';
 import { second } from '../../base/limits.ts';
+import { hasProblem, wrongClocks } from '../../client/admin/node-problems.ts';
 import { backupAgeText, riskTexts } from '../../model/backup.ts';
 import { parseStorageClass } from '../../model/storage-class.ts';
 import { lossesPromised, type Survival } from '../../model/survival.ts';
@@ -39,7 +40,7 @@ export function headlineOf(status: ClusterStatus): Headline {
   }
   const wiped = listed(recoveryHint(status.seeders.filter((each) => each.wiped === true)), '. ');
   if (below.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `everything can be read; ${below.map(shortfall).join(', ')}${listed(tooFewSeedersText(below, status.seeders) ?? [], '. ')}${listed(stoppedSeeders(status).map(({ name }) => name), '. Not up: ')}${wiped}${blocked}`, exit: exitStatus.failed };
-  const away = [...awayTrackers(status), ...awaySeeders(status)];
+  const away = [...new Set([...status.trackers.filter(hasProblem).map(({ name }) => name), ...awaySeeders(status), ...wrongClocks(status).keys()])];
   const exit = away.length > 0 ? exitStatus.failed : exitStatus.ok;
   if (status.classes.some((each) => !isProved(each))) return { alarm: 'look', word: 'CHECKING', text: `${waitingFor(status)}${listed(away, '. Nodes with a problem: ')}`, exit };
   if (away.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `all data is safe, but these nodes have a problem: ${away.join(', ')}${wiped}${blocked}`, exit };

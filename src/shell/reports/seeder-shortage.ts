@@ -1,6 +1,7 @@
 // Checks whether there are enough seeders to store files, and says which ones to start or how to add one.
 
 import { limits } from '../../base/limits.ts';
+import { machineNameOf } from '../../model/machine-name.ts';
 import { minDurable, parseStorageClass, widthOf } from '../../model/storage-class.ts';
 import type { ClassHealth, ClusterStatus, SeederStatus } from '../../protocol/status-api.ts';
 
@@ -27,7 +28,8 @@ export function storageShortage({
   if (seeders.every((each) => !isOnline(each))) {
     return { word: 'NO SEEDER', text: `no seeder is up, so files cannot be stored: ${recoveryHint(seeders)}` };
   }
-  const needed = Math.min(2, seeders.length);
+  const listed = seeders.filter(({ unlisted }) => unlisted !== true).length;
+  const needed = Math.min(2, listed || seeders.length);
   const working = seeders.filter(isWorking);
   const accepting = working.filter(({ state }) => state !== 'draining');
   if (accepting.length > 0 && accepting.every(({ condition }) => condition === 'full')) {
@@ -52,12 +54,10 @@ export function storageShortage({
 /** Reports erasure-coded classes that need more writable seeders than there are, although other classes work. */
 export function blockedClasses({ classes, seeders }: Pick<ClusterStatus, 'classes' | 'seeders'>): string | undefined {
   const writable = seeders.filter((each) => isWorking(each) && each.condition !== 'full').length;
+  const seedersInList = seeders.filter(({ unlisted }) => unlisted !== true).length;
   const blocked = classes.filter(({ storageClass }) => {
     const parsed = parseStorageClass(storageClass);
-    return (
-      parsed !== undefined &&
-      minDurable(parsed, { bytes: limits.chunkBytesMax, seedersInList: seeders.length }) > writable
-    );
+    return parsed !== undefined && minDurable(parsed, { bytes: limits.chunkBytesMax, seedersInList }) > writable;
   });
   if (blocked.length === 0) return undefined;
   return `Files of class ${blocked.map(({ storageClass }) => storageClass).join(', ')} cannot be stored`;
@@ -67,9 +67,11 @@ export function blockedClasses({ classes, seeders }: Pick<ClusterStatus, 'classe
 export function recoveryHint(seeders: readonly SeederStatus[]): string {
   const wiped = seeders.filter((each) => each.wiped === true);
   const failed = seeders.filter((each) => !wiped.includes(each) && isOnline(each) && each.condition === 'closed');
+  // The disks of `serve` start with their machine.
   const stopped = seeders.filter((each) => !wiped.includes(each) && !failed.includes(each));
+  const machines = [...new Set(stopped.map(({ name }) => machineNameOf(name)))];
   return [
-    ...(stopped.length === 0 ? [] : [`start ${namesOf(stopped)}`]),
+    ...(stopped.length === 0 ? [] : [`start ${machines.join(', ')}`]),
     ...wiped.map(({ name }) => `${name} is running with an empty disk (mount its disk, or: seeder replace ${name})`),
     ...failed.map(({ name }) => `${name} had a disk error (check the disk, then restart it)`),
   ].join('; ');
@@ -89,6 +91,8 @@ export function tooFewSeedersText(
   if (widest <= seeders.length) return undefined;
   const names = classes.map(({ storageClass }) => storageClass).filter((name) => widthOfName(name) === widest);
   const countText = seeders.length === 1 ? 'there is only 1' : `there are only ${seeders.length}`;
+  if (seeders.every(({ name }) => machineNameOf(name) !== name))
+    return `${names.join(', ')} needs ${widest} disks, but ${countText}: add a disk or a machine`;
   return `${names.join(', ')} needs ${widest} seeders, but ${countText}: add ${widest - seeders.length}`;
 }
 
@@ -101,10 +105,10 @@ function namesOf(seeders: readonly SeederStatus[]): string {
   return seeders.map(({ name }) => name).join(', ');
 }
 
-function isWorking(seeder: SeederStatus): boolean {
+export function isWorking(seeder: SeederStatus): boolean {
   return isOnline(seeder) && seeder.condition !== 'closed';
 }
 
-function isOnline({ state }: SeederStatus): boolean {
+export function isOnline({ state }: SeederStatus): boolean {
   return state !== 'down' && state !== 'suspect' && state !== 'maintenance';
 }

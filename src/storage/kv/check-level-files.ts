@@ -32,7 +32,7 @@ export async function checkLevelFiles(io: FileIo, folder: string, scope: 'all' |
 }
 
 /** Without CURRENT, or what it names, LevelDB would make a new database and remove the files of the old one. */
-async function readLiveTables(io: FileIo, folder: string): Promise<ReadonlySet<number>> {
+export async function readLiveTables(io: FileIo, folder: string): Promise<ReadonlySet<number>> {
   const current = await io.readFile(`${folder}/CURRENT`);
   const [, file] = /^(MANIFEST-\d+)\n$/.exec(decodeUtf8(current ?? emptyBytes) ?? '') ?? [];
   const manifest = file === undefined ? undefined : await io.readFile(`${folder}/${file}`);

@@ -13,12 +13,14 @@ import { singlesOf } from '../../model/operation.ts';
 import type { Kv, KvWrite } from '../kv/kv.ts';
 import type { CommittedEntry, StateMachine, StatePin, StateProgress, StateWrite } from '../state-machine.ts';
 import { ChangedKeys } from './backup/changed-keys.ts';
-import { applyEntry } from './core/apply.ts';
+import { applyEntry, contextOf } from './core/apply.ts';
 import { backupsFact } from './core/backup/records.ts';
 import { ChangeCounts } from './core/change-counts.ts';
 import type { CommandResult, Entry } from './core/command.ts';
 import { decodeEntry } from './core/codec/command-codec.ts';
+import type { Context } from './core/context.ts';
 import { Draft, keyHeads } from './core/draft.ts';
+import { advanceClock } from './core/horizon.ts';
 import { type Key, toBytes } from './core/records/key.ts';
 import { firstLevel, supportedLevel } from './core/levels.ts';
 import { keysOf } from './core/prefetch.ts';
@@ -35,6 +37,7 @@ import { pinState } from './snapshot-stream.ts';
 import { toWrite, UnwrittenRows } from './unwritten-rows.ts';
 import { StoredHash } from './stored-hash.ts';
 import type { Rows } from './core/records/tables.ts';
+import type { TimePoint } from './core/time/time-record.ts';
 
 export interface MachineOptions {
   /** Raft group whose state this is; 1 for a deployment with one namespace. */
@@ -103,6 +106,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   #clusterAge: ClusterAge;
   #level: number;
   #treeLeases: readonly TreeLease[];
+  #lastEntryTime: TimePoint | undefined;
   readonly #marks: StateMark[] = [];
   #stats: MachineStats = { entries: 0, operations: 0, longestTurnMs: 0 };
 
@@ -146,6 +150,11 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
 
   clusterAge(): ClusterAge {
     return this.#clusterAge;
+  }
+
+  /** Of the last entry that was applied since the machine was opened. */
+  get lastEntryTime(): TimePoint | undefined {
+    return this.#lastEntryTime;
   }
 
   /** Format level of the state. */
@@ -195,6 +204,14 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     this.#count(entries);
     this.#isApplying = false;
     return results;
+  }
+
+  /** Changes a state outside the log. Only for the first state of a new log, which other trackers can only receive whole. */
+  async rewrite(progress: StateProgress, time: Omit<Entry, 'commands'>, change: (context: Context) => void): Promise<void> {
+    const draft = this.#takeDraft();
+    advanceClock(draft, { age: time.clusterAge, index: progress.index });
+    change(contextOf(draft, { index: progress.index, entry: { ...time, commands: [] } }, this.#deps.sha256));
+    await this.#commit(draft, progress, 'now');
   }
 
   anticipate(group: readonly CommittedEntry[]): void {
@@ -269,6 +286,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     for (const entry of applied) {
       if (entry === undefined) continue;
       entries += 1;
+      this.#lastEntryTime = { age: entry.clusterAge, wallMs: entry.wallMs };
       for (const command of entry.commands) operations += command.kind === 'batch' ? command.operations.length : 1;
     }
     this.#stats = { entries, operations, longestTurnMs: this.#stats.longestTurnMs };

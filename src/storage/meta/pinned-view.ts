@@ -4,12 +4,15 @@ import { afterPrefix } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import type { LeaderTime } from '../../model/access.ts';
 import type { KvReader } from '../kv/kv.ts';
 import { keyHeads } from './core/draft.ts';
 import { bodyAt, fromBytes, toBytes } from './core/records/key.ts';
 import { clockFact, foundedFact } from './core/records/records-facts.ts';
 import { progressTable } from './core/records/records-local.ts';
 import type { Rows, Table } from './core/records/tables.ts';
+import { timeRecordOf } from './core/time/time-record.ts';
+import { believedTime } from './core/time/trusted-time.ts';
 import type { EmptyScans } from './empty-scans.ts';
 
 /** Bodies of keys: `from` included, `to` excluded, all of the table where absent. */
@@ -81,6 +84,11 @@ export function bodyAfter(prefix: string): string | undefined {
 /** Smallest body above exactly this one. */
 export function bodyBehind(body: string): string {
   return `${body}\0`;
+}
+
+/** The time at which a query of this state runs, if the tracker's clock says `wallMs`. */
+export function timeOfView(view: Rows, wallMs: number): LeaderTime {
+  return believedTime(timeRecordOf(view), { age: clockOf(view), wallMs });
 }
 
 /** Cluster age of the newest entry; it stands still while nothing is written. */

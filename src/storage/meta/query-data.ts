@@ -8,6 +8,7 @@ import { horizonIndex, stampsBefore } from './core/horizon.ts';
 import { readHex, readU16, u64 } from './core/records/key.ts';
 import { collectionFact, noCollection, settingsFact } from './core/records/records-facts.ts';
 import { chunkTable, type ClassChunk, condemnedTable, unreferencedTable } from './core/records/records-content.ts';
+import { keptChunksBefore } from './core/recovered.ts';
 import { defaultSettings } from './core/settings.ts';
 import { clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 import type { CondemnableChunk, StrayBounds } from './query-types.ts';
@@ -29,7 +30,7 @@ export function strayBounds(view: PinnedView, now: ClusterAge = clockOf(view)): 
   mustBeFounded(view);
   const { collectGraceMs: graceMs } = view.get(settingsFact, 'only') ?? defaultSettings;
   const { dropChunksBefore: marked } = view.get(collectionFact, 'only') ?? noCollection;
-  return { graceMs, aged: stampsBefore(view, now - graceMs), hurried: marked.age + graceMs > now ? marked.index : 0 as LogIndex };
+  return { graceMs, kept: keptChunksBefore(view, now), aged: stampsBefore(view, now - graceMs), hurried: marked.age + graceMs > now ? marked.index : 0 as LogIndex };
 }
 
 export async function forgettable(view: PinnedView, limit: number): Promise<readonly ClassChunk[]> {

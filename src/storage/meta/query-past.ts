@@ -14,6 +14,8 @@ import { collectionFact, noCollection } from './core/records/records-facts.ts';
 import { historyPrefix, historyTable, type Inode, inodeTable } from './core/records/records-names.ts';
 import { rootIno } from './core/namespace/resolve.ts';
 import { isPrunedUnevenly } from './core/retention/retention.ts';
+import { timeRecordOf } from './core/time/time-record.ts';
+import { latestMsOf } from './core/time/trusted-time.ts';
 import { direntsAt } from './past-listing.ts';
 import { mustNotBeLost } from './lost-history.ts';
 import { below, describeAt, describeOld, inodeAt, mustInodeAt, type PastView, pruned, resolveAt, type Version } from './past-view.ts';
@@ -67,12 +69,13 @@ export async function indexOf(view: PinnedView, when: When): Promise<LogIndex> {
   if (when.kind === 'snapshot') return mustSnapshot(view, when.name).index;
   const isBehind = when.wallMs < prunedWallMs;
   if (isBehind && !isPrunedUnevenly(view)) throw pruned(0 as LogIndex, prunedThrough);
-  // Changes lie in the order of the log, and with it of time as far as leaders agree about it: the first one that came later ends what counts.
+  const record = timeRecordOf(view);
+  // Changes are in the order of the log, and so of time. The first one that may have come later ends what counts.
   let [low, high] = [isBehind ? 1 : prunedThrough + 1, view.index + 1];
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     const [change] = await view.scan(changeTable, { from: u64(middle) }, 1);
-    if (change === undefined || change.row.wallMs > when.wallMs) high = middle;
+    if (change === undefined || latestMsOf(record, readU64(change.body, 0), change.row) > when.wallMs) high = middle;
     else low = readU64(change.body, 0) + 1;
   }
   return Math.max(low - 1, isBehind ? await markedIndex(view, when.wallMs) : 0, await firstIndex(view)) as LogIndex;

@@ -152,6 +152,8 @@ export interface PrunablePage {
 
 /** Up to which stamp a chunk that no file names is a stray. */
 export interface StrayBounds {
+  /** Stamps below it are from before a recent recovery, and are never strays. */
+  readonly kept: LogIndex;
   readonly graceMs: number;
   /** Stamps below it are older than the grace, as far as the hourly marks tell. */
   readonly aged: LogIndex;

@@ -128,7 +128,8 @@ test('a bucket whose sweep fails does not stop the other buckets, and is swept i
   const authority = world.state.machine.rows.get(accessFact, 'only')?.authority.key ?? '';
   await world.mustChange(undefined, { kind: 'keep-s3-key', authority, sealed: 'unused' });
   const tracker = new TrackerWorld(world.state);
-  tracker.clock.jumpWall(world.state.wallMs + 31 * day);
+  tracker.clock.jumpWall(31 * day);
+  await tracker.proposer.time.review(never, 'confirm');
   const failing = new Set([(await bucket.stat('')).ino]);
   const failure = new OffshoreError('overloaded');
   const recalls: Pick<TreeRecalls, 'read' | 'change'> = {

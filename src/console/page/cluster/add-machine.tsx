@@ -13,7 +13,7 @@ import { call } from '../state/api.ts';
 import { status } from '../state/change-feed.ts';
 import { href, route } from '../state/router.ts';
 import { useQuery } from '../state/use-query.ts';
-import { machineNameOf } from '../../../model/machine-name.ts';
+import { machineNameOf, secondMachineText } from '../../../model/machine-name.ts';
 
 interface InvitedMachine {
   readonly name: string;
@@ -26,6 +26,7 @@ interface InvitedMachine {
 export function AddMachine() {
   const [invited, setInvited] = useState<InvitedMachine | undefined>(undefined);
   const replaced = route.value.query.get('name') ?? undefined;
+  const trackers = status.value?.trackers ?? [];
   const invite = async (field: FieldReader): Promise<void> => {
     const name = field('name').trim().toLowerCase();
     const folders = field('folders')
@@ -34,9 +35,13 @@ export function AddMachine() {
       .filter(Boolean);
     if (folders.length === 0 || !folders.every((folder) => folder.startsWith('/')))
       throw invalidInput('Each folder must begin with a slash, such as /srv/offshore');
-    if (status.value?.trackers.some((tracker) => tracker.name === name && tracker.role !== 'unreachable'))
+    const replaces = name === replaced;
+    if (!replaces && trackers.some((tracker) => tracker.name === name && tracker.role !== 'unreachable'))
       throw invalidInput(`A machine named ${name} is already running. Choose another name`);
-    const [{ invitation, endsMs }, nodes] = await Promise.all([call('inviteMachine', { name }), call('nodes', {})]);
+    const [{ invitation, endsMs }, nodes] = await Promise.all([
+      call('inviteMachine', { name, replaces }),
+      call('nodes', {}),
+    ]);
     const command = `echo ${invitation} | ${field('start')} --join ${folders.map(shellWord).join(' ')}`;
     setInvited({ name, command, endsMs, knownKeys: nodes.map(({ key }) => key) });
   };
@@ -53,6 +58,9 @@ export function AddMachine() {
             <code>--address</code> and this machine’s network address.
           </span>
         </p>
+      )}
+      {trackers.length === 1 && replaced === undefined && (
+        <p class="callout">{secondMachineText(trackers[0]?.name ?? '')}</p>
       )}
       <Card title="1. Describe the machine">
         <Form isInline submitLabel="Create invitation" onSubmit={invite}>

@@ -7,6 +7,7 @@ import { MenuButton } from '../parts/menu.tsx';
 import { Button, Meter } from '../parts/page.tsx';
 import { href } from '../state/router.ts';
 import { diskActions, showReplaceDialog } from './disk-dialog.tsx';
+import { machineActions } from './machine-dialog.tsx';
 import type { DiskRow, MachineInfo } from './machine-list.ts';
 
 /** With `checkbox`, which selects nodes for a simulated loss, the card also has its buttons. */
@@ -77,10 +78,15 @@ export function MachineCard({
             )}
           </div>
         ))}
-      {checkbox && health === 'Offline' && host !== name && (
-        <a class="button" href={href('cluster', '/add', { name })}>
-          Replace machine
-        </a>
+      {checkbox && host !== name && (
+        <div class="buttons">
+          {health === 'Offline' && (
+            <a class="button" href={href('cluster', '/add', { name })}>
+              Replace machine
+            </a>
+          )}
+          <MenuButton label={`More actions for machine ${name}`} actions={() => machineActions(name)} />
+        </div>
       )}
     </section>
   );

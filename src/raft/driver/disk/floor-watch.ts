@@ -6,6 +6,8 @@ import type { NodeId } from '../../../base/ids.ts';
 import type { DiskFloor } from '../raft-events.ts';
 import type { ProposalUrgency } from '../raft-status.ts';
 
+const hint = 'The disk that holds the names is nearly full; `offshore status` says on which machine. Free some space on it, also of other programs.';
+
 export class FloorWatch {
   readonly #heard = new Map<NodeId, DiskFloor>();
   #own: DiskFloor = 'ample';
@@ -40,7 +42,7 @@ export class FloorWatch {
     const lowOthers = others.filter((peer) => this.of(peer) !== 'ample').length;
     const majorityLow = 2 * (lowOthers + (this.#own === 'ample' ? 0 : 1)) > others.length + 1;
     const low = this.#own !== 'ample' || majorityLow;
-    if (this.#own === 'critical' || (low && urgency === 'ordinary')) throw new OffshoreError('disk-full', { floor: this.#own });
+    if (this.#own === 'critical' || (low && urgency === 'ordinary')) throw new OffshoreError('disk-full', { floor: this.#own, hint });
   }
 
   get takesAppends(): boolean {

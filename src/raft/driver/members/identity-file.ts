@@ -33,11 +33,15 @@ const version = 1;
 const recordKey = encodeUtf8('identity');
 
 /** Reads the identity of a folder, or draws and fsyncs one when the folder is new. */
-export async function openIdentity(options: { readonly folder: string; readonly name: NodeName }, deps: IdentityFileDeps): Promise<Identity> {
+export async function openIdentity(options: { readonly folder: string; readonly name: NodeName; readonly isListed?: boolean }, deps: IdentityFileDeps): Promise<Identity> {
   await deps.files.makeFolder(options.folder);
   const bytes = await deps.files.readFile(identityPath(options.folder));
   if (bytes === undefined) return drawIdentity(options, deps);
   const identity = decodeIdentity(bytes, options.folder);
+  if (identity.name !== options.name && options.isListed === true) {
+    await deps.files.replaceFile(identityPath(options.folder), encodeIdentity({ ...identity, name: options.name }));
+    return { ...identity, name: options.name };
+  }
   if (identity.name !== options.name) {
     throw new OffshoreError('bad-option', { name: options.name, folder: options.folder, owner: identity.name }, { message: 'The data directory belongs to another tracker' });
   }
@@ -74,7 +78,7 @@ function encodeIdentity(identity: Identity): Uint8Array {
   });
 }
 
-function decodeIdentity(bytes: Uint8Array, folder: string): Identity {
+export function decodeIdentity(bytes: Uint8Array, folder: string): Identity {
   try {
     return openRecord(recordKey, version, bytes, (reader) => {
       const name = reader.text() as NodeName;

@@ -55,6 +55,10 @@ export class Membership {
     });
   }
 
+  demote(id: NodeId, signal: AbortSignal): Promise<void> {
+    return this.#alone(() => this.#change([{ type: 'add-learner', nodeId: id }], [], signal));
+  }
+
   remove(id: NodeId, signal: AbortSignal): Promise<void> {
     return this.#alone(async () => {
       const { voters, learners } = this.#deps.config().confState;

@@ -19,6 +19,15 @@ export interface Hello {
   readonly incarnation: Incarnation;
   readonly to: NodeId;
   readonly lane: Lane;
+  /** Older programs omit it. */
+  readonly log?: LogEnd | undefined;
+}
+
+/** How far the caller's log reached when it called. */
+export interface LogEnd {
+  readonly term: number;
+  readonly commit: number;
+  readonly last: number;
 }
 
 /** Codes of the error table that answer a handshake. */

@@ -12,7 +12,7 @@ import type { Member } from '../members/members.ts';
 import { agreesWithItself } from './message-check.ts';
 import { OutgoingLane } from './outgoing-lane.ts';
 import type { DiskFloor, RaftEvent } from '../raft-events.ts';
-import { lanes, type Hello, type IncomingStream, type Lane, type RaftDial, type StreamLoss, type StreamReader, type Verdict } from './stream.ts';
+import { lanes, type Hello, type IncomingStream, type Lane, type RaftDial, type StreamLoss, type StreamReader, type Verdict, type LogEnd } from './stream.ts';
 import { encodeFrame, laneOf, wireVersion, type Frame } from './wire.ts';
 
 export interface TransportOptions {
@@ -25,6 +25,9 @@ export interface TransportDeps {
   readonly rng: Rng;
   readonly dial: RaftDial;
   readonly currentUrl?: (member: Member) => string | undefined;
+  readonly logEnd?: () => LogEnd;
+  /** A peer has opened the stream that carries its acknowledgements, so the earlier ones predate its hello. */
+  readonly called?: (hello: Hello) => void;
   /** A checked message from the peer it says it is from. */
   readonly received: (message: Message, bytes: number) => void;
   readonly floorHeard: (peer: NodeId, floor: DiskFloor) => void;
@@ -85,6 +88,10 @@ export class Transport {
     return this.#peers.get(id)?.url ?? (member && (this.#deps.currentUrl?.(member) ?? member.url));
   }
 
+  isConnectedTo(id: NodeId): boolean {
+    return this.#peers.get(id)?.outgoing.control.open === true;
+  }
+
   /** Each message is encoded once; those of one peer and lane leave in one write. */
   send(messages: readonly Message[]): void {
     const batches = new Map<string, { readonly to: NodeId; readonly lane: Lane; readonly messages: Message[] }>();
@@ -121,6 +128,11 @@ export class Transport {
     if (hello.to !== this.#options.self.id || hello.from === this.#options.self.id) return { kind: 'reject', code: 'wiped-member' };
     const member = this.#members.find((candidate) => candidate.id === hello.from);
     if (member !== undefined && member.incarnation !== hello.incarnation) return { kind: 'reject', code: 'wiped-member' };
+    if (this.#isConnectedElsewhere(hello)) {
+      // If the peer has only moved, its old streams end once they are used.
+      this.#deps.woken('loss');
+      return { kind: 'reject', code: 'starting' };
+    }
     // A member this tracker has not heard of yet may lead it already, so it is welcome. But anybody can say so: few at a time.
     const known = member !== undefined || this.#peers.has(hello.from);
     return known || this.#strangers() < limits.strangersMax ? { kind: 'welcome' } : { kind: 'reject', code: 'starting' };
@@ -132,6 +144,7 @@ export class Transport {
     peer.incoming.set(hello.lane, incoming);
     before?.close();
     for (const lane of lanes) peer.outgoing[lane].hasten();
+    if (hello.lane === 'control') this.#deps.called?.(hello);
     const frames = new FrameReader();
     return {
       received: (bytes) => this.#received(peer.id, frames, bytes),
@@ -206,6 +219,12 @@ export class Transport {
     return peer;
   }
 
+  /** A copy of a running tracker must not take its place. */
+  #isConnectedElsewhere({ from, fromUrl, incarnation }: Hello): boolean {
+    const peer = this.#peers.get(from);
+    return peer?.incarnation === incarnation && peer.incoming.size > 0 && peer.url !== fromUrl;
+  }
+
   #strangers(): number {
     return [...this.#peers.values()].filter((peer) => peer.cancelDrop !== undefined).length;
   }
@@ -223,7 +242,7 @@ export class Transport {
     const hello: Hello = { protocol: wireVersion, cluster, from: self.id, fromName: self.name, fromUrl: self.url, incarnation: self.incarnation, to, lane };
     return new OutgoingLane({
       clock: this.#deps.clock, rng: this.#deps.rng, dial: this.#deps.dial, failed: this.#deps.failed,
-      target: () => ({ url: this.urlOf(to) ?? '', hello }),
+      target: () => ({ url: this.urlOf(to) ?? '', hello: { ...hello, log: this.#deps.logEnd?.() } }),
       opened: () => this.#opened(to, lane),
       lost: (loss) => this.#lost(to, lane, loss),
     });

@@ -1,6 +1,7 @@
 // Reduces the cluster's status to the condition that alarms report, and decides when a change has lasted long enough.
 
 import { crc32 } from 'node:zlib';
+import { hasProblem, wrongClocks } from '../../../client/admin/node-problems.ts';
 import {
   isHealthySmallCluster,
   overdueBackupText,
@@ -57,7 +58,8 @@ export function observe(status: ClusterStatus | undefined): Observation | undefi
   } as const;
   if (word === 'NO LEADER') return { condition: word, message };
   const failed = [
-    ...status.trackers.filter(({ role }) => role === 'unreachable'),
+    ...status.trackers.filter(hasProblem),
+    ...[...wrongClocks(status).keys()].map((name) => ({ name: `clock of ${name}` })),
     ...status.seeders.filter(
       ({ state, condition }) => state === 'suspect' || state === 'down' || condition === 'closed',
     ),

@@ -123,6 +123,6 @@ export class Collector {
     const layout = this.#deps.layout.current();
     const lists = layout === undefined ? undefined : listsOf(layout, key.classCode, key.chunk);
     const self = this.#options.self();
-    return stamp < before && (lists?.now.includes(self) === true || lists?.before.includes(self) === true);
+    return stamp < before && stamp >= (this.#deps.upkeep.orders.keptBefore ?? 0) && (lists?.now.includes(self) === true || lists?.before.includes(self) === true);
   }
 }

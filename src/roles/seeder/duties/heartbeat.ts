@@ -2,6 +2,7 @@
 // Reports are sent when they changed, with one sum over all that the leader should have. When its own sum differs it asks for all of them.
 
 import { mustExist } from '../../../base/assert.ts';
+import type { Clock } from '../../../base/clock.ts';
 import type { Incarnation, LogIndex, SeederId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { InventoryReport } from '../../../model/feed.ts';
@@ -21,6 +22,7 @@ interface HeartbeatOptions {
 }
 
 interface HeartbeatDeps {
+  readonly clock?: Pick<Clock, 'wallMs'>;
   readonly store: ChunkStore;
   readonly follower: Follower;
   readonly trackers: Pick<Trackers, 'heartbeat'>;
@@ -154,7 +156,7 @@ export class Heartbeat {
   async #beat(inventory: readonly InventoryReport[], hold: { readonly holdMs?: number }, signal: AbortSignal): Promise<HeartbeatAnswer> {
     const space = await this.#deps.store.space();
     return this.#deps.trackers.heartbeat({
-      seeder: this.#options.self(), incarnation: this.#options.incarnation, ...space, ...hold,
+      seeder: this.#options.self(), incarnation: this.#options.incarnation, ...space, ...hold, ...(this.#deps.clock && { wallMs: this.#deps.clock.wallMs() }),
       condition: this.#deps.store.condition(), cursor: this.#deps.store.cursor(), upkeep: this.#deps.upkeep.report, inventory, reportSum: this.#sum.text,
     }, signal);
   }

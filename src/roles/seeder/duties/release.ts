@@ -9,19 +9,28 @@ import { seederById, type ClassLayout, type PartitionLists } from '../../../mode
 import { type ClassCode, fromClassCode } from '../../../model/storage-class.ts';
 import type { ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import { type LayoutView, shardIn } from '../layout-view.ts';
+import { Upkeep } from '../upkeep.ts';
 
 type PartitionName = Parameters<ChunkStore['held']>[0];
 
 /** Of a partition: everything, nothing, or the shards of one number. */
 type Kept = 'all' | 'nothing' | number;
 
+export interface ReleaserDeps {
+  readonly store: ChunkStore;
+  readonly layout: LayoutView;
+  readonly upkeep?: Pick<Upkeep, 'orders'>;
+  readonly log: Logger;
+}
+
 export class Releaser {
   readonly #self: () => SeederId;
   readonly #incarnation: Incarnation;
-  readonly #deps: { readonly store: ChunkStore; readonly layout: LayoutView; readonly log: Logger };
+  readonly #deps: ReleaserDeps;
   #doneFor: LogIndex | undefined;
+  #keptBefore = 0;
 
-  constructor(options: { readonly self: () => SeederId; readonly incarnation: Incarnation }, deps: { readonly store: ChunkStore; readonly layout: LayoutView; readonly log: Logger }) {
+  constructor(options: { readonly self: () => SeederId; readonly incarnation: Incarnation }, deps: ReleaserDeps) {
     this.#self = options.self;
     this.#incarnation = options.incarnation;
     this.#deps = deps;
@@ -29,7 +38,10 @@ export class Releaser {
 
   /** Does nothing until the layout changed since the last complete round. */
   async round(signal: AbortSignal): Promise<void> {
-    if (this.#deps.layout.current()?.version === this.#doneFor) return;
+    const keptBefore = this.#deps.upkeep?.orders.keptBefore ?? 0;
+    if (this.#deps.layout.current()?.version === this.#doneFor && keptBefore >= this.#keptBefore) return;
+    this.#doneFor = undefined;
+    this.#keptBefore = keptBefore;
     const layout = await this.#deps.layout.refresh(signal);
     // Trackers that went back to a backup may not know this seeder: that no list names it then says nothing about its chunks.
     if (seederById(layout, this.#self())?.incarnation !== this.#incarnation) return;
@@ -55,7 +67,8 @@ export class Releaser {
     for (;;) {
       const held = await this.#deps.store.held(partition, after, limits.wantedPageMax);
       if (held.length === 0 || this.#nowKept(partition) !== kept) return;
-      const keys = held.map((info) => info.key).filter((key) => key.shard !== kept);
+      // After a recovery, no other seeder has fetched the chunks that the cluster does not know.
+      const keys = held.filter(({ liveness, stamp }) => liveness !== 'fresh' || stamp >= this.#keptBefore).map((info) => info.key).filter((key) => key.shard !== kept);
       const gone = await this.#deps.store.quarantine(keys, version);
       const chunks = gone.filter((went) => went).length;
       if (keys.length > 0) this.#deps.log.info('chunks.released', { partition: partition.partition, chunks, kept: gone.length - chunks, index: version });

@@ -139,6 +139,7 @@ export class CredentialManager {
   async #join({ node }: TrackerIdentity, trackers: TrackerClient, signal: AbortSignal): Promise<void> {
     const token = node.invitation()?.token;
     const { id: name, advertise: url } = this.#options;
+    await node.mustNotRunElsewhere(url);
     const request: JoinRequest = {
       role: 'tracker',
       name,
@@ -167,6 +168,7 @@ export class CredentialManager {
   #isFatal(code: string, { node }: TrackerIdentity): boolean {
     return (
       code === 'member-removed' ||
+      code === 'already-running' ||
       code === 'unsafe-change' ||
       (code === 'invitation-refused' && node.invitation() !== undefined)
     );

@@ -128,6 +128,14 @@ async function join(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
   if (certificate === undefined || peer === undefined) throw new OffshoreError('invitation-refused');
   if (peer.standing === 'removed') throw new OffshoreError('member-removed', { name: peer.name });
   const holdsSecret = peer.standing === 'vouched' && peer.name === request.name;
+  // A new tracker gets no further list until it has reached the leader that this one names.
+  const { incarnation } = deps.raft.status();
+  if (
+    request.role === 'tracker' &&
+    !holdsSecret &&
+    !currentTrust(deps).nodes.some((node) => node.incarnation === incarnation)
+  )
+    throw new OffshoreError('starting', { reason: "the leader's key is not on the list of nodes yet" });
   const admission = holdsSecret
     ? ({ kind: 'holds-secret', number: peer.authority.number } as const)
     : validateInvitation({ ...request, token: token ?? '', isRetry: peer.standing === 'listed' }, deps);

@@ -11,6 +11,8 @@ import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { keyTable } from '../../../storage/meta/core/access/records.ts';
 import { fixedExpiryOf } from '../../../storage/meta/core/access/users.ts';
 import type { Command } from '../../../storage/meta/core/command.ts';
+import { timeRecordOf } from '../../../storage/meta/core/time/time-record.ts';
+import { believedTime } from '../../../storage/meta/core/time/trusted-time.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { frameOf } from '../../http/exchange.ts';
@@ -92,7 +94,7 @@ export function queriesForCaller(c: Context, queries: MetaQueries): UserQueries 
 /** A follower knows only the cluster age of its newest entry. */
 export function nowOf({ raft, proposer, clock }: AccessRouteDeps): LeaderTime {
   const age = raft.leadership() === undefined ? metaMachine(raft).clusterAge() : proposer.clusterAge();
-  return { age, wallMs: Math.max(0, Math.floor(clock.wallMs())) as WallMillis };
+  return believedTime(timeRecordOf(metaMachine(raft).rows), { age, wallMs: clock.wallMs() });
 }
 
 export function mustActorOf(c: Context): Actor {
@@ -112,14 +114,11 @@ export function mustHaveFullKey(c: Context, { raft }: Pick<AccessRouteDeps, 'raf
   });
 }
 
-/** A seeder may act only on its own behalf. */
-export function mustMatchSeeder(c: Context, seeder: { readonly name: string; readonly incarnation: string }): void {
+/** A seeder may act only on its own behalf. Returns its listed name, which a renamed seeder may not use yet. */
+export function mustMatchSeeder(c: Context, seeder: { readonly name: string; readonly incarnation: string }): string {
   const { peer } = frameOf(c).caller;
-  if (
-    peer === undefined ||
-    (peer.standing === 'listed' && peer.name === seeder.name && peer.incarnation === seeder.incarnation)
-  )
-    return;
+  if (peer === undefined) return seeder.name;
+  if (peer.standing === 'listed' && peer.incarnation === seeder.incarnation) return peer.name;
   const hint = `This key was issued to ${peer.name} for a different data directory. Start the node with an empty directory and a new invitation.`;
   throw new OffshoreError('permission-denied', { name: seeder.name, hint });
 }

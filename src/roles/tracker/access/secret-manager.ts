@@ -6,7 +6,6 @@ import { resolve } from 'node:path';
 import { Mutex } from '../../../async/mutex.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import type { WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Requester, type ChunkTransport, isLoopbackUrl } from '../../../model/access.ts';
 import type { Member } from '../../../raft/driver/members/members.ts';
@@ -31,7 +30,7 @@ import { proposeAccessChanges } from './route-helpers.ts';
 import type { Vault } from './vault.ts';
 
 export interface SecretManagerDeps extends TrackerViewDeps {
-  readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
+  readonly proposer: Pick<Proposer, 'one' | 'propose' | 'time'>;
   readonly vault: Vault;
   readonly drawSecret: () => string;
   readonly identity: TrackerIdentity | undefined;
@@ -277,7 +276,7 @@ export class SecretManager implements Duty {
     const cause = [this.#rows().get(foundedFact, 'only')?.level, this.#fact()?.linksFrom, this.#keysRemoved].join();
     if (clock.monotonicMs() < this.#sweep.atMs && cause === this.#lastSweepCause) return undefined;
     if (this.#sweep.after === undefined) this.#lastSweepCause = cause;
-    const now = { age: proposer.clusterAge(), wallMs: clock.wallMs() as WallMillis };
+    const now = await proposer.time.safeTime(signal);
     const { ids, next } = await readLocal(raft, (queries) =>
       queries.pinned((view) => linksToSweep(view, this.#sweep.after, now)),
     );

@@ -16,8 +16,6 @@ import { mountShareApi } from '../api/shares.ts';
 import { mountBackupTargetApi } from '../backup/target-api.ts';
 import { mountEventApi } from '../events/event-api.ts';
 import { EventSender } from '../events/event-sender.ts';
-import { mountMachineInvitations } from '../machines/machine-invitations.ts';
-import { mountSeatApi } from '../machines/seats.ts';
 import type { Proposer } from '../proposer.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
@@ -65,9 +63,9 @@ export function createTrackerAccess(
     new TrackerClient({ trackers, timeoutMs: limits.trackerMutationMs }, { ...deps, identity: new ClusterIdentity() });
   const trackers = (): TrackerClient => {
     const { leader, members } = raft.status();
-    return clientOf(
-      leader === undefined ? [...new Set([...members, ...options.peers].map(({ url }) => url))] : [leader.url],
-    );
+    const known =
+      leader === undefined ? [...new Set([...members, ...options.peers].map(({ url }) => url))] : [leader.url];
+    return clientOf(known.length === 0 ? [options.advertise] : known);
   };
   const vault = new Vault({ secrets: identity?.secrets });
   const s3Secrets = new S3Secrets({ vault });
@@ -89,8 +87,6 @@ export function createTrackerAccess(
     const accountDeps = { ...deps, secretManager, owners, vault, gate, passwords: new PasswordChecker(deps) };
     mountUsersApi(app, accountDeps);
     mountAccountApi(app, accountDeps);
-    mountMachineInvitations(app, accountDeps);
-    mountSeatApi(app, accountDeps);
     mountOpenIdApi(app, accountDeps);
     mountAlarmApi(app, accountDeps);
     mountEventApi(app, accountDeps, eventSender);

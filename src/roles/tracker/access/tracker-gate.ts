@@ -4,7 +4,7 @@
 
 import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
-import type { WallMillis, Ino } from '../../../base/ids.ts';
+import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { LruCache } from '../../../base/lru-cache.ts';
 import type { Requester, LeaderTime } from '../../../model/access.ts';
@@ -23,6 +23,8 @@ import {
   userTable,
 } from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
+import { timeRecordOf } from '../../../storage/meta/core/time/time-record.ts';
+import { believedTime } from '../../../storage/meta/core/time/trusted-time.ts';
 import type { MetaMachine } from '../../../storage/meta/machine.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type RouteCaller, type Gate, type Credentials, partiesOf, unauthenticatedCaller } from '../../http/gate.ts';
@@ -192,7 +194,7 @@ export class TrackerGate implements Gate {
     const [, as, bucket, proof = ''] = /^(caller|owner) (\d{1,15}) (\S+)$/.exec(credential) ?? [];
     if ((as !== 'caller' && as !== 'owner') || peer.role !== 's3') throw new OffshoreError('key-refused');
     const [rows, now] = [this.#rows(), this.#now()];
-    const id = proof === '-' ? '' : rows && this.#deps.s3Secrets.keyOf(rows, proof, now.wallMs);
+    const id = proof === '-' ? '' : rows && this.#deps.s3Secrets.keyOf(rows, proof, this.#deps.clock.wallMs());
     if (rows === undefined || id === undefined) return undefined;
     const by: Requester = { kind: 's3', id, as, ...(bucket === '0' ? {} : { bucket: Number(bucket) as Ino }) };
     try {
@@ -224,7 +226,8 @@ export class TrackerGate implements Gate {
   }
 
   #now(): LeaderTime {
-    return { age: metaMachine(this.#deps.raft).clusterAge(), wallMs: this.#deps.clock.wallMs() as WallMillis };
+    const machine = metaMachine(this.#deps.raft);
+    return believedTime(timeRecordOf(machine.rows), { age: machine.clusterAge(), wallMs: this.#deps.clock.wallMs() });
   }
 
   #rows(): Rows | undefined {

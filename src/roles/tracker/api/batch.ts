@@ -95,12 +95,12 @@ function firstSequence(secret: string): number {
 async function register(user: string, deps: BatchApiDeps, signal: AbortSignal): Promise<CommandResult> {
   const registration = { kind: 'register-session', user } as const;
   try {
-    return (await deps.proposer.one(registration, signal)).results;
+    return (await deps.proposer.one(registration, signal, 'frees')).results;
   } catch (error) {
     if (!isOffshoreError(error, 'sessions-full')) throw error;
     const evictions = await readLocal(deps.raft, (queries) => evictionsFor(user, queries));
     if (evictions.length === 0) throw error;
-    const { results } = await deps.proposer.propose([...evictions, registration], signal);
+    const { results } = await deps.proposer.propose([...evictions, registration], signal, 'frees');
     const result = mustExist(results.at(-1), 'one result a command');
     if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
     return result;

@@ -1,7 +1,6 @@
 // Routes by which an administrator looks after seeders. Leader only: nobody else has heard them.
 
 import type { Hono } from 'hono';
-import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Layout, type SeederInfo, zoneOf } from '../../../model/layout.ts';
 import { seederChangeRequest, type SeederRow, type SeedersAnswer } from '../../../protocol/seeder-admin-api.ts';
@@ -14,8 +13,7 @@ import { readState } from '../tracker-raft.ts';
 import { requireParty } from '../../http/gate.ts';
 import { auditCommand } from '../access/route-helpers.ts';
 
-export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps & { readonly clock: Clock }): void {
-  const changes = new SeederChanges(deps);
+export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps, changes: SeederChanges): void {
   mount(app, 'seeders', async (c, signal) => {
     deps.roster.enter(mustLead(deps.raft));
     // `repair --wait` waits for a new heartbeat of each.

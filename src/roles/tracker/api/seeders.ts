@@ -3,7 +3,7 @@
 import type { Context, Hono } from 'hono';
 import { assert, mustExist } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import type { ClusterId, LogIndex, SeederId } from '../../../base/ids.ts';
+import { type ClusterId, type LogIndex, type SeederId, type NodeName } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Encryption } from '../../../model/encryption.ts';
 import type { SeederInfo } from '../../../model/layout.ts';
@@ -35,8 +35,8 @@ export function mountSeederApi(app: Hono, deps: SeederApiDeps): void {
 }
 
 async function register(c: Context, deps: SeederApiDeps, signal: AbortSignal): Promise<Response> {
-  const request = await readJson(c, registerRequest, limits.jsonBodyBytesMax, signal);
-  mustMatchSeeder(c, request);
+  const sent = await readJson(c, registerRequest, limits.jsonBodyBytesMax, signal);
+  const request = { ...sent, name: mustMatchSeeder(c, sent) as NodeName };
   deps.roster.enter(mustLead(deps.raft));
   const encryptionOf = (): Encryption | undefined => metaMachine(deps.raft).rows.get(encryptionFact, 'only');
   if (request.canEncrypt === undefined && encryptionOf() !== undefined) throw new OffshoreError('version-unsupported', { hint: 'Upgrade this seeder.' }, { message: 'The cluster is encrypted, but this program cannot encrypt its disk' });
@@ -65,8 +65,8 @@ async function heartbeat(c: Context, deps: SeederApiDeps, signal: AbortSignal): 
   const doubts = deps.roster.takeDoubts(beat.seeder);
   const reportSum = beat.reportSum === undefined ? undefined : deps.roster.reportSum(beat.seeder);
   const answer = await readLocal(deps.raft, async (queries): Promise<HeartbeatAnswer> => {
-    const { aged, hurried } = await deps.strays.bounds(queries);
-    const orders = { ...await queries.upkeepOrders(), straysBefore: Math.max(aged, hurried) as LogIndex };
+    const { aged, hurried, kept } = await deps.strays.bounds(queries);
+    const orders = { ...await queries.upkeepOrders(), straysBefore: Math.max(aged, hurried) as LogIndex, ...(kept > 0 && { keptBefore: kept }) };
     return { index: await queries.index(), layout: await queries.layoutVersion(), resend, orders, ...(deps.raft.isQuiet ? { quiet: true } : {}), ...(doubts.length === 0 ? {} : { doubts }), ...(reportSum === undefined ? {} : { reportSum }) };
   });
   return answerJson(c, answer);
@@ -113,7 +113,7 @@ export async function mustBeKnown(c: Context, raft: TrackerRaft, id: SeederId, i
   const known = await readLocal(raft, (queries) => queries.seeder(id));
   if (known === undefined) throw new OffshoreError('not-found', { seeder: id });
   if (known.incarnation !== incarnation) throw new OffshoreError('wiped-seeder', { name: known.name });
-  mustMatchSeeder(c, known);
+  if (mustMatchSeeder(c, known) !== known.name) throw new OffshoreError('permission-denied', { name: known.name });
   if (known.state === 'removed') throw new OffshoreError('member-removed', { name: known.name });
   return known;
 }

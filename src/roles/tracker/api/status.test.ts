@@ -98,7 +98,7 @@ test('a cordoned or draining seeder that is silent is suspect', async () => {
 test('every tracker speaks for itself: who does not answer, or is somebody else now, is unreachable', async () => {
   const desk = await deskOf();
   const { commit } = desk.world.raft.status();
-  const own = trackerSelf(desk.world.raft);
+  const own = trackerSelf(desk.world);
   const saysOf2: TrackerSelf = { ...own, id: 2 as NodeId, name: 't2' as NodeName, role: 'follower', applied: (commit - 3) as LogIndex, marks: own.marks.map((mark) => ({ ...mark, hash: 'other' })) };
   desk.peer = (message) => Promise.resolve({ status: 200, headers: {}, body: [encodeJson(message.to === 'http://t2' ? saysOf2 : { ...saysOf2, id: 9 })] });
   assert.equal((await desk.status()).trackers.map(({ name, role, lag, state }) => [name, role, lag, state]), [

@@ -2,6 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
+import { ignoreOffshoreError } from '../../../base/errors.ts';
 import { sendWithin } from '../../../rpc/send-within.ts';
 import { parseJson } from '../../../protocol/problem.ts';
 import { limits } from '../../../base/limits.ts';
@@ -18,13 +19,15 @@ import type { LayoutMemo } from '../layout-memo.ts';
 import { classHealth } from '../inventory-view.ts';
 import type { Roster } from '../roster.ts';
 import { readLocal } from '../tracker-raft.ts';
-import { seeTrackers, toTrackerStatuses, type TrackerViewDeps } from '../tracker-view.ts';
+import { seeTrackers, toTrackerStatuses, type TrackerViewDeps, clockNote } from '../tracker-view.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
+import type { Proposer } from '../proposer.ts';
 
 export interface StatusDeps extends TrackerViewDeps {
   readonly roster: Roster;
   readonly layouts: LayoutMemo;
   readonly health: HealthMemo;
+  readonly proposer?: Pick<Proposer, 'time'>;
 }
 
 export function mountStatusApi(app: Hono, deps: StatusDeps): void {
@@ -57,6 +60,7 @@ async function askLeader(url: string, deps: StatusDeps, signal: AbortSignal): Pr
 
 async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<ClusterStatus> {
   const seen = await seeTrackers(deps, signal);
+  const clock = deps.raft.leadership() && await deps.proposer?.time.status(signal).catch(ignoreOffshoreError);
   const raft = deps.raft.status();
   const leadership = deps.raft.leadership();
   if (leadership === undefined) deps.roster.leave();
@@ -72,13 +76,14 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       cluster: mustExist(raft.cluster, 'a running tracker knows its cluster'),
       index: await queries.index(),
       ...(raft.leader === undefined ? {} : { leader: raft.leader.name }),
-      trackers: toTrackerStatuses(seen, raft),
-      seeders: layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => seederStatus(seeder, layout, deps)),
+      trackers: toTrackerStatuses(seen, raft, clock?.wallMs),
+      seeders: layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => ({ ...seederStatus(seeder, layout, deps), ...clockNote(deps.roster.wallMsOf(seeder.id), clock?.wallMs) })),
+      ...(clock && { clock }),
       classes,
       repair: deps.roster.repairQueue(),
       access: fact?.access ?? 'open',
       ...(fact === undefined ? {} : { secret: { number: fact.authority.number, copy: fact.secret === 'saved' ? 'saved' : 'unsaved' } }),
-      ...await queries.pinned(async (view) => backupStatusOf(view, Math.floor(deps.clock.wallMs()))),
+      ...await queries.pinned(async (view) => backupStatusOf(view, clock?.wallMs ?? Math.floor(deps.clock.wallMs()))),
       ...await encryptionStatusOf(seen, deps),
       ...totals.tree,
     };
@@ -97,5 +102,6 @@ function seederStatus(seeder: SeederInfo, layout: Layout, deps: StatusDeps): See
   const { name, url, zone, state } = seeder;
   const space = deps.roster.space(seeder.id);
   const suspect = deps.raft.isLeader() && deps.roster.silentMs(seeder.id) >= limits.suspectMs && isNeeded(seeder, layout);
-  return { name, url, zone, state: suspect ? 'suspect' : state, ...space, ...(deps.roster.isAsking(name) ? { wiped: true } : {}) };
+  const isListed = layout.classes.length === 0 || layout.classes.some(({ partitions }) => partitions.some(({ now }) => now.includes(seeder.id)));
+  return { name, url, zone, state: suspect ? 'suspect' : state, ...space, ...(isListed ? {} : { unlisted: true }), ...(deps.roster.isAsking(name) ? { wiped: true } : {}) };
 }

@@ -28,7 +28,7 @@ export interface TrackerApiDeps extends TrackerViewDeps {
 
 export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
   const changes = new TrackerChanges(deps);
-  mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps.raft, deps.encryption), authority: deps.secrets?.newest?.authority.key, secretFile: deps.custodian.secretFile }));
+  mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps), authority: deps.secrets?.newest?.authority.key, secretFile: deps.custodian.secretFile }));
   mount(app, 'leader', (c) => {
     // Clients ask when the leader does not answer.
     deps.raft.endQuiet();

@@ -53,6 +53,8 @@ export function mountUploadCheckApi(app: Hono, { raft, recalls, roster }: Upload
 async function capacityFor(className: string, queries: MetaQueries, roster: Roster): Promise<number | undefined> {
   const storageClass = parseStorageClass(className);
   const seeders = (await queries.seeders()).filter(({ state }) => state !== 'removed');
+  // With so few seeders, one that is absent may have left the lists, and the others then take the file alone.
+  if (seeders.length <= 3 && seeders.some(({ state }) => state !== 'up')) return undefined;
   // A seeder that is down may return before the upload finishes, and one that has never reported may have any amount of
   // free space.
   const spaces = seeders.flatMap(({ id }) => roster.space(id) ?? []);

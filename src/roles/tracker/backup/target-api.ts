@@ -27,14 +27,20 @@ import { auditCommand, nowOf, proposeAccessChange, readRows } from '../access/ro
 import { toSecretResponse } from '../access/secret-api.ts';
 import type { AccountApiDeps } from '../accounts/account-api.ts';
 import { mustLead } from '../must-lead.ts';
+import type { Proposer } from '../proposer.ts';
 import { metaMachine } from '../tracker-raft.ts';
 
-export function mountBackupTargetApi(app: Hono, deps: AccountApiDeps & Pick<AdmissionDeps, 'secretManager'>): void {
-  mount(app, 'backupTargets', (c) => {
+export function mountBackupTargetApi(
+  app: Hono,
+  deps: AccountApiDeps & Pick<AdmissionDeps, 'secretManager'> & { readonly proposer: Proposer },
+): void {
+  mount(app, 'backupTargets', async (c, signal) => {
     // Every runner polls this route, and a read barrier would keep an idle cluster busy.
     mustLead(deps.raft);
+    const safeMs = (await deps.proposer.time.safeTime(signal)).wallMs;
     const { rows } = metaMachine(deps.raft);
     return answerJson(c, {
+      safeMs,
       nowMs: nowOf(deps).wallMs,
       targets: targetsOf(rows),
       skipped: backupsOf(rows).skipped,
@@ -92,7 +98,7 @@ export function backupStatusOf(rows: Rows, nowMs: number): Pick<ClusterStatus, '
 export function measureBackups(rows: Rows, { metrics, clock }: Pick<RoleDeps, 'metrics' | 'clock'>): void {
   metrics.reset?.('offshore_backup_age_seconds');
   for (const { settings, report } of targetsOf(rows)) {
-    const ageMs = Math.max(0, clock.wallMs() - (report.completeMs ?? report.addedMs));
+    const ageMs = Math.abs(clock.wallMs() - (report.completeMs ?? report.addedMs));
     metrics.set('offshore_backup_age_seconds', { target: settings.name }, Math.round(ageMs / 1000));
   }
 }

@@ -14,6 +14,8 @@ export interface StrayFacts<Stray> {
   readonly aged: LogIndex;
   /** Stamps below it need no grace. */
   readonly hurried: LogIndex;
+  /** Stamps below it are from before a recovery, and may belong to files that the cluster has lost. */
+  readonly kept?: LogIndex;
 }
 
 export interface StraysToCondemn<Stray> {
@@ -21,8 +23,9 @@ export interface StraysToCondemn<Stray> {
   readonly hurried: readonly Stray[];
 }
 
-export function judgeStrays<Stray extends { readonly stamp: LogIndex }>({ strays, verdicts, cursor, aged, hurried }: StrayFacts<Stray>): StraysToCondemn<Stray> {
-  const loose = strays.filter((_, i) => {
+export function judgeStrays<Stray extends { readonly stamp: LogIndex }>({ strays, verdicts, cursor, aged, hurried, kept = 0 as LogIndex }: StrayFacts<Stray>): StraysToCondemn<Stray> {
+  const loose = strays.filter(({ stamp }, i) => {
+    if (stamp < kept) return false;
     const verdict = verdicts[i];
     // Condemned before the cursor, and the seeder does not know it: it listed its partition anew since, and the feed will not tell it again.
     return verdict?.kind === 'unknown' || (verdict?.kind === 'condemned' && verdict.index <= cursor);

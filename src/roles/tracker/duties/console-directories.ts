@@ -14,12 +14,14 @@ import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { editLocksDue } from '../../../storage/meta/query-edit-locks.ts';
 import { list } from '../../../storage/meta/query-names.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
-import { type AccessRouteDeps, nowOf } from '../access/route-helpers.ts';
+import type { AccessRouteDeps } from '../access/route-helpers.ts';
+import type { Proposer } from '../proposer.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import type { Duty } from './duty.ts';
 
 export interface ConsoleDirectoriesDeps extends AccessRouteDeps {
+  readonly proposer: Pick<Proposer, 'one' | 'clusterAge' | 'time'>;
   readonly recalls: Pick<TreeRecalls, 'change'>;
   readonly drawSecret: () => string;
 }
@@ -44,7 +46,7 @@ export class ConsoleDirectories implements Duty {
   }
 
   async round(_: unknown, signal: AbortSignal): Promise<undefined> {
-    const now = nowOf(this.#deps);
+    const now = await this.#deps.proposer.time.safeTime(signal);
     const paths = metaMachine(this.#deps.raft).level() < 4 ? [] : await this.#read((view) => editLocksDue(view, now));
     if (paths.length > 0) await this.#deps.proposer.one({ kind: 'expire-locks', paths }, signal, 'frees');
     if (!this.#exist()) return undefined;

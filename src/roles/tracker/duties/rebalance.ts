@@ -12,6 +12,7 @@ import { formatStorageClass, fromClassCode, widthOf, type ClassCode } from '../.
 import type { Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import { planLayout, type PlanOptions } from '../../../storage/meta/core/placement/place.ts';
+import { isWritableMirror } from '../../../storage/meta/core/placement/short-lists.ts';
 import { layoutFact, settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { placesOf } from '../core/seeder-plan.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
@@ -40,6 +41,8 @@ interface Conditions {
   readonly balance: 'on' | 'off';
   readonly full: ReadonlySet<SeederId>;
   readonly awaited: ReadonlySet<SeederId>;
+  readonly level: number;
+  readonly absent: SeederId | undefined;
 }
 
 export class Rebalancer implements Duty {
@@ -68,8 +71,8 @@ export class Rebalancer implements Duty {
   async round(leadership: Leadership, signal: AbortSignal): Promise<number | undefined> {
     this.#deps.roster.enter(leadership);
     const conditions = await this.#look();
-    const { layout, balance, full, awaited } = conditions;
-    const seen = [layout.version, balance, ...full, 'and', ...awaited].join();
+    const { layout, balance, full, awaited, level, absent } = conditions;
+    const seen = [layout.version, balance, level, absent, ...full, 'and', ...awaited].join();
     if (seen === this.#seen) return this.#nextMs();
     const returned = layout.seeders.filter((seeder) => seeder.state === 'up' && this.#down.has(seeder.id)).map((seeder) => seeder.id);
     for (const { classCode } of layout.classes) await this.#improve(conditions, classCode, returned, signal);
@@ -111,7 +114,16 @@ export class Rebalancer implements Duty {
     const { raft, layouts, roster } = this.#deps;
     const { layout, facts, totals } = await readLocal(raft, async (queries) => ({ layout: await layouts.read(queries), facts: await queries.facts(), totals: await queries.totals() }));
     const balance = this.#joinedLately(layout) ? 'off' : (facts?.settings.balance ?? 'on');
-    return { layout, bytes: new Map(totals.classes.map((each) => [each.classCode, each.bytes])), balance, full: roster.full(layout.seeders), awaited: this.#awaited(layout) };
+    const absent = facts !== undefined && isWritableMirror(layout.seeders, facts.settings) ? this.#absentHalf(layout) : undefined;
+    return { layout, bytes: new Map(totals.classes.map((each) => [each.classCode, each.bytes])), balance, full: roster.full(layout.seeders), awaited: this.#awaited(layout), level: facts?.level ?? 1, absent };
+  }
+
+  /** The disk of a mirror that cannot write, provided that the other one can. */
+  #absentHalf({ seeders }: Layout): SeederId | undefined {
+    const { roster } = this.#deps;
+    const isClosed = (id: SeederId): boolean => roster.space(id)?.condition === 'closed';
+    if (!seeders.some(({ id, state }) => state === 'up' && !isClosed(id))) return undefined;
+    return seeders.find(({ id, state }) => state === 'down' || state === 'maintenance' || (state === 'up' && isClosed(id)))?.id;
   }
 
   #joinedLately({ seeders }: Layout): boolean {
@@ -131,14 +143,14 @@ export class Rebalancer implements Duty {
     return new Set([...this.#lostSinceMs].flatMap(([id, sinceMs]) => (nowMs - sinceMs < limits.downMs ? [id] : [])));
   }
 
-  async #improve({ layout, bytes, balance, full, awaited }: Conditions, classCode: ClassCode, returned: readonly SeederId[], signal: AbortSignal): Promise<void> {
+  async #improve({ layout, bytes, balance, full, awaited, level, absent }: Conditions, classCode: ClassCode, returned: readonly SeederId[], signal: AbortSignal): Promise<void> {
     const present = layout.classes.find((each) => each.classCode === classCode)?.partitions;
     // Moves for balance come in portions, so that a change of seeders meanwhile finds most lists as they were.
     const unsettled = present?.filter((lists) => lists.before.length > 0).length ?? 0;
     const partitions = present?.length ?? 0;
     const portion = Math.floor(partitions * Math.max(limits.balancePortionShare, limits.balancePortionBytes / Math.max(1, bytes.get(classCode) ?? 0)));
     const optionalMovesMax = present === undefined ? Number.POSITIVE_INFINITY : balance === 'off' ? 0 : Math.max(0, portion - unsettled);
-    const plan = planLayout(layout, classCode, { ...this.#tuning, returned, full, awaited, optionalMovesMax });
+    const plan = planLayout(layout, classCode, { ...this.#tuning, returned, full, awaited, level, absent, optionalMovesMax });
     const storageClass = formatStorageClass(fromClassCode(classCode));
     if (plan.advice === 'split' && present !== undefined) {
       const { index } = await this.#deps.proposer.one({ kind: 'split', classCode, partitions: plan.partitions }, signal, 'frees');

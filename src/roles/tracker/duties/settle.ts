@@ -1,18 +1,19 @@
 // Duty of the leader: settle partitions (docs/ARCHITECTURE.md, "Placement"). A partition whose `before` is not empty is settled once every
-// seeder of `now` proved, at an index at or after `since`, that it holds exactly the live chunks, and only when its class is fully met.
+// seeder of `now` proved, at an index at or after `since`, that it holds exactly the live chunks, and only when its list is complete.
 
 import { limits } from '../../../base/limits.ts';
-import { fromClassCode, widthOf } from '../../../model/storage-class.ts';
+import { fromClassCode } from '../../../model/storage-class.ts';
 import type { ClassLayout } from '../../../model/layout.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import type { SettleItem, SettleProof } from '../../../storage/meta/core/command.ts';
+import { isCompleteList } from '../../../storage/meta/core/placement/short-lists.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { PartitionInventory } from '../core/partition-health.ts';
 import { compareInventory } from '../inventory-view.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
-import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+import { readLocal, type TrackerRaft, metaMachine } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
 export class Settler implements Duty {
@@ -36,8 +37,11 @@ export class Settler implements Duty {
 
   async #provable(queries: MetaQueries): Promise<SettleItem[]> {
     const items: SettleItem[] = [];
-    for (const each of (await this.#deps.layouts.read(queries)).classes) {
-      const unsettled = each.partitions.flatMap((lists, partition) => (lists.before.length > 0 ? [partition] : []));
+    const { classes, seeders } = await this.#deps.layouts.read(queries);
+    const cluster = { seeders: () => seeders, level: metaMachine(this.#deps.raft).level() };
+    for (const each of classes) {
+      const storageClass = fromClassCode(each.classCode);
+      const unsettled = each.partitions.flatMap(({ now, before }, partition) => (before.length > 0 && isCompleteList(storageClass, now, cluster) ? [partition] : []));
       const inventory = unsettled.length === 0 ? [] : await compareInventory(queries, this.#deps.roster, each, unsettled);
       for (const partition of inventory) items.push(...toItem(each, partition));
     }
@@ -46,7 +50,6 @@ export class Settler implements Duty {
 }
 
 function toItem(each: ClassLayout, { partition, lists, seeders }: PartitionInventory): SettleItem[] {
-  if (lists.now.length < widthOf(fromClassCode(each.classCode))) return [];
   const proofs: SettleProof[] = [];
   for (const { seeder, comparison } of seeders) {
     const proof = comparison.kind === 'equal' ? comparison.proof : undefined;

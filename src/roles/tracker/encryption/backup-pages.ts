@@ -22,13 +22,16 @@ export function isEncryptedPage(page: Uint8Array): boolean {
 /** Returns an unencrypted page as it is. */
 export function decryptBackupPage(
   page: Uint8Array,
-  { secrets, data }: { readonly secrets: readonly ClusterSecret[]; readonly data: string },
+  { secrets, data }: { readonly secrets: readonly ClusterSecret[]; readonly data: string | undefined },
 ): Uint8Array {
   const [head, id, number] =
     /^offshore\/backup\/2 (\w+) (\d+)\n/.exec(Buffer.from(page.subarray(0, 64)).toString('latin1')) ?? [];
   if (head === undefined) return page;
   const key = secrets.map(trackerBackupKeyOf).find((each) => each.id === id);
-  const hint = `Write secret number ${number} to ${data}/secrets/${number}, and keep any later secret beside it.`;
+  const hint =
+    data === undefined
+      ? `It needs secret number ${number}.`
+      : `Write secret number ${number} to ${data}/secrets/${number}, and keep any later secret beside it.`;
   if (secrets.length === 0)
     throw new OffshoreError(
       'disk-key-missing',

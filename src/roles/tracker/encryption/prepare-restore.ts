@@ -11,7 +11,7 @@ import { drawSecret, sha256Of } from '../../../platform/node-crypto.ts';
 import { nodeFileIo } from '../../../platform/node-file-io.ts';
 import { readBackup } from '../../../protocol/backup-file.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
-import { keyFromHex } from '../../../storage/encryption/cipher.ts';
+import { keyFromHex, type DiskKey } from '../../../storage/encryption/cipher.ts';
 import { diskKeyFile, writeKeyFile } from '../../../storage/encryption/key-file.ts';
 import { recoveryKeyOf, retiringKeyOf } from '../../access/lasting-keys.ts';
 import { SecretStore } from '../../access/secret-store.ts';
@@ -29,6 +29,23 @@ export async function prepareRestore(
   if (page === undefined) return fetched && secrets.commit(fetched);
   // A wrong secret must change nothing.
   decryptBackupPage(page, { secrets: [...secrets.all, ...(fetched ? [fetched] : [])], data });
+  await nodeFileIo().makeFolder(data);
+  const isOnThisDisk = fetched !== undefined && statSync(`${restore}.secret`).dev === statSync(data).dev;
+  await createEncryptedTracker({ data, id, secrets, fetched, exposed: isOnThisDisk ? fetched : undefined });
+}
+
+/** Creates the node's key and disk.key, and stores `fetched` encrypted. `exposed` has been on this disk unencrypted. */
+export async function createEncryptedTracker({
+  data,
+  id,
+  secrets,
+  fetched,
+  exposed,
+}: Pick<TrackerOptions, 'data' | 'id'> & {
+  readonly secrets: SecretStore;
+  readonly fetched: ClusterSecret | undefined;
+  readonly exposed: ClusterSecret | undefined;
+}): Promise<DiskKey> {
   const diskKey = drawSecret();
   if (fetched !== undefined) secrets.addEncrypted(fetched, keyFromHex(diskKey));
   const { node } = mustExist(
@@ -36,15 +53,15 @@ export async function prepareRestore(
     'it has a secret',
   );
   const secret = mustExist(secrets.newest, 'a secret has opened the page');
-  const isOnThisDisk = fetched !== undefined && statSync(`${restore}.secret`).dev === statSync(data).dev;
   const value = wrappingsOf({
     generation: 0,
     diskKeys: [diskKey],
     pairs: [],
-    exposedId: isOnThisDisk ? retiringKeyOf(fetched.lastingKey()).id : undefined,
+    exposedId: exposed && retiringKeyOf(exposed.lastingKey()).id,
     recoveryKey: toHex(recoveryKeyOf(secret, node.key).bytes),
   });
   await writeKeyFile(diskKeyFile, { directory: data, value }, nodeFileIo());
+  return keyFromHex(diskKey);
 }
 
 /** Verifies the whole file. Returns undefined if it is missing or not encrypted. */

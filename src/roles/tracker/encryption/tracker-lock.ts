@@ -36,9 +36,12 @@ import {
   wrappingsOf,
 } from './key-shares.ts';
 
-export type TrackerLockOptions = Pick<TrackerOptions, 'data' | 'peers' | 'advertise' | 'unlockFile' | 'restore'>;
+export type TrackerLockOptions = Pick<
+  TrackerOptions,
+  'data' | 'peers' | 'advertise' | 'unlockFile' | 'restore' | 'found'
+>;
 
-export interface TrackerLockDeps extends Pick<RoleDeps, 'send' | 'clock' | 'log'> {
+export interface TrackerLockDeps extends Pick<RoleDeps, 'send' | 'clock' | 'log' | 'unlockSecret'> {
   readonly files: FileIo;
   readonly identity: TrackerIdentity;
 }
@@ -159,6 +162,9 @@ export class TrackerLock {
       return undefined;
     });
     this.#keys ??= openWithShares(wrappings, [], file);
+    const { unlockSecret, identity } = this.#deps;
+    if (unlockSecret)
+      this.#keys ??= openWrappings<TrackerKeys>(wrappings, [recoveryKeyOf(unlockSecret, identity.node.key)]);
     const pairs = wrappings.filter(({ ownShare }) => ownShare !== undefined);
     if (pairs.length === 0) return this.#unlockRestored();
     if (!pairs.some(({ unlockFile }) => unlockFile === undefined || unlockFile.id === file?.key.id))
@@ -198,9 +204,9 @@ export class TrackerLock {
 
   #peerUrls(): readonly string[] {
     const listed = otherTrackersOf(this.#deps.identity.node);
-    return [...new Set([...listed, ...this.#options.peers].map(({ url }) => url))].filter(
-      (url) => url !== '' && url !== this.#options.advertise,
-    );
+    return [
+      ...new Set([...listed, ...this.#options.peers, ...(this.#options.found ?? [])].map(({ url }) => url)),
+    ].filter((url) => url !== '' && url !== this.#options.advertise);
   }
 
   async #fetchShares(to: string, signal: AbortSignal): Promise<readonly string[] | undefined> {

@@ -14,6 +14,7 @@ import { pathTo } from '../../../protocol/routes.ts';
 import type { Send } from '../../../protocol/send.ts';
 import { type NumberedRecord, type WitnessedRequest, witnessedAnswer } from '../../../protocol/witness-api.ts';
 import { mustSucceed, sendWithin } from '../../../rpc/send-within.ts';
+import type { Command } from '../../../storage/meta/core/command.ts';
 import { journalTable } from '../../../storage/meta/core/journal/records.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Proposer } from '../proposer.ts';
@@ -60,20 +61,9 @@ export class StreamRecovery {
 
   async #recoverStream(stream: WitnessedStream, signal: AbortSignal): Promise<void> {
     const { proposer } = this.#deps;
-    const command = { kind: 'recover-stream', ...stream } as const;
-    await proposer.one({ ...command, first: 1, records: [], rest: 'some' }, signal, 'frees');
-    const found = await this.#collect(stream, signal);
-    let part = { first: 1, records: [] as Uint8Array[], bytes: 0 };
-    // A holder sends a record only after the previous one is acknowledged, so no record follows a gap.
-    for (let number = 1, record = found.get(1); record !== undefined; record = found.get(++number)) {
-      if (part.bytes + record.length > limits.recoveredBytesMax) {
-        await proposer.one({ ...command, first: part.first, records: part.records, rest: 'some' }, signal, 'frees');
-        part = { first: number, records: [], bytes: 0 };
-      }
-      part.records.push(record);
-      part.bytes += record.length;
-    }
-    await proposer.one({ ...command, first: part.first, records: part.records, rest: 'none' }, signal, 'frees');
+    await proposer.one({ kind: 'recover-stream', ...stream, first: 1, records: [], rest: 'some' }, signal, 'frees');
+    for (const command of recoveryCommands(stream, await this.#collect(stream, signal)))
+      await proposer.one(command, signal, 'frees');
   }
 
   /** The records of the first majority that responds, by number. */
@@ -114,4 +104,20 @@ export class StreamRecovery {
     const response = mustSucceed(await sendWithin(message, limits.trackerReadMs, this.#deps, signal), url);
     return witnessedAnswer.decode(concatBytes(response.body));
   }
+}
+
+/** The commands that copy these records into the log, and close their stream. */
+export function* recoveryCommands(stream: WitnessedStream, found: ReadonlyMap<number, Uint8Array>): Iterable<Command> {
+  const command = { kind: 'recover-stream', ...stream } as const;
+  let part = { first: 1, records: [] as Uint8Array[], bytes: 0 };
+  // A holder sends a record only after the previous one is acknowledged, so no record follows a gap.
+  for (let number = 1, record = found.get(1); record !== undefined; record = found.get(++number)) {
+    if (part.bytes + record.length > limits.recoveredBytesMax) {
+      yield { ...command, first: part.first, records: part.records, rest: 'some' };
+      part = { first: number, records: [], bytes: 0 };
+    }
+    part.records.push(record);
+    part.bytes += record.length;
+  }
+  yield { ...command, first: part.first, records: part.records, rest: 'none' };
 }

@@ -12,6 +12,8 @@ import {
 } from '../../../storage/meta/core/records/records-names.ts';
 import { rootIno } from '../../../storage/meta/core/namespace/resolve.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
+import { timeRecordOf } from '../../../storage/meta/core/time/time-record.ts';
+import { correctedMs } from '../../../storage/meta/core/time/trusted-time.ts';
 
 interface PathComponent {
   readonly parent: Ino;
@@ -24,7 +26,7 @@ interface PathComponent {
  */
 export function recordedArrivalMs(rows: Rows, bucket: string, names: readonly string[]): number | undefined {
   const times = entriesOnPath(rows, bucket, names).flatMap(({ dirent }) => dirent.arrivedMs ?? []);
-  return times.length === 0 ? undefined : Math.max(...times);
+  return times.length === 0 ? undefined : correctedMs(timeRecordOf(rows), Math.max(...times));
 }
 
 /**

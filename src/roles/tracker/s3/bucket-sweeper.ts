@@ -19,6 +19,7 @@ import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { nowOf } from '../access/route-helpers.ts';
 import type { Duty } from '../duties/duty.ts';
+import type { Proposer } from '../proposer.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 import { asOwnerOf, directoriesIn, type SweepIterator, sweepBucket } from './bucket-sweep.ts';
 import type { Removals } from './expiration.ts';
@@ -36,6 +37,7 @@ interface SweepRound {
 
 type SweeperDeps = Omit<S3ApiDeps, 's3Secrets' | 'recalls'> & {
   readonly recalls: Pick<S3ApiDeps['recalls'], 'change'>;
+  readonly proposer: Pick<Proposer, 'time'>;
 };
 
 export class BucketSweeper implements Duty {
@@ -90,7 +92,7 @@ export class BucketSweeper implements Duty {
     const { raft, clock, drawSecret } = this.#deps;
     const atMs = clock.monotonicMs();
     try {
-      const now = nowOf(this.#deps);
+      const now = await this.#deps.proposer.time.safeTime(signal);
       const { rows } = metaMachine(raft);
       const actor = mustActor(rows, asOwnerOf(node.ino), now);
       const emptyBeforeMs = now.wallMs - Math.max(limits.s3SweepMs, rows.get(settingsFact, 'only')?.historyAgeMs ?? 0);

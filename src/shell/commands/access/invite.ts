@@ -3,6 +3,7 @@
 import { limits } from '../../../base/limits.ts';
 import { nodeRoles } from '../../../model/access.ts';
 import { type InviteeRole, inviteeRoles } from '../../../model/access-strings.ts';
+import { secondMachineText } from '../../../model/machine-name.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { replaceFirstKey } from '../../cluster/first-key.ts';
@@ -62,6 +63,9 @@ An invitation can be used once. To accept it, run \`offshore join\` on the new n
     await this.note(
       `This invitation can be used once and expires at ${this.timeText(endsMs)}. On the other machine, run: offshore ${role === 'user' ? 'login' : role === 'machine' ? 'serve --join DIRECTORY' : 'join'}`,
     );
+    const trackers = role === 'machine' ? (await (await this.remote()).status(this.signal)).trackers : [];
+    if (trackers.length === 1 && trackers[0]?.name !== name)
+      await this.note(secondMachineText(trackers[0]?.name ?? ''));
   }
 
   async #revoke(name: string): Promise<void> {

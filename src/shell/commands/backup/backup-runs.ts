@@ -6,7 +6,7 @@ import type { VerifyResult } from '../../../backup/upkeep/verify.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { keyString } from '../../../model/access-strings.ts';
-import { type ConfiguredTarget, isBucketUrl, mustFindTarget } from '../../../model/backup.ts';
+import { type ConfiguredTarget, isBucketUrl, mustFindTarget, isSameMachine } from '../../../model/backup.ts';
 import { isTargetName } from '../../backup/backup-source.ts';
 import { runnerEventLines } from '../../backup/event-text.ts';
 import { parseSize } from '../../core/format.ts';
@@ -104,7 +104,7 @@ export abstract class BackupRuns extends BackupReads {
         } catch (error) {
           await this.failWith(settings.name, settings.url, error);
           const { machine } = await this.session.deps.backupTools();
-          if (settings.state === 'active' && (settings.machine ?? machine) === machine)
+          if (settings.state === 'active' && isSameMachine(settings.machine ?? machine, machine))
             await runner.reportFailure(settings, error, signal);
         }
       }

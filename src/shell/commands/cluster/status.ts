@@ -11,6 +11,7 @@ import { fitTable } from '../../core/fit-table.ts';
 import { counted, formatSize } from '../../core/format.ts';
 import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
 import { backupLines, classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
+import { adviceLines } from '../../reports/machine-advice.ts';
 import { byName, trackerRow } from '../../reports/tracker-rows.ts';
 
 export class Status extends ShellCommand {
@@ -57,7 +58,9 @@ copies than its storage class requires, 5 if there is no leader, 9 if data is lo
     await this.line(`${this.paint(word, alarm === 'none' ? 'green' : alarm === 'look' ? 'yellow' : 'red')}${headline.slice(word.length)}`);
     for (const line of more) await this.line(line);
     if (status.seeders.length === 1) await tell('ONE COPY: there is only one disk, and all files are lost if it fails. Add a machine, or keep a backup');
-    else if (hasNamesOnOneDisk(status)) await tell(`ONE COPY of the names: all files are lost if the disk of tracker ${status.trackers[0]?.name} fails. Add machines, or run: tracker backup FILE`);
+    else if (hasNamesOnOneDisk(status)) await tell(`ONE COPY of the names: all files are lost if the first disk of ${status.trackers[0]?.name} fails, because no other disk has a current copy. Check that the others work and have space`);
+    else if (status.trackers.length === 1 && (status.trackers[0]?.nameCopies ?? 0) > 1) await tell(`names: on the first disk of ${status.trackers[0]?.name}, with a copy on each disk. If the first disk fails, the changes of the last minutes are lost`);
+    for (const line of adviceLines(status)) await tell(this.safe(line));
     if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
     for (const line of backupLines(status)) await tell(line);
     if (status.encryption !== undefined) for (const line of [`encryption: ${encryptionText(status.encryption)}`, ...status.encryption.notes.map((note) => `  ${note}`)]) await tell(this.safe(line));

@@ -46,6 +46,7 @@ export function readLog(bytes: Uint8Array): readonly Uint8Array[] {
   let parts: Uint8Array[] = [];
   for (const place of placesOf(bytes)) {
     if (place.kind === 'unreadable') continue;
+    if (place.fragment.kind === 'full' || place.fragment.kind === 'first') parts = [];
     parts.push(place.fragment.payload);
     if (place.fragment.kind === 'full' || place.fragment.kind === 'last') {
       records.push(concatBytes(parts));

@@ -35,7 +35,7 @@ import { isReadableThumbnail } from './thumbnails.ts';
 import { changeTable } from '../core/records/records-change.ts';
 import { historyTable, inodeTable } from '../core/records/records-names.ts';
 import { pastView } from '../past-view.ts';
-import { clockOf, mustBeFounded, type PinnedView } from '../pinned-view.ts';
+import { mustBeFounded, type PinnedView, timeOfView } from '../pinned-view.ts';
 import type { MetaQueries } from '../queries.ts';
 import { removed } from '../query-kept.ts';
 import { locks } from '../query-locks.ts';
@@ -258,7 +258,7 @@ export class UserQueries {
 
   editLocks(path: string): Promise<readonly EditLock[]> {
     return this.#query(async (view, filter) => {
-      const all = await editLocks(view, path, { age: clockOf(view), wallMs: this.#wallMs });
+      const all = await editLocks(view, path, timeOfView(view, this.#wallMs));
       return all.filter(
         (lock) => filter === undefined || lock.user === filter.permissions.actor.name || filter.canSeePath(lock.path),
       );
@@ -379,7 +379,7 @@ export class UserQueries {
 
   #actorIn(view: PinnedView): Actor | undefined {
     mustBeFounded(view);
-    return actorOf(view, this.#requester, { age: clockOf(view), wallMs: this.#wallMs });
+    return actorOf(view, this.#requester, timeOfView(view, this.#wallMs));
   }
 }
 

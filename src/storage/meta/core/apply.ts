@@ -40,6 +40,7 @@ import { expireUploads } from './content/uploads.ts';
 import { applyBatch, noTrees } from './whole-batch.ts';
 import { followingGroups } from './sharing/former-editors.ts';
 import { applyAccess } from './access/apply.ts';
+import { timeFact, afterReview, timeRecordOf } from './time/time-record.ts';
 
 /** Ends with one result a command. Throws `version-unsupported` for what this program must not skip; the tracker then exits. */
 export function* applyEntry(draft: Draft, input: { readonly index: LogIndex; readonly entry: Entry }, sha256: Sha256): Steps<readonly CommandResult[]> {
@@ -58,7 +59,7 @@ export function* applyEntry(draft: Draft, input: { readonly index: LogIndex; rea
 }
 
 /** With the facts as they are now. Every field is set here: a context that gained one later would slow down all code that reads it. */
-function contextOf(draft: Draft, { index, entry }: { readonly index: LogIndex; readonly entry: Entry }, sha256: Sha256): Context {
+export function contextOf(draft: Draft, { index, entry }: { readonly index: LogIndex; readonly entry: Entry }, sha256: Sha256): Context {
   const founded = draft.get(foundedFact, 'only');
   const age = mustExist(draft.get(clockFact, 'only'), 'the clock was advanced');
   return {
@@ -137,6 +138,7 @@ function applySystem(context: Context, command: Exclude<SystemCommand, { kind: '
     case 'encryption': applyEncryptionChange(context, command.change); return { kind: 'done' };
     case 'set-config': return setConfig(context, command.setting);
     case 'raise-level': return raiseLevel(context, command.level);
+    case 'clock': context.draft.put(timeFact, 'only', afterReview(timeRecordOf(context.draft), command.review, context)); return { kind: 'done' };
     case 'restored': return restored(context, command.from);
     default: return unreachable(command);
   }

@@ -20,6 +20,7 @@ import type { ConfigName } from './settings.ts';
 import type { Requester } from '../../../model/access.ts';
 import type { WitnessedStream } from '../../../model/tree-lease.ts';
 import type { AccessChange } from './access/change.ts';
+import type { ClockReview } from './time/time-record.ts';
 
 /** Where a batch stands in its session: operation i has sequence `firstSequence + i`; outcomes below `firstUnacked` may be forgotten. */
 export interface SessionMark {
@@ -170,6 +171,8 @@ export type SystemCommand =
   | { readonly kind: 'events'; readonly change: EventQueueChange }
   /** Level 5. */
   | { readonly kind: 'encryption'; readonly change: EncryptionChange }
+  /** Format level 6. */
+  | { readonly kind: 'clock'; readonly review: ClockReview }
   | { readonly kind: 'set-config'; readonly setting: ConfigSetting }
   | { readonly kind: 'raise-level'; readonly level: number }
   /** Never proposed: trackers that begin with a backup apply it to the state as of `from`, before their log begins. */

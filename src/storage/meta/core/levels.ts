@@ -45,6 +45,8 @@ export function levelOf(command: Command): number {
     case 'recover-stream':
     case 'encryption':
       return 5;
+    case 'clock':
+      return 6;
     case 'access':
       return levelOfAccessChange(command.change);
     default:

@@ -2,16 +2,14 @@
 // lists, and chunks that moved since. So nothing that a seeder concluded from that time may count, and nobody may give a copy up
 // until the seeders that are listed proved that they hold everything (docs/decisions/0010).
 
-import { mustExist } from '../../../base/assert.ts';
 import type { LogIndex, SeederId } from '../../../base/ids.ts';
 import { allocate } from './allocate.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
 import { markEncryptionRestored } from './encryption/apply.ts';
-import { bumpVersion, eachPartition } from './placement/layout.ts';
-import { seederTable } from './records/records-cluster.ts';
+import { bumpVersion, eachPartition, seederRows } from './placement/layout.ts';
 import { partitionTable } from './records/records-data.ts';
-import { allocatorsFact, lostFact } from './records/records-facts.ts';
+import { lostFact } from './records/records-facts.ts';
 import { revokeLeases, leasesOf } from './leases/tree-leases.ts';
 
 /** First entry after a backup of the state as of `from` was loaded. Every partition is unsettled: all seeders may have its chunks. */
@@ -42,7 +40,5 @@ export function mayHoldLostChunks(context: Context, seeder: SeederId): void {
 }
 
 export function allSeeders(context: Context): readonly SeederId[] {
-  const next = mustExist(context.draft.get(allocatorsFact, 'only'), 'a founded state has allocators').seeder;
-  const ids = Array.from({ length: next - 1 }, (_, i) => (i + 1) as SeederId);
-  return ids.filter((id) => context.draft.get(seederTable, id)?.state !== 'removed' && context.draft.get(seederTable, id) !== undefined);
+  return seederRows(context).flatMap(({ id, state }) => (state === 'removed' ? [] : [id]));
 }

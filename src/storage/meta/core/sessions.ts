@@ -5,7 +5,7 @@ import { mustExist } from '../../../base/assert.ts';
 import type { SessionId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Outcome } from '../../../model/operation.ts';
-import { leaderTimeOf } from './access/fact.ts';
+import { safeTimeOf } from './access/fact.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
 import { isRevoked } from './claims/claims.ts';
@@ -40,7 +40,7 @@ export function expireSessions(context: Context, sessions: readonly SessionId[])
   for (const session of sessions) {
     const row = context.draft.get(sessionTable, session);
     if (row === undefined) continue;
-    if (row.used + unusedMs > context.age && !(context.level >= 5 && isRevoked(context.draft, row.user, leaderTimeOf(context)))) continue;
+    if (row.used + unusedMs > context.age && !(context.level >= 5 && isRevoked(context.draft, row.user, safeTimeOf(context)))) continue;
     dropSession(context, session, row);
     accepted += 1;
   }

@@ -38,6 +38,8 @@ export interface Settings {
   readonly consoleHttp: 'on' | 'off';
   readonly thumbnails: 'on' | 'off';
   readonly compression: 'on' | 'off';
+  /** Whether a cluster of two disks stores files on one while the other is absent. */
+  readonly degradedWrites: 'on' | 'off';
 }
 
 /** Stands for the missing address, so that every setting has a word. */
@@ -61,6 +63,7 @@ export const defaultSettings: Settings = {
   consoleHttp: 'off',
   thumbnails: 'on',
   compression: 'off',
+  degradedWrites: 'off',
 };
 
 /** What a setting takes: a whole number between two bounds, one of some words, a storage class, or a base URL that may be missing. */
@@ -102,6 +105,7 @@ export const settingRows = {
   'console-http': { field: 'consoleHttp', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console and WebDAV accept keys without TLS', level: 4 },
   'thumbnails': { field: 'thumbnails', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console stores thumbnails', level: 4 },
   'compression': { field: 'compression', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether seeders compress new data', level: 5 },
+  'degraded-writes': { field: 'degradedWrites', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether a cluster of two disks stores one copy while the other disk is down', level: 6 },
 } as const satisfies Record<string, SettingRow>;
 
 export type ConfigName = keyof typeof settingRows;

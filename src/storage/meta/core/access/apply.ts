@@ -30,7 +30,7 @@ import { auditText } from './audit-text.ts';
 import { updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
 import { invite, withdraw } from './invitations.ts';
 import { addLink, moveLinks, sweepLinks, recordUse, removeLink } from './links.ts';
-import { join, markTracker, removeNode } from './nodes.ts';
+import { join, markTracker, removeNode, renameMachine } from './nodes.ts';
 import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './users.ts';
 import {
   accessFact,
@@ -126,6 +126,9 @@ function perform(
       return;
     case 'forget-links':
       sweepLinks(context, change);
+      return;
+    case 'rename-machine':
+      renameMachine(context, change);
       return;
     case 'move-links':
       moveLinks(context, change);

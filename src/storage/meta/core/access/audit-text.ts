@@ -25,6 +25,8 @@ export function auditText(rows: Rows, change: AccessChange): string | undefined 
       return `secret check: number ${change.number}`;
     case 'rotate':
       return `secret rotate${change.why === 'stolen' ? ' --stolen' : ''}: number ${change.authority.number}`;
+    case 'rename-machine':
+      return `machine rename ${change.from} ${change.to}`;
     case 'close-restored':
       return `restored from a backup, with ${change.keys === 'root' ? "root's first key only" : 'all its keys'}`;
     case 'add-user':

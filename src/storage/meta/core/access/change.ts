@@ -152,7 +152,9 @@ export type AccessChange =
   /** Points links into the directory `from` to its new path. Format level 6. */
   | { readonly kind: 'move-links'; readonly ids: readonly string[]; readonly from: string; readonly to: string }
   /** Makes users former editors of shared directories. Format level 6. */
-  | { readonly kind: 'add-former-editors'; readonly inos: readonly Ino[]; readonly uids: readonly number[] };
+  | { readonly kind: 'add-former-editors'; readonly inos: readonly Ino[]; readonly uids: readonly number[] }
+  /** Format level 6. */
+  | { readonly kind: 'rename-machine'; readonly from: string; readonly to: string };
 
 const level5Kinds: readonly AccessChange['kind'][] = [
   'reserve-ids',
@@ -167,7 +169,7 @@ const level5Kinds: readonly AccessChange['kind'][] = [
 ];
 
 export function levelOfAccessChange(change: AccessChange): number {
-  if (change.kind === 'move-links' || change.kind === 'add-former-editors') return 6;
+  if (['move-links', 'add-former-editors', 'rename-machine'].includes(change.kind)) return 6;
   const isNewLogin =
     'admission' in change && (change.admission.kind === 'password' || change.admission.kind === 'identity');
   return isNewLogin || level5Kinds.includes(change.kind) ? 5 : 4;
@@ -243,6 +245,7 @@ export const accessChangeShape = kinds<AccessChange>({
   purge: { ino: count() },
   'move-links': { ids: listOf(linkId), from: text, to: text },
   'add-former-editors': { inos: listOf(count<Ino>()), uids: listOf(count()) },
+  'rename-machine': { from: text, to: text },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;

@@ -9,7 +9,7 @@ import { userWithIdentity } from '../accounts/lookup.ts';
 import { vaultTable } from '../accounts/records.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Admission, ChangeOf } from './change.ts';
-import { leaderTimeOf, mustAccessFact } from './fact.ts';
+import { mustAccessFact, safeTimeOf } from './fact.ts';
 import { type InvitationRow, type InvitationsFact, invitationsFact, userTable } from './records.ts';
 
 /** A new invitation replaces an earlier one for the same invitee. */
@@ -96,7 +96,7 @@ export function admit(
 
 function currentInvitations(context: Context): InvitationsFact {
   const { open = [], spent = [], makers = [] } = context.draft.get(invitationsFact, 'only') ?? {};
-  return { open: open.filter(({ ends }) => !hasExpired(ends, leaderTimeOf(context))), spent, makers };
+  return { open: open.filter(({ ends }) => !hasExpired(ends, safeTimeOf(context))), spent, makers };
 }
 
 function save({ draft }: Context, { open, spent, makers = [] }: InvitationsFact): void {

@@ -7,7 +7,7 @@ import { vaultTable } from '../accounts/records.ts';
 import { type Context, refusal } from '../context.ts';
 import { liveKey, liveLink } from './actor.ts';
 import type { ChangeOf } from './change.ts';
-import { type ChangeRequester, leaderTimeOf, mustAccessFact } from './fact.ts';
+import { type ChangeRequester, leaderTimeOf, mustAccessFact, safeTimeOf } from './fact.ts';
 import { mustTrustSymlinks } from './directory-identity.ts';
 import { boundScope, lookUpShare, targetOf, wasRedirected } from './link-target.ts';
 import { PermissionChecker } from './permission-checker.ts';
@@ -76,7 +76,7 @@ export function sweepLinks(context: Context, { ids }: ChangeOf<'forget-links'>):
   for (const id of ids) {
     const link = context.draft.get(linkTable, id);
     if (link === undefined) continue;
-    if (liveLink(context.draft, id, leaderTimeOf(context)) === undefined) dropLink(context, id, link);
+    if (liveLink(context.draft, id, safeTimeOf(context)) === undefined) dropLink(context, id, link);
     else if (context.level >= 5 && link.target === undefined) bind(context, id, link);
   }
 }

@@ -3,7 +3,7 @@
 // knows which key to expect there.
 
 import { limits } from '../../../../base/limits.ts';
-import { isLoopbackUrl, type TrustedNode, isFrontendRole } from '../../../../model/access.ts';
+import { isLoopbackUrl, type TrustedNode, isFrontendRole, machineNamePattern } from '../../../../model/access.ts';
 import { type Context, refusal } from '../context.ts';
 import { seederNameTable, seederTable } from '../records/records-cluster.ts';
 import type { ChangeOf } from './change.ts';
@@ -11,12 +11,20 @@ import { updateAccessFact, mustAccessFact } from './fact.ts';
 import { admit } from './invitations.ts';
 import { nodesFact } from './records.ts';
 import type { NodeName } from '../../../../base/ids.ts';
+import type { SeederInfo } from '../../../../model/layout.ts';
+import { machineNameOf } from '../../../../model/machine-name.ts';
+import { seederRows, bumpVersion } from '../placement/layout.ts';
 
 export function join(context: Context, { admission, node }: ChangeOf<'join'>): void {
   const nodes = nodesOf(context);
   const existing = nodes.find(({ key }) => key === node.key);
   if (existing?.state === 'removed') throw refusal('member-removed', { name: existing.name });
-  if (existing?.role === node.role && existing.name === node.name && existing.incarnation === node.incarnation) {
+  // From level 6, its machine may have been renamed.
+  if (
+    existing?.role === node.role &&
+    (existing.name === node.name || context.level >= 6) &&
+    existing.incarnation === node.incarnation
+  ) {
     if (context.level >= 5) changeAddress(context, existing, node.url);
     return;
   }
@@ -60,6 +68,27 @@ export function removeNode(context: Context, { name, role }: ChangeOf<'remove-no
       hint: `${name} is a tracker of the cluster. Remove it with: tracker remove ${name}`,
     });
   revokeNodes(context, (node) => removed.some(({ key }) => key === node.key));
+}
+
+/** Renames all nodes of a machine of `serve`. They are identified by their keys, so they need not know yet. */
+export function renameMachine(context: Context, { from, to }: ChangeOf<'rename-machine'>): void {
+  const { draft } = context;
+  const [nodes, seeders] = [nodesOf(context), seederRows(context)];
+  const isPartOf = (machine: string) => (node: TrustedNode | SeederInfo) =>
+    node.state !== 'removed' && machineNameOf(node.name) === machine;
+  if (![...nodes, ...seeders].some(isPartOf(from))) throw refusal('no-such-node', { name: from });
+  if (!machineNamePattern.test(to) || [...nodes, ...seeders].some(isPartOf(to))) throw refusal('exists', { name: to });
+  const renamed = (name: string): NodeName => (to + name.slice(from.length)) as NodeName;
+  for (const seeder of seeders.filter(isPartOf(from))) {
+    draft.remove(seederNameTable, seeder.name);
+    draft.put(seederNameTable, renamed(seeder.name), seeder.id);
+    draft.put(seederTable, seeder.id, { ...seeder, name: renamed(seeder.name) });
+  }
+  bumpVersion(context);
+  saveNodes(
+    context,
+    nodes.map((node) => (isPartOf(from)(node) ? { ...node, name: renamed(node.name) } : node)),
+  );
 }
 
 export function markTracker(context: Context, { incarnation, state }: ChangeOf<'mark-tracker'>): void {

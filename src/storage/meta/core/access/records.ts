@@ -170,7 +170,7 @@ export const accessShape = oneOf(['open', 'closed']);
 export const transportShape = oneOf(['tls', 'local']);
 export const keyUseShape = oneOf(['files', 'metrics', 'browser']);
 export const userStateShape = oneOf(['on', 'off']);
-export const leaderTimeShape = struct<LeaderTime>({ age: count(), wallMs: count() });
+export const leaderTimeShape = struct<Omit<LeaderTime, 'bounds'>>({ age: count(), wallMs: count() });
 export const scopesShape = listOf(
   struct<Scope>({ ino: count<Ino>(), name: maybe(text), rights: listOf(oneOf(rights)) }),
 );

@@ -9,7 +9,7 @@ import { isUnrestrictedRoot } from '../../../../model/permission.ts';
 import { type Context, refusal } from '../context.ts';
 import { liveKey } from './actor.ts';
 import type { ChangeOf, HashedKey } from './change.ts';
-import { type ChangeRequester, updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
+import { type ChangeRequester, updateAccessFact, leaderTimeOf, mustAccessFact, safeTimeOf } from './fact.ts';
 import { admit, invitationCreatorOf, withdrawCreatedBy } from './invitations.ts';
 import {
   type KeyRow,
@@ -151,7 +151,7 @@ function revokeLinks(context: Context, key: string, { user, made }: KeyRow): voi
   if (mustUser(context, user).links === 0) return;
   const now = leaderTimeOf(context);
   const all = [
-    ...(draft.get(revocationTable, user) ?? []).filter(({ ends }) => !hasExpired(ends, now)),
+    ...(draft.get(revocationTable, user) ?? []).filter(({ ends }) => !hasExpired(ends, safeTimeOf(context))),
     { key, from: made, to: index, ends: timeAfter(now, limits.shareMsMax) },
   ];
   const [first, second, ...rest] = all;
@@ -166,7 +166,7 @@ function revokeLinks(context: Context, key: string, { user, made }: KeyRow): voi
 /** Browsers that were never logged out must not prevent a user from logging in. */
 function evictIdleBrowser(context: Context, user: string): void {
   const keys = mustUser(context, user).keys.filter(
-    (id) => liveKey(context.draft, id, leaderTimeOf(context)) !== undefined,
+    (id) => liveKey(context.draft, id, safeTimeOf(context)) !== undefined,
   );
   if (keys.length < limits.keysPerUserMax) return;
   const browsers = keys.flatMap((id) => {
@@ -185,7 +185,7 @@ function putKey(context: Context, { id, hash }: HashedKey, options: NewKey): voi
   if (existing?.hash === hash && existing.user === options.user) return;
   if (existing !== undefined || hasExpired(options.ends, now)) throw refusal('exists', { key: id });
   for (const each of mustUser(context, options.user).keys)
-    if (liveKey(draft, each, now) === undefined) dropKey(context, each);
+    if (liveKey(draft, each, safeTimeOf(context)) === undefined) dropKey(context, each);
   const user = mustUser(context, options.user);
   const { metricsKeys, firstKey } = mustAccessFact(context);
   const isFull =

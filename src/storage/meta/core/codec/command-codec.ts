@@ -22,6 +22,7 @@ import { isConfigName } from '../settings.ts';
 import type { TransientFile } from '../history/thinning.ts';
 import { blob, count, listOf, maybe, oneOf, struct } from '../../../../base/shape.ts';
 import { accessChangeShape, requesterShape } from '../access/change.ts';
+import { clockReviewShape } from '../time/time-record.ts';
 
 const entryFormat = 1;
 
@@ -32,7 +33,7 @@ const commandKinds = [
   'start-job', 'steer-job', 'note-job', 'convert', 'split', 'forget-kept',
   'expire-locks', 'renew-share-key', 'give-up', 'thin', 'relocate', 'recall-leases', 'expire-leases', 'batch-of-holder', 'access', 'batch-of-user',
   'recover-stream', 'backup', 'events', 'encryption',
-  'inspected-batch',
+  'inspected-batch', 'clock',
 ] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user' | 'inspected-batch')[];
 
 const maybeAsker = maybe(requesterShape);
@@ -192,6 +193,7 @@ function writeSystem(writer: ByteWriter, command: SystemCommand): void {
       return;
     case 'set-config': writeSetting(writer, command.setting); return;
     case 'raise-level': writer.varint(command.level); return;
+    case 'clock': clockReviewShape.write(writer, command.review); return;
     case 'restored': writer.varint(command.from); return;
     default: return unreachable(command);
   }
@@ -260,6 +262,7 @@ function readSystem(reader: ByteReader, kind: SystemCommand['kind']): SystemComm
     }
     case 'set-config': return { kind, setting: readSetting(reader) };
     case 'raise-level': return { kind, level: reader.varint() };
+    case 'clock': return { kind, review: clockReviewShape.read(reader) };
     case 'restored': return { kind, from: reader.varint() as LogIndex };
     default: return unreachable(kind);
   }

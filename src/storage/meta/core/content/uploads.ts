@@ -5,7 +5,7 @@ import { limits } from '../../../../base/limits.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
 import { classCode, parseStorageClass } from '../../../../model/storage-class.ts';
 import { anyone } from '../access/batch-user.ts';
-import { leaderTimeOf } from '../access/fact.ts';
+import { safeTimeOf } from '../access/fact.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { claim, type ClaimedResource, isAbandoned, release } from '../claims/claims.ts';
@@ -56,7 +56,7 @@ export function expireUploads(context: Context, uploads: readonly string[]): Com
     const row = context.draft.get(uploadTable, upload);
     if (row === undefined || chunks <= 0) continue;
     const isLeased = row.state === 'open' && row.renewed + limits.uploadLeaseMs > context.age;
-    if (isLeased && !(context.level >= 5 && isAbandoned(context.draft, heldUpload(upload), leaderTimeOf(context)))) continue;
+    if (isLeased && !(context.level >= 5 && isAbandoned(context.draft, heldUpload(upload), safeTimeOf(context)))) continue;
     chunks -= emptyUpload(context, { upload, row, chunks });
     accepted += 1;
   }

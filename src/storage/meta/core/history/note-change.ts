@@ -1,6 +1,7 @@
 // Writes down who changed what: one row a change, and one for all changes of a shell command, which are taken back together.
 
 import { mustExist } from '../../../../base/assert.ts';
+import type { WallMillis } from '../../../../base/ids.ts';
 import type { OperationId, Outcome, SingleOperation } from '../../../../model/operation.ts';
 import type { BatchCommand } from '../command.ts';
 import { type Context, now } from '../context.ts';
@@ -8,6 +9,7 @@ import type { Draft } from '../draft.ts';
 import { type ChangeRow, changeTable, type OperationRow, operationTable } from '../records/records-change.ts';
 import { carryRetention, propagateRetention } from '../retention/carry.ts';
 import { requesterName } from '../../../../model/access.ts';
+import { timeFact } from '../time/time-record.ts';
 
 export function noteChange(context: Context, done: { readonly batch: BatchCommand; readonly operation: SingleOperation; readonly outcome: Outcome & { readonly ok: true } }): void {
   const { draft } = context;
@@ -15,7 +17,7 @@ export function noteChange(context: Context, done: { readonly batch: BatchComman
   const place = now(context);
   const undone = operation.kind === 'take-back' ? draft.get(changeTable, operation.change) : undefined;
   const change: ChangeRow = {
-    operation: batch.operation, user: batch.user, wallMs: context.enteredMs, age: context.age, what: operation.kind,
+    operation: batch.operation, user: batch.user, wallMs: Math.max(context.enteredMs, context.draft.get(timeFact, 'only')?.floorMs ?? -Infinity) as WallMillis, age: context.age, what: operation.kind,
     ino: mustExist(outcome.ino, 'a change of the namespace names its node'), paths: undone?.paths ?? pathsOf(operation), records: [...context.touched.values()],
     ...(batch.by === undefined ? {} : { key: requesterName(batch.by) }),
     ...(operation.kind === 'rename' && operation.replace === 'exchange' ? { exchanged: true } : {}),

@@ -7,7 +7,7 @@ import { count, listOf, struct, text } from '../../../../base/shape.ts';
 import { hasExpired, timeAfter, type LeaderTime } from '../../../../model/access.ts';
 import { type EditLockStep, type EditLockOptions, ancestorPaths } from '../../../../model/edit-lock.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
-import { leaderTimeOf } from '../access/fact.ts';
+import { leaderTimeOf, safeTimeOf } from '../access/fact.ts';
 import { leaderTimeShape, table } from '../access/records.ts';
 import { type Context, refusal } from '../context.ts';
 import { lockApplies } from '../claims/lock-scope.ts';
@@ -91,8 +91,8 @@ export function expireEditLocks(context: Context, path: string): void {
     path,
     (context.draft.get(editLockTable, path) ?? []).filter(
       (hold) =>
-        !isPastGracePeriod(hold.ends, leaderTimeOf(context)) &&
-        !(context.level >= 5 && isAbandoned(context.draft, editLockResource(path, hold), leaderTimeOf(context))),
+        !isPastGracePeriod(hold.ends, safeTimeOf(context)) &&
+        !(context.level >= 5 && isAbandoned(context.draft, editLockResource(path, hold), safeTimeOf(context))),
     ),
   );
 }
@@ -126,7 +126,7 @@ function applicableLocks(
   return unexpired(context, context.draft.get(editLockTable, at) ?? []).filter(
     (hold) =>
       (depth === 'itself' || hold.depth === 'tree') &&
-      lockApplies(context.draft, editLockResource(at, hold), path, leaderTimeOf(context)),
+      lockApplies(context.draft, editLockResource(at, hold), path, safeTimeOf(context)),
   );
 }
 
@@ -137,13 +137,13 @@ function checkShellLock(context: Context, path: string): void {
     ?.find(
       ({ renewed, owner, user }) =>
         renewed + limits.lockLeaseMs > age &&
-        lockApplies(draft, { resource: 'lock', id: owner, path, user }, path, leaderTimeOf(context)),
+        lockApplies(draft, { resource: 'lock', id: owner, path, user }, path, safeTimeOf(context)),
     );
   if (hold !== undefined) throw refusal('locked', { path, user: hold.user });
 }
 
 function unexpired(context: Context, holds: readonly EditLockHolder[]): readonly EditLockHolder[] {
-  return holds.filter(({ ends }) => !hasExpired(ends, leaderTimeOf(context)));
+  return holds.filter(({ ends }) => !hasExpired(ends, safeTimeOf(context)));
 }
 
 function saveHolders(context: Context, path: string, holds: readonly EditLockHolder[]): void {

@@ -3,7 +3,7 @@
 
 import { limits } from '../../../../base/limits.ts';
 import type { Operation, Outcome } from '../../../../model/operation.ts';
-import { leaderTimeOf } from '../access/fact.ts';
+import { safeTimeOf } from '../access/fact.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { claim, isAbandoned, release } from '../claims/claims.ts';
@@ -51,7 +51,7 @@ export function breakLock(context: Context, path: string): void {
 }
 
 function present(context: Context, path: string): readonly LockHold[] {
-  const isFreed = ({ owner }: LockHold): boolean => context.level >= 5 && isAbandoned(context.draft, { resource: 'lock', id: owner, path }, leaderTimeOf(context));
+  const isFreed = ({ owner }: LockHold): boolean => context.level >= 5 && isAbandoned(context.draft, { resource: 'lock', id: owner, path }, safeTimeOf(context));
   return (context.draft.get(lockTable, path) ?? []).filter((hold) => hold.renewed + limits.lockLeaseMs > context.age && !isFreed(hold));
 }
 

@@ -4,13 +4,14 @@
 import { mustExist } from '../../../../base/assert.ts';
 import type { SeederId } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
-import type { PartitionLists } from '../../../../model/layout.ts';
+import { type PartitionLists, type SeederInfo } from '../../../../model/layout.ts';
 import { type ClassCode, fromClassCode, widthOf } from '../../../../model/storage-class.ts';
 import type { Command, CommandResult, LayoutMove, SettleItem } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { seederTable } from '../records/records-cluster.ts';
-import { layoutFact } from '../records/records-facts.ts';
+import { layoutFact, allocatorsFact } from '../records/records-facts.ts';
 import { classTable, type PartitionName, partitionTable } from '../records/records-data.ts';
+import { isWritableMirror, attainableWidth, isCompleteList } from './short-lists.ts';
 
 type SetLayout = Extract<Command, { kind: 'set-layout' }>;
 
@@ -66,7 +67,7 @@ function changeLists(context: Context, command: SetLayout, move: LayoutMove): bo
   const name = { classCode: command.classCode, partition: move.partition };
   const old = draft.get(partitionTable, name);
   if (old === undefined || old.since > command.basedOn || sameList(old.now, move.now)) return false;
-  if (!isList(context, command.classCode, move.now, old.now) || !mayShrink(context, old, move.now)) return false;
+  if (!isList(context, command.classCode, move.now, old.now) || !mayShrink(context, command.classCode, old, move.now)) return false;
   const before = union(old.before, old.now);
   if (before.length > limits.partitionBeforeMax) return false;
   draft.put(partitionTable, name, { now: move.now, since: context.index, before });
@@ -88,10 +89,18 @@ function isList(context: Context, classCode: ClassCode, list: readonly SeederId[
   });
 }
 
-/** A list gets shorter only by seeders that an administrator removed: silence alone never lowers what a write must reach. */
-function mayShrink(context: Context, old: PartitionLists, next: readonly SeederId[]): boolean {
+/** A list gets shorter only by an administrator's decision: silence alone never lowers what a write must reach. */
+function mayShrink(context: Context, classCode: ClassCode, old: PartitionLists, next: readonly SeederId[]): boolean {
   if (next.length >= old.now.length) return true;
-  return old.now.every((seeder) => next.includes(seeder) || context.draft.get(seederTable, seeder)?.state === 'removed');
+  if (old.now.every((seeder) => next.includes(seeder) || context.draft.get(seederTable, seeder)?.state === 'removed')) return true;
+  if (context.level < 6) return false;
+  const seeders = seederRows(context);
+  return isWritableMirror(seeders, context.settings) || next.length >= attainableWidth(fromClassCode(classCode), seeders);
+}
+
+export function seederRows({ draft }: Context): readonly SeederInfo[] {
+  const next = mustExist(draft.get(allocatorsFact, 'only'), 'a founded state has allocators').seeder;
+  return Array.from({ length: next - 1 }, (_, i) => draft.get(seederTable, (i + 1) as SeederId) ?? []).flat();
 }
 
 /** Empties `before` of partitions whose every present seeder proved that it holds all. */
@@ -107,9 +116,9 @@ export function settle(context: Context, items: readonly SettleItem[]): CommandR
   return { kind: 'counted', accepted, skipped: items.length - accepted };
 }
 
-/** Class fully met, and from each seeder an equal inventory at an index at or after `since`, with no deletion pending. */
+/** A complete list, and from each seeder an equal inventory at an index at or after `since`, with no deletion pending. */
 function isProven(context: Context, item: SettleItem, row: PartitionLists): boolean {
-  if (row.since !== item.since || row.now.length !== widthOf(fromClassCode(item.classCode))) return false;
+  if (row.since !== item.since || !isCompleteList(fromClassCode(item.classCode), row.now, { seeders: () => seederRows(context), level: context.level })) return false;
   return row.now.every((seeder) => item.proofs.some((proof) =>
     proof.seeder === seeder && proof.index >= row.since && proof.index < context.index && proof.deletionsPending === 0));
 }

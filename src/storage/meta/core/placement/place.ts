@@ -10,6 +10,7 @@ import { balance } from './balance.ts';
 import type { LayoutMove } from '../command.ts';
 import { quotas } from './quota.ts';
 import { Rack } from './rack.ts';
+import { attainableWidth } from './short-lists.ts';
 
 export interface PlanOptions {
   /** Seeders that just came back: put where they were, if the partition has not settled without them. */
@@ -18,6 +19,10 @@ export interface PlanOptions {
   readonly full?: ReadonlySet<SeederId>;
   /** Removed seeders that an empty one of their name may follow any moment: their places wait for it. */
   readonly awaited?: ReadonlySet<SeederId>;
+  /** The format level. From 6, a draining seeder leaves lists of copies even if there are too few seeders to replace it. */
+  readonly level?: number;
+  /** The absent disk of a mirror that goes on writing. It leaves the lists of copies. */
+  readonly absent?: SeederId | undefined;
   /** Places that may change for balance alone. */
   readonly optionalMovesMax?: number;
   /** How many partitions a class begins with: a power of two. */
@@ -57,6 +62,7 @@ export function planLayout(layout: Layout, classCode: ClassCode, options: PlanOp
   const task: PlanTask = { rack, present, storageClass, keeps, returned: options.returned ?? [] };
   putBack(task);
   fill(task);
+  if (storageClass.kind === 'copies' && (options.level ?? 1) >= 6) shorten(task, options.absent);
   balance(rack, options.optionalMovesMax ?? Number.POSITIVE_INFINITY);
   return { partitions, moves: movesOf(task), advice: partitions < limits.partitionsMax && isCoarse([...quota.values()], options.slotsMin ?? limits.slotsPerSeederMin) ? 'split' : 'none' };
 }
@@ -146,6 +152,17 @@ function dropRemoved({ rack, keeps }: PlanTask, partition: number): void {
   for (let position = rack.list(partition).length - 1; position >= 0 && rack.list(partition).length > 1; position -= 1) {
     const seeder = rack.list(partition)[position] as number;
     if (rack.seeders[seeder]?.state === 'removed' && keeps[seeder] !== true) rack.drop(partition, position);
+  }
+}
+
+function shorten({ rack, storageClass }: PlanTask, absent: SeederId | undefined): void {
+  const width = attainableWidth(storageClass, rack.seeders);
+  for (let partition = 0; partition < rack.partitions; partition += 1) {
+    const list = rack.list(partition);
+    for (let position = list.length - 1; position >= 0; position -= 1) {
+      const seeder = rack.seeders[list[position] as number];
+      if (list.length > (seeder?.id === absent ? 1 : seeder?.state === 'draining' ? width : Infinity)) rack.drop(partition, position);
+    }
   }
 }
 

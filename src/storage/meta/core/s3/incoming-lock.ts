@@ -21,6 +21,7 @@ import {
   s3Attributes,
   toAttribute,
 } from '../../../../model/s3.ts';
+import { safeTimeOf } from '../access/fact.ts';
 import type { Context } from '../context.ts';
 import { mustInode, putInode } from '../history/history.ts';
 import { linksOf } from '../namespace/names.ts';
@@ -70,7 +71,8 @@ export function lockIncomingNode(
       name.name,
       'A file with multiple hard links cannot be linked or moved into a bucket with object lock. Copy it instead.',
     );
-  const keepsLock = setsAttribute(s3Attributes.lock) && (actsAsRoot(context) || isRetained(lockOf(inode), enteredMs));
+  const keepsLock =
+    setsAttribute(s3Attributes.lock) && (actsAsRoot(context) || isRetained(lockOf(inode), safeTimeOf(context).wallMs));
   // Mounts and WebDAV clients create a file empty and then write it.
   const lock =
     bucketDefault === undefined || inode.bytes === 0

@@ -15,6 +15,7 @@ import {
   reserved,
   s3Attributes,
 } from '../../../../model/s3.ts';
+import { safeTimeOf } from '../access/fact.ts';
 import { type Context, type Refusal, refusal } from '../context.ts';
 import { type DirentName, type Inode, inodeTable, namesTable, standingTable } from '../records/records-names.ts';
 import { rootIno } from '../namespace/resolve.ts';
@@ -56,7 +57,7 @@ export function checkAttributeChange(
   ino: Ino,
   { before, after }: { readonly before: Inode; readonly after: WithAttributes },
 ): void {
-  const { draft, actor, enteredMs, level } = context;
+  const { draft, actor, level } = context;
   if (context.level < 4 || !hasLockAttribute(before)) return;
   const { parent, name = '' } = draft.get(standingTable, ino) ?? {};
   if (before.kind === 'directory') {
@@ -71,7 +72,7 @@ export function checkAttributeChange(
   const changesId = changes(versionAttribute) || (changes(s3Attributes.object) && !isS3(actor));
   if (level >= 5 && changesId && isLockedFile(context, before)) throw objectLockError(name);
   const [old, next] = [lockOf(before), lockOf(after)];
-  const weakens = isWeakened(old, next, enteredMs);
+  const weakens = isWeakened(old, next, safeTimeOf(context).wallMs);
   if (!(weakens || (old.hold === 'ON' && next.hold !== 'ON'))) return;
   const mayLift =
     actor === undefined ||
@@ -95,8 +96,8 @@ export function overlapsLockedBucket({ draft, level }: Context, directory: Ino):
   return lockedBucketAt(draft, { parent: directory, name: '' }) !== undefined;
 }
 
-export function isLockedFile({ enteredMs }: Context, inode: Inode | undefined): boolean {
-  return inode?.kind === 'file' && inode.extended !== undefined && isLocked(lockOf(inode), enteredMs);
+export function isLockedFile(context: Context, inode: Inode | undefined): boolean {
+  return inode?.kind === 'file' && inode.extended !== undefined && isLocked(lockOf(inode), safeTimeOf(context).wallMs);
 }
 
 export function hasLockAttribute(node: WithAttributes | undefined): boolean {
