@@ -3,7 +3,7 @@
 
 import type { PlantedBug } from './planted-bug.ts';
 
-export type DetectorName = 'simulator' | 'cluster simulator' | `explore ${string}` | 'scripts' | 'interfaces' | 'open-files' | `${'src' | 'test'}/${string}.test.ts`;
+export type DetectorName = 'simulator' | 'cluster simulator' | 'recovery simulator' | `explore ${string}` | 'scripts' | 'interfaces' | 'open-files' | `${'src' | 'test'}/${string}.test.ts`;
 
 /** `says`: the first sentence about a broken rule. `tried`: seeds, states, directives or tests until then. */
 export type Finding =

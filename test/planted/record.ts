@@ -70,7 +70,7 @@ function sumOf(newest: ReadonlyMap<string, RecordedResult>): string {
     const result = newest.get(bug.id);
     return result === undefined ? [] : [{ what: bug.what, by: result.by }];
   });
-  const kinds = ['simulator', 'cluster simulator', 'explore', 'scripts', 'interfaces', 'open-files', 'tests'] as const;
+  const kinds = ['simulator', 'cluster simulator', 'recovery simulator', 'explore', 'scripts', 'interfaces', 'open-files', 'tests'] as const;
   const kindOf = (by: DetectorName): string => kinds.find((kind) => by === kind || by.startsWith(`${kind} `)) ?? 'tests';
   const rows = kinds.map((kind) => [kind, String(tried.filter(({ by }) => by !== undefined && kindOf(by) === kind).length)]).filter(([, count]) => count !== '0');
   const missed = tried.filter(({ by }) => by === undefined).map(({ what }) => `- Not detected: ${what}\n`);

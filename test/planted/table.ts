@@ -15,6 +15,7 @@ import { membershipBugs } from './bugs/membership.ts';
 import { openFileBugs } from './bugs/open-files.ts';
 import { placementBugs } from './bugs/placement.ts';
 import { readBugs } from './bugs/reads.ts';
+import { recoveryBugs } from './bugs/recovery.ts';
 import { replicationBugs } from './bugs/replication.ts';
 import { snapshotBugs } from './bugs/snapshots.ts';
 import { stateBugs } from './bugs/state.ts';
@@ -22,4 +23,4 @@ import { storageBugs } from './bugs/storage.ts';
 import { timeTravelBugs } from './bugs/time-travel.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
-export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs, ...volumeBugs, ...openFileBugs];
+export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs, ...volumeBugs, ...openFileBugs, ...recoveryBugs];

@@ -81,6 +81,7 @@ export class Trials {
 
 function detectorOf(name: DetectorName): Detector {
   if (name === 'simulator') return simulator('trackers');
+  if (name === 'recovery simulator') return simulator('recovery');
   if (name === 'cluster simulator') return simulator('cluster');
   if (name === 'scripts') return scripts;
   if (name === 'interfaces' || name === 'open-files') return (bug, bounds) => runLiveModel(name, bug, bounds);

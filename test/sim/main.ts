@@ -9,12 +9,13 @@ const options = toldOptions({ name: 'sim', about: 'Runs the deterministic simula
   seeds: whole(undefined, 'number of seeds (default: 100, or as many as --minutes allows)'), first: whole(1, 'the first seed'), minutes: amount(undefined, 'start no new seeds after this many minutes'), jobs: whole(2, 'number of seeds to run in parallel'),
   seed: whole(undefined, 'run only this seed'), trace: flag('with --seed, print every event'), 'trackers-only': flag('simulate only trackers, with more frequent and harsher faults'),
   backup: flag('simulate off-site backups, with two runners and a failing target'),
+  recovery: flag('simulate wrong clocks, and a recovery from one of three machines'),
   volumes: flag('simulate mounts that fill a volume, and a CSI controller that is killed'),
   encrypted: flag('simulate a closed cluster that encrypts its disks and rotates their keys'),
   closed: flag('simulate a closed cluster, which requires keys'), worker: text(undefined, 'internal: run as a worker for this kind of simulation'),
 });
 
-const world: WorldName = options['trackers-only'] ? 'trackers' : options.volumes ? 'volumes' : options.backup ? 'backup' : options.encrypted ? 'encrypted' : options.closed ? 'closed' : 'cluster';
+const world: WorldName = options['trackers-only'] ? 'trackers' : options.recovery ? 'recovery' : options.volumes ? 'volumes' : options.backup ? 'backup' : options.encrypted ? 'encrypted' : options.closed ? 'closed' : 'cluster';
 /** Failing seeds after which a run is not worth going on. */
 const failuresMax = 20;
 

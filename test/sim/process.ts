@@ -109,9 +109,10 @@ export class SimProcess implements Clock {
     this.#lostMs += ms;
   }
 
-  /** Somebody sets the clock on the wall, up to a day either way. */
+  /** The wall clock is set by up to a day either way, or now and then by up to a year. */
   jumpWall(): void {
-    this.setWallForward(randomInt(this.#deps.rng, -86_400_000, 86_400_000));
+    const ms = randomInt(this.#deps.rng, -86_400_000, 86_400_000);
+    this.setWallForward(ms % 4 === 0 ? 365 * ms : ms);
   }
 
   setWallForward(ms: number): void {

@@ -202,7 +202,7 @@ export class SimSeeder implements Machine, Holder {
     if (!process.alive) return;
     const world = this.#world;
     world.trace.note(world.nowMs, this.name, 'process-ended', () => messageOf(error));
-    world.check(() => assert(!isBug(error), `no bug ends a seeder: ${error instanceof Error ? error.stack : String(error)}`));
+    world.check(() => assert(!isBug(error), `no bug ends a seeder: ${error instanceof Error ? error.stack : String(error)}`), 'anything');
     this.kill('process');
     world.later(randomInt(this.#rng, 50, 2000), () => void (this.state === 'down' && this.boot()));
   }

@@ -39,7 +39,7 @@ export class Tally {
       `seeds ${run.first} to ${run.first + this.seeds - 1}: ${(this.simulatedMs / 3_600_000).toFixed(1)} simulated hours, ${this.operations} operations, ${this.events} events, ${this.undecided} histories too complex to check`,
       `${total} faults: ${faults.map(([name, count]) => `${name} ${count}`).join(', ')}`,
       `CPU: ${this.cpuSeconds.toFixed(0)} s, ${median.toFixed(0)} ms for the median seed`,
-      ...this.failures.map(({ seed }) => `npm run sim -- ${{ trackers: '--trackers-only ', closed: '--closed ', encrypted: '--encrypted ', volumes: '--volumes ', backup: '--backup ', cluster: '' }[run.world]}--seed ${seed} --trace`),
+      ...this.failures.map(({ seed }) => `npm run sim -- ${{ trackers: '--trackers-only ', closed: '--closed ', encrypted: '--encrypted ', recovery: '--recovery ', volumes: '--volumes ', backup: '--backup ', cluster: '' }[run.world]}--seed ${seed} --trace`),
       `${this.seeds - this.failures.length} passed, ${this.failures.length} failed`,
       '',
     ].join('\n');

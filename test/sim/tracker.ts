@@ -41,7 +41,7 @@ export interface TrackerSettings {
   readonly beginning?: Pick<TrackerTuning, 'layout' | 'settings'>;
 }
 
-const refusals = ['log-damaged', 'state-damaged', 'wiped-member', 'member-removed', 'disk-key-wrong', 'disk-key-missing', 'disk-key-damaged'] as const;
+const refusals = ['log-damaged', 'state-damaged', 'wiped-member', 'member-removed', 'superseded', 'disk-key-wrong', 'disk-key-missing', 'disk-key-damaged'] as const;
 const dataFolder = '/data';
 const logFolder = `${dataFolder}/raft-log`;
 
@@ -60,10 +60,13 @@ export class SimTracker implements Machine {
   damaged: 'no' | 'yes' = 'no';
   /** An operator asked for its removal. */
   leaving: 'no' | 'yes' = 'no';
+  /** Why its process ended last. */
+  failure: unknown;
   /** Its Raft id, once it had one. */
   id: NodeId | undefined;
   #seated: 'no' | 'yes' = 'no';
   #applied = 0;
+  #clockShiftMs = 0;
   #lock: TrackerLock | undefined;
   #lockedApp: Server['app'] | undefined;
   readonly #values = new StoredValues(() => this.#lock?.keys);
@@ -104,6 +107,7 @@ export class SimTracker implements Machine {
     this.state = 'up';
     const process = world.spawn(this.name);
     this.process = process;
+    process.setWallForward(this.#clockShiftMs);
     world.check(() => this.log.reload(this.#values.readRows(this.#logFolder, this.disk.contentsOf(this.#logFolder))));
     const { files, openKv } = this.disk.portsOf(process);
     const log = openLog({ node: this.name, level: 'info' }, { clock: process, sink: ({ time: _, level: __, node: ___, event, ...fields }) => world.trace.note(world.nowMs, this.name, event, () => JSON.stringify(fields)) });
@@ -127,6 +131,12 @@ export class SimTracker implements Machine {
     } catch (error) {
       this.#failed(process, error);
     }
+  }
+
+  /** How far its clock is ahead of the true time, also after a restart. */
+  setClock(shiftMs: number): void {
+    this.process?.setWallForward(shiftMs - this.#clockShiftMs);
+    this.#clockShiftMs = shiftMs;
   }
 
   /** SIGKILL, or the power goes. */
@@ -203,7 +213,7 @@ export class SimTracker implements Machine {
     this.id = mustExist(raft.status().id, 'a seated tracker has an id');
     const { id, log } = this;
     const { logs } = this.#world;
-    this.#world.check(() => assert((logs.get(id) ?? log) === log, `no id is given away twice: ${this.name} takes its seat as ${id} with an empty disk`));
+    this.#world.check(() => assert((logs.get(id) ?? log) === log, `no id is given away twice: ${this.name} takes its seat as ${id} with an empty disk`), 'anything');
     logs.set(id, log);
   }
 
@@ -237,11 +247,12 @@ export class SimTracker implements Machine {
     const world = this.#world;
     world.trace.note(world.nowMs, this.name, 'process-ended', () => messageOf(error));
     const refused = refusals.some((code) => isOffshoreError(error, code));
-    const expected = this.damaged === 'yes' || (this.leaving === 'yes' && isOffshoreError(error, 'member-removed'));
+    const expected = this.damaged === 'yes' || (this.leaving === 'yes' && (isOffshoreError(error, 'member-removed') || isOffshoreError(error, 'superseded')));
+    this.failure = error;
     world.check(() => {
       assert(!isBug(error), `no bug ends a tracker: ${String(error)}`);
       assert(!refused || expected, `a tracker refuses only damaged data: ${messageOf(error)}`);
-    });
+    }, 'anything');
     this.kill('process');
     if (refused) this.state = 'beyond-repair';
     else world.later(randomInt(this.#rng, 50, 2000), () => void (this.state === 'down' && this.boot()));

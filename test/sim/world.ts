@@ -36,6 +36,9 @@ export interface WorldOptions {
   readonly credentials?: SimCredentials | undefined;
 }
 
+/** The true time when a world begins. */
+export const firstWallMs = 1_800_000_000_000;
+
 export class World {
   readonly rng: Rng;
   readonly trace: Trace;
@@ -58,6 +61,8 @@ export class World {
   readonly onWrite = new Map<SimTracker, () => void>();
   /** By Raft id, of members that are gone too. */
   readonly logs = new Map<number, DurableLog>();
+  /** After a recovery there are two histories, which the books cannot follow. */
+  hasForked = false;
   readonly #options: WorldOptions;
   readonly #schedule = new Schedule();
   #violation: unknown;
@@ -92,7 +97,7 @@ export class World {
 
   spawn(name: string): SimProcess {
     const drift = this.#options.clockDrift * (2 * this.rng() - 1);
-    return new SimProcess({ name, clockRate: 1 + drift, wallOffsetMs: 1_800_000_000_000 }, { schedule: this.#schedule, rng: seededRng(this.rng() * 2 ** 32), trace: this.trace });
+    return new SimProcess({ name, clockRate: 1 + drift, wallOffsetMs: firstWallMs }, { schedule: this.#schedule, rng: seededRng(this.rng() * 2 ** 32), trace: this.trace });
   }
 
   /** A machine with an empty disk, under a name that was never used. */
@@ -139,7 +144,8 @@ export class World {
   }
 
   /** For checkers that are called from inside the program: what they find must not be taken for an error there. */
-  check(look: () => void): void {
+  check(look: () => void, about: 'the history' | 'anything' = 'the history'): void {
+    if (this.hasForked && about === 'the history') return;
     try {
       look();
     } catch (error) {
@@ -160,7 +166,7 @@ export class World {
   }
 
   #look(): void {
-    if (this.changed.size === 0) return;
+    if (this.changed.size === 0 || this.hasForked) return;
     const changed = [...this.changed];
     this.changed.clear();
     for (const tracker of changed) tracker.look();
