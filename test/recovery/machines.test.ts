@@ -18,6 +18,8 @@ test.before(async () => {
   await cluster.start('pc1', ['second-disk']);
   await cluster.join('pc2');
   await cluster.join('pc3');
+  // Root's first key would not outlast a removal in the console.
+  await cluster.must(['login'], { stdin: (await cluster.must(['secret', 'show'])).stdout });
   await cluster.must(['put', '-', '/file'], { stdin: content });
   await cluster.waitForStatus(/^OK.*^pc3 +(?:follower|leader)/ms);
 });

@@ -8,6 +8,7 @@ import { serveTable } from '../../config/core/option-table.ts';
 import { readTable, splitArguments, switchesOf, unknownFlags, type ValuesOf } from '../../config/core/parse.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
 import { containsSecret } from '../../model/access-strings.ts';
+import { ownAddresses } from '../../platform/local-address.ts';
 
 export interface ServeOptions extends Omit<ValuesOf<typeof serveTable>, 'certificate' | 'certificate-key'> {
   /** Absolute paths. */
@@ -82,7 +83,10 @@ export function serviceArguments({
 
 /** The command that a person types to start this machine again, with one more option. */
 export function serveCommand(options: ServeOptions, option: string): string {
-  const defaults = ['--base-port=7000', '--log-level=warn'];
+  const { address = '' } = options;
+  // A unit keeps the address that the machine had when it was installed.
+  const isStale = !address.startsWith('127.') && !ownAddresses().includes(address);
+  const defaults = ['--base-port=7000', '--log-level=warn', ...(isStale ? [`--address=${address}`] : [])];
   const words = serviceArguments(options).filter((word, at) => at > 1 && !defaults.includes(word));
   const quoted = words.map((word) =>
     word.replace(/^(--[\w-]+=)?(.*)$/s, (_, name = '', value) => name + shellWord(value)),
