@@ -184,7 +184,8 @@ class OffshoreClient implements ServingFiles {
       budget: new Semaphore({ permits: limits.uploadBytesMax, waitersMax: limits.uploadWaitersMax }),
       memory: new UploadBufferPool(chunkBytes),
       trackerReach: () => {
-        const copies = Math.floor(this.#trackers.trackers.length / 2) + 1;
+        // Of two trackers, only one may be a voter.
+        const copies = Math.ceil(this.#trackers.trackers.length / 2);
         return { copies, lossesSurvived: copies - 1 };
       },
     };

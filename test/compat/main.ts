@@ -81,6 +81,8 @@ trash purge /home/carol --yes
 secret rotate --yes
 webhook add primary http://127.0.0.1:1/events
 backup skip /granted/deep
+config set degraded-writes on
+clock confirm
 mkdir -p /home/alice/team/trip
 echo photo > offshore:/home/alice/team/trip/photo
 `;
@@ -99,6 +101,7 @@ const together: Operation = {
 };
 
 const read = `
+config get degraded-writes
 find /tree
 find /tree --at before
 cat /tree/small

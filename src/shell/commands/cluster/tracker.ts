@@ -78,7 +78,7 @@ A change is rejected with exit status 7 if the trackers that are currently reach
       for (const line of toTable([['ID', 'NAME', 'ROLE', 'TERM', 'COMMIT', 'APPLIED', 'LAG', 'DISK', 'STATE', 'URL'], ...rows], ['right', 'left', 'left', 'right', 'right', 'right', 'right', 'left', 'left', 'left'])) await this.line(this.safe(line));
     }
     if (leader === undefined) return exitStatus.unavailable;
-    return trackers.every((each) => each.role !== 'unreachable' && each.state !== 'differs' && each.disk !== 'hung') ? exitStatus.ok : exitStatus.failed;
+    return trackers.every((each) => each.role !== 'unreachable' && each.state !== 'differs' && each.disk !== 'hung' && !each.stalled) ? exitStatus.ok : exitStatus.failed;
   }
 
   async #remove(name: string): Promise<number> {
