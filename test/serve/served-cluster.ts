@@ -56,7 +56,7 @@ export class ServedCluster {
   }
 
   /** Serves the directory `name`. `options` may name further directories, and another `--address=`. */
-  async start(name: string, options: readonly string[] = [], stdin = ''): Promise<ServedMachine> {
+  async start(name: string, options: readonly string[] = [], stdin = '', env = {}): Promise<ServedMachine> {
     const requested = options.find((word) => word.startsWith('--address='))?.slice('--address='.length);
     const address = requested ?? this.#machines.get(name)?.address ?? `127.0.0.${this.#machines.size + 1}`;
     const args = [
@@ -68,7 +68,7 @@ export class ServedCluster {
       '--capacity=1G',
       ...options,
     ];
-    const process = startOffshore(args, { cwd: this.#folder, stdin, timeoutMs: 2 ** 31 - 1 });
+    const process = startOffshore(args, { cwd: this.#folder, stdin, env, timeoutMs: 2 ** 31 - 1 });
     this.#machines.set(name, { address, process, welcome: '' });
     const welcome = await Promise.race([
       new Promise<string>((resolve) => process.child.stdout?.once('data', (text) => resolve(String(text)))),

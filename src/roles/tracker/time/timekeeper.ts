@@ -112,7 +112,9 @@ export class Timekeeper {
         reason === 'confirm'
           ? ({ verdict: 'confirmed', expectedMs, clockMs } as const)
           : judgeClock({ record: this.record, age, expectedMs, clockMs, peersMs });
-      if (review !== undefined) await this.#record(review, age, signal);
+      // Other trackers cannot learn of a doubt below level 6. By their clocks, a new login would have expired already.
+      const isLeap = review?.verdict === 'doubted' && clockMs > expectedMs && metaMachine(raft).level() < 6;
+      if (review !== undefined) await this.#record(isLeap ? { ...review, verdict: 'believed' } : review, age, signal);
       this.#reviewedOffsetMs = clockMs - age;
     }
     this.#term = term;
