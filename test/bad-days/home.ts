@@ -8,6 +8,7 @@ import { Host, type Network, type Output, type Started, system } from './host.ts
 
 export interface HomeOptions {
   readonly encrypted: boolean;
+  readonly unlockFile: boolean;
   readonly backup: boolean;
   /** Later starts have `--unattended` and the first `--address`, as the unit of a service has. */
   readonly asService: boolean;
@@ -72,7 +73,7 @@ export class Machine {
   }
 
   #unlockOption(): readonly string[] {
-    return this.#options.encrypted ? [`--unlock-file=${this.host.home}/stick`] : [];
+    return this.#options.unlockFile ? [`--unlock-file=${this.host.home}/stick`] : [];
   }
 }
 

@@ -198,11 +198,11 @@ export class Operator {
       follow: ([name, number, remove]) => {
         const machine = this.#machine(name);
         const disk = machine?.host.disks.find(({ path }) => path.endsWith(`disk${number}`));
-        if (!machine?.isRunning || disk === undefined || existsSync(disk.directory)) return undefined;
+        if (!machine?.isRunning || (disk !== undefined && existsSync(disk.directory))) return undefined;
         return async () => {
-          if (this.#rng() < 0.6) return this.#serve(machine, 'offshore serve DIRECTORY…', '');
+          if (disk !== undefined && this.#rng() < 0.6) return this.#serve(machine, 'offshore serve DIRECTORY…', '');
           await this.#run(remove);
-          machine.host.removeDisk(disk);
+          if (disk !== undefined) machine.host.removeDisk(disk);
         };
       },
     },
@@ -286,7 +286,7 @@ export class Operator {
     },
     'save the secret': { pattern: /SECRET NOT SAVED/g, follow: () => () => this.#home.saveSecret() },
     unlock: {
-      pattern: /locked.*?(offshore unlock[^\n.,`]*)/g,
+      pattern: /(offshore unlock(?: --tracker [\w:/.]+\d)?)/g,
       follow:
         ([command]) =>
         () =>

@@ -35,7 +35,8 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
     program: options.program,
     diskSize: '1g',
   };
-  const home = new Home(network, { encrypted, backup, asService: seed % 5 >= 2 });
+  const unlockFile = encrypted && (machines === 1 || seed % 8 < 4);
+  const home = new Home(network, { encrypted, unlockFile, backup, asService: seed % 5 >= 2 });
   const [files, operator] = [new Files(home), new Operator(home, rng, options.patienceMs)];
   const disks = Array.from({ length: machines }, () => pick(rng, machines === 1 ? [1, 2, 2] : [1, 1, 2]));
   const happened: string[] = [];

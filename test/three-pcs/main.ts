@@ -183,6 +183,23 @@ async function mountOnLaptop({ home, root, phone }: Household): Promise<void> {
   log('the laptop wrote 3,000 files, read them without pc3, and was revoked');
 }
 
+async function continueOnOnePc({ home, directory }: Household): Promise<void> {
+  const { pc1, pc2, pc3 } = home.machines;
+  await Promise.all([pc2.powerOff(), pc3.powerOff()]);
+  await pc1.must(`set -e; secret=${shellWord(readFileSync(`${directory}/secret`, 'utf8').trim())}
+printf '%s\\ny\\n' "$secret" | sudo offshore service add --recover /srv/offshore
+echo "$secret" | offshore login --tracker http://${addresses.pc1}:7001
+offshore get /home/anna/first.bin /tmp/first.bin`);
+  for (const machine of [pc2, pc3]) {
+    await machine.powerOn();
+    await machine.must("until journalctl -u offshore-serve | grep -q 'service add --join'; do sleep 1; done");
+    const invitation = await pc1.must(`offshore invite machine ${machine.name} 2>/dev/null`);
+    await machine.must(`echo ${invitation.trim()} | sudo offshore service add --join /srv/offshore`);
+  }
+  await pc1.must('until offshore status | grep -q ^OK; do sleep 2; done');
+  log('pc1 continued alone as a service, and the two others have rejoined');
+}
+
 async function backUp({ home, root, phone, directory }: Household): Promise<void> {
   const { pc1, pc3 } = home.machines;
   await pc1.must('mkdir -p /media/usb');
@@ -256,6 +273,7 @@ await inIsolatedNetwork(
         powerOffEachPc,
         replaceFirstPc,
         mountOnLaptop,
+        continueOnOnePc,
         backUp,
       ])
         await step(household);

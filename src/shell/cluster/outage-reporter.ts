@@ -39,7 +39,7 @@ export class OutageReporter {
     if (this.#running === 0) this.#isReported = false;
     this.#running += 1;
     const finished = new AbortController();
-    const watching = command.reports === 'nothing' ? this.#watch(command, finished.signal).catch(() => {}) : undefined;
+    const watching = this.#watch(command, finished.signal).catch(() => {});
     try {
       const status = await call();
       if (status === exitStatus.unavailable && !command.signal.aborted)

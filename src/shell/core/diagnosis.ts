@@ -37,6 +37,7 @@ export function diagnoseNodes(nodes: readonly NodeSeen[], own: { readonly versio
 /** What a reason for silence means for the person who reads it. */
 export function cureOf(error: string): string {
   if (/ENOTFOUND|EAI_AGAIN/.test(error)) return 'The host name cannot be resolved: check its spelling and DNS.';
+  if (/ is locked\./.test(error)) return 'Start another tracker, or give the saved secret to `offshore unlock`.';
   if (/ECONNREFUSED/.test(error)) return 'The machine is reachable, but nothing is listening on that port. Start the node, or correct the port.';
   if (/EHOSTUNREACH|ENETUNREACH/.test(error)) return 'There is no route to the host: check the network.';
   if (/Timed out|no connection within/i.test(error)) return 'There is no response: check the firewall, and whether the machine is up.';

@@ -27,7 +27,10 @@ await inIsolatedNetwork(async (directory) => {
   ].filter(({ name }) => options.names.some((each) => each === name));
   for (const [at, { name, disks, prove }] of parts.entries()) {
     const network = { directory: `${directory}/${at}`, bridge: `home${at}`, program: resolve(options.program ?? '') };
-    const home = new Home({ ...network, diskSize: '8g' }, { encrypted: true, backup: false, asService: true });
+    const home = new Home(
+      { ...network, diskSize: '8g' },
+      { encrypted: true, unlockFile: disks.length === 1, backup: false, asService: true },
+    );
     try {
       await home.setUp(disks);
       await home.waitUntilHealthy();

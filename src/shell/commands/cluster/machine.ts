@@ -122,7 +122,7 @@ To add a machine, use \`invite machine\`. It is safe to repeat an interrupted re
       : this.line(invitation));
     if (!this.json)
       await this.note(
-        `This invitation expires at ${this.timeText(endsMs)}. On the new machine, give it to \`offshore serve --join DIRECTORY…\`. Name the old disks that still work too: the others are then removed. The secret changes at that moment, so save it again afterwards.`,
+        `This invitation expires at ${this.timeText(endsMs)}. On the new machine, give it to \`offshore serve --join DIRECTORY…\`. Name the old disks that still work too: the others are then removed if that is safe. The secret changes at that moment, so save it again afterwards.`,
       );
     return exitStatus.ok;
   }
