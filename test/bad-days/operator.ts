@@ -202,7 +202,9 @@ export class Operator {
         return async () => {
           if (disk !== undefined && this.#rng() < 0.6) return this.#serve(machine, 'offshore serve DIRECTORY…', '');
           await this.#run(remove);
-          if (disk !== undefined) machine.host.removeDisk(disk);
+          if (disk === undefined) return;
+          machine.host.removeDisk(disk);
+          await machine.boot();
         };
       },
     },

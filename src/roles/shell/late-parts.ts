@@ -58,6 +58,7 @@ export function lateLogins(load: () => Promise<Omit<Logins, 'machine'>>): Logins
     deriveFromSecret: async (...call) => (await load()).deriveFromSecret(...call),
     readFirstKey: async (...call) => (await load()).readFirstKey(...call),
     unlock: async (...call) => (await load()).unlock(...call),
+    locate: async (...call) => (await load()).locate(...call),
     accept: async (...call) => (await load()).accept(...call),
     check: async (...call) => (await load()).check(...call),
     save: async (...call) => (await load()).save(...call),

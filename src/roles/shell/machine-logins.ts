@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
-import type { Authority } from '../../model/access.ts';
+import type { Authority, Trust } from '../../model/access.ts';
 import { keyString } from '../../model/access-strings.ts';
 import type { HttpSend } from '../../platform/http-send.ts';
 import { localNetworkAddresses } from '../../platform/local-address.ts';
@@ -45,21 +45,28 @@ export function sendWithKey(
     [headerNames.key]: toBearer(credential),
     ...(as === undefined ? {} : { [headerNames.as]: String(as) }),
   };
-  const search = async (): Promise<readonly string[]> => {
-    const { trust } = list;
-    const listed = trust.nodes.flatMap(({ role, state, url }) =>
-      role === 'tracker' && state !== 'removed' ? url : [],
-    );
-    const known = await findTrackers({ trust, urls: [...listed, ...credential.trackers, ...trackers] });
-    const found = known.length > 0 ? known : await findTrackers({ trust, urls: [], askFrom: localNetworkAddresses() });
-    const to = found.map(({ url }) => url);
-    if (path !== undefined && to.length > 0 && !to.some((url) => trackers.includes(url)))
-      orUndefined(() => new SavedKeys(dirname(path)).saveMove(path, { from: trackers, to }));
-    return to;
-  };
-  // A name is followed by DNS, and a cluster on this machine does not move.
-  const isOnNetwork = trackers.some((url) => /^http:\/\/(?!127\.)[\d.]+:/.test(url));
-  return clientSend({ trackers, credential: headers }, { ...deps, list, search: isOnNetwork ? search : undefined });
+  const search = isOnNetwork(trackers) ? () => searchTrackers({ credential, path }, list.trust, trackers) : undefined;
+  return clientSend({ trackers, credential: headers }, { ...deps, list, search });
+}
+
+/** A name is followed by DNS, and a cluster on this machine does not move. */
+function isOnNetwork(trackers: readonly string[]): boolean {
+  return trackers.some((url) => /^http:\/\/(?!127\.)[\d.]+:/.test(url));
+}
+
+/** Where the key's trackers are now. If they have left `trackers`, that is saved with the key. */
+async function searchTrackers(
+  { credential, path }: Pick<FoundKey, 'credential'> & { readonly path?: string | undefined },
+  trust: Trust,
+  trackers: readonly string[],
+): Promise<readonly string[]> {
+  const listed = trust.nodes.flatMap(({ role, state, url }) => (role === 'tracker' && state !== 'removed' ? url : []));
+  const known = await findTrackers({ trust, urls: [...listed, ...credential.trackers, ...trackers] });
+  const found = known.length > 0 ? known : await findTrackers({ trust, urls: [], askFrom: localNetworkAddresses() });
+  const to = found.map(({ url }) => url);
+  if (path !== undefined && to.length > 0 && !to.some((url) => trackers.includes(url)))
+    orUndefined(() => new SavedKeys(dirname(path)).saveMove(path, { from: trackers, to }));
+  return to;
 }
 
 /** The saved key whose authority has endorsed the one that these trackers have now. */
@@ -104,6 +111,10 @@ export function machineLogins(
       return secret && { ...secret.firstKey(), authority: secret.authority };
     },
     unlock: async (request, signal) => (await import('./unlock-tracker.ts')).unlockTracker(request, deps.clock, signal),
+    locate: async (trackers) => {
+      const key = isOnNetwork(trackers) ? userKeyStore(env).forTrackers(trackers) : undefined;
+      return key === undefined ? [] : searchTrackers(key, initialTrust(key.credential.authority, 'closed'), trackers);
+    },
     accept: async ({ name: user, trackers: invitedTrackers, authority: invitedAuthority, token }, name, signal) => {
       const { id, secret } = generateAccessKey();
       const request: LoginRequest = { user, token, key: { id, hash: hashOfSecret(secret) }, name };

@@ -24,6 +24,8 @@ export interface Logins {
   readFirstKey(data: string): Promise<(KeyPair & { readonly authority: Authority }) | undefined>;
   /** Sends the tracker at `url` its recovery key, which is derived from this valid secret. */
   unlock(request: { readonly url: string; readonly secret: string }, signal: AbortSignal): Promise<UnlockAnswer>;
+  /** Searches the network for the trackers that had these addresses, if a key is saved for them. */
+  locate(trackers: readonly string[]): Promise<readonly string[]>;
   /** Exchanges an invitation for a key with this name. */
   accept(invitation: Invitation, name: string, signal: AbortSignal): Promise<Credential>;
   /** Returns the key's user. Throws if the cluster rejects the key. */

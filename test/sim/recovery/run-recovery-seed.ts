@@ -78,6 +78,7 @@ class RecoveryRun {
     writer.isStopped = true;
     await this.#confirmClocks(0);
     await this.#play(async (files) => {
+      await files.run([{ kind: 'make-directory', path: '/confirmed', mode: 0o755, parents: 'make' }], { signal });
       for (const { path, body } of this.kept) {
         const found = await readWhole(files, path);
         assert(found !== undefined && equalBytes(found, body), `a file that the survivor's log had is whole: ${path}`);

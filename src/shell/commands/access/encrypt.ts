@@ -123,7 +123,8 @@ Reads the secret from the terminal or a pipe, and tries every tracker that --tra
         { hint: 'A secret is one line that begins with OFS1 or OFS2.' },
         { message: 'The input is not a valid secret' },
       );
-    const trackers = await this.session.trackers();
+    const given = await this.session.trackers();
+    const trackers = [...new Set([...given, ...(await this.session.deps.logins.locate(given))])];
     const results = await Promise.allSettled(
       trackers.map((url) => this.session.deps.logins.unlock({ url, secret }, this.signal)),
     );
