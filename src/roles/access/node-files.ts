@@ -24,12 +24,12 @@ export function discardKey(data: string): void {
   for (const name of ['node.key', 'trust.json']) removePrivate(`${data}/${name}`);
 }
 
-/** The name under which the cluster listed this node last. */
-export function listedNameOf(data: string): string | undefined {
+/** The name under which the cluster listed this node last. Another node may have a `newer` list. */
+export function listedNameOf(data: string, newer?: Trust): string | undefined {
   return orUndefined(() => {
     const stored = readTrustFile(`${data}/trust.json`);
     const key = keyFingerprint(pointOf(new X509Certificate(stored?.certificate.pem ?? '').publicKey));
-    return stored?.trust.nodes.find((node) => node.key === key)?.name;
+    return [...(newer?.nodes ?? []), ...(stored?.trust.nodes ?? [])].find((node) => node.key === key)?.name;
   });
 }
 

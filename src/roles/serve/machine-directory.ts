@@ -115,10 +115,11 @@ export function seederDirectoryOf({ directory, number }: Disk): string {
 
 /** The name of the machine that has used these directories, as its nodes know it. */
 export function formerNameOf(directories: readonly string[]): string | undefined {
-  const names = directories.flatMap((directory) =>
-    (orUndefined(() => listPrivate(directory)) ?? []).flatMap((node) => listedNameOf(`${directory}/${node}`) ?? []),
+  const nodes = directories.flatMap((directory) =>
+    (orUndefined(() => listPrivate(directory)) ?? []).map((node) => `${directory}/${node}`),
   );
-  return names.map(machineNameOf)[0];
+  const trust = newestTrustOf(nodes);
+  return nodes.flatMap((data) => listedNameOf(data, trust) ?? []).map(machineNameOf)[0];
 }
 
 function rebuiltMachineFile(home: string): MachineFile {

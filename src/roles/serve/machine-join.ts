@@ -6,6 +6,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
 import { type MachineInvitation, machineInvitationString, invitationString } from '../../model/access-strings.ts';
 import type { NodeRole } from '../../model/access.ts';
+import { machineNameOf } from '../../model/machine-name.ts';
 import { type JoinMachineRequest, joinMachineAnswer } from '../../protocol/machine-api.ts';
 import { discardKey } from '../access/node-files.ts';
 import { saveInvitation } from '../access/node-identity.ts';
@@ -34,8 +35,13 @@ export async function readMachineInvitation(): Promise<MachineInvitation> {
 /** Returns the step that writes to the directories. That returns notes for the owner. */
 export async function redeem(
   { name, token, authority, trackers }: MachineInvitation,
-  nodes: readonly MachineNode[],
+  present: readonly MachineNode[],
 ): Promise<() => Promise<readonly string[]>> {
+  // A node may not have learned of a rename yet.
+  const nodes = present.map((node) => ({
+    ...node,
+    name: node.name.replace(machineNameOf(node.name), name) as NodeName,
+  }));
   const disks = nodes.flatMap(({ data }) => readSeederDisk(data) ?? []);
   const request: JoinMachineRequest = {
     ...{ name, token, disks: disks.map(({ incarnation }) => incarnation) },

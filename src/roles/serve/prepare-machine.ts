@@ -8,7 +8,7 @@ import { messageOf, OffshoreError, isOffshoreError, ignoreOffshoreError } from '
 import type { NodeName } from '../../base/ids.ts';
 import type { RoleOptions } from '../../config/core/role-options.ts';
 import type { MachineInvitation } from '../../model/access-strings.ts';
-import { suggestUserName } from '../../model/access.ts';
+import { suggestUserName, type Trust } from '../../model/access.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../security/key-pair.ts';
 import type { FoundTracker } from '../access/find-trackers.ts';
@@ -54,9 +54,14 @@ export async function prepareMachine(options: ServeOptions, found: readonly Foun
   const recovers = options.recover || (options.restore !== undefined && file === undefined && hasChunks);
   if (!recovers) await checkRestore(home, options);
   const invitation = options.join ? await readMachineInvitation() : undefined;
-  const name = machineNameFor({ home, file, invitation }, options);
   const trust = newestTrustOf([trackerData, `${home}/gateway`, ...disks.map(seederDirectoryOf)]);
   const isNewInvitation = invitation !== undefined && file?.invitation !== hashOfSecret(invitation.token);
+  const name = machineNameFor({ home, file, invitation, trust }, options);
+  if (isNewInvitation && invitation.name !== name)
+    throw serveError(
+      `${home} belongs to the machine ${name}`,
+      `Use an invitation from: offshore invite machine ${name}`,
+    );
   const others = (trackers: MachineFile['trackers']) => trackers.filter((each) => each.name !== name);
   const listed = others(listedTrackersOf(trust));
   const known = trust?.changed ? listed : others(file?.trackers ?? []);
@@ -126,15 +131,21 @@ function machineNameFor(
     home,
     file,
     invitation,
+    trust,
   }: {
     readonly home: string;
     readonly file: MachineFile | undefined;
     readonly invitation: MachineInvitation | undefined;
+    readonly trust: Trust | undefined;
   },
   options: ServeOptions,
 ): string {
   const listed =
-    file === undefined ? (invitation ? undefined : formerNameOf(options.directories)) : listedNameOf(`${home}/gateway`);
+    file === undefined
+      ? invitation
+        ? undefined
+        : formerNameOf(options.directories)
+      : listedNameOf(`${home}/gateway`, trust);
   const fromHost = suggestUserName(hostname().split('.')[0] ?? '').replaceAll('_', '-') || 'machine';
   const name = listed ?? file?.name ?? invitation?.name ?? options.name ?? fromHost;
   const names = [name, file?.name, ...(file?.formerNames ?? [])];

@@ -75,6 +75,10 @@ class RecoveryRun {
     await this.#strike(12_000);
     this.kept = writer.acknowledged;
     if (expiring === undefined) await this.#recover(writer);
+    else {
+      for (const tracker of world.trackers) tracker.setClock(10 * day);
+      await world.run(5000);
+    }
     writer.isStopped = true;
     await this.#confirmClocks(0);
     await this.#play(async (files) => {
