@@ -158,7 +158,8 @@ export const events: Readonly<Record<string, Event>> = {
         disks.map(({ path }) => `${path}/image`),
       );
       await files.write();
-      if (!hasOthers(home)) await waitForNameCopies(home);
+      // Only a change that has reached another disk can reveal the rollback.
+      await (hasOthers(home) ? pause(3000) : waitForNameCopies(home));
       await whileOff([machine], () => {
         for (const disk of disks) {
           disk.erase();

@@ -84,6 +84,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
 
 /** Returns a time between two versions of a file. */
 async function writeHistory(home: Home): Promise<string> {
+  await home.must(['config', 'set', 'history-thinning', 'off']);
   await home.must(['put', '-', '/letter'], 'first');
   await pause(1100);
   const time = new Date().toISOString();

@@ -3,6 +3,7 @@
 
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
+import type { Incarnation } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { RawNode } from '../core/raw-node.ts';
 import type { ConfState } from '../core/types.ts';
@@ -13,6 +14,8 @@ import type { Hello } from './transport/stream.ts';
 export interface RollbackWatchDeps {
   readonly clock: Clock;
   readonly core: Pick<RawNode, 'status' | 'basicStatus' | 'forgetProgress'>;
+  /** A renamed peer calls under its former name until it restarts. */
+  readonly registered?: ((incarnation: Incarnation) => { readonly name: string } | undefined) | undefined;
   readonly observe: (event: RaftEvent) => void;
 }
 
@@ -44,10 +47,10 @@ export class RollbackWatch {
   }
 
   /** Throws `rolled-back` if it is this tracker that has lost entries. */
-  onCall({ from, fromName, log }: Hello): void {
+  onCall({ from, fromName, incarnation, log }: Hello): void {
     const { core, clock, observe } = this.#deps;
     if (this.#unverified.delete(from) && (log?.commit ?? 0) > this.#firstLastIndex)
-      throw new OffshoreError('rolled-back', { newer: fromName });
+      throw new OffshoreError('rolled-back', { newer: this.#deps.registered?.(incarnation)?.name ?? fromName });
     const { term, progress } = core.status();
     const match = progress.get(from)?.match ?? 0;
     // A later leader may have truncated its log.

@@ -95,12 +95,14 @@ export class NameCopies {
     const isNeeded = raft.status().voters.length < limits.machineTrackersMax;
     // A copy must not stay readable without the secret, or unreadable with it, until the next one is due.
     const protection = `${isNeeded} ${secret !== undefined} ${rows.get(accessFact, 'only')?.authority.number}`;
-    const [last, startMs] = [this.#written, clock.monotonicMs()];
-    if (last?.protection === protection && (!isNeeded || last.index === index || startMs < last.nextMs)) return;
-    this.#written = { index, protection, nextMs: startMs + limits.nameCopyMsMax };
+    const [last, nowMs] = [this.#written, clock.monotonicMs()];
+    if (last?.protection === protection && (!isNeeded || last.index === index || nowMs < last.nextMs)) return;
+    // If this attempt fails, the next one does not wait for another change.
+    this.#written = { index: 0, protection, nextMs: nowMs + limits.nameCopyMsMin };
     this.#count = 0;
     if (!isNeeded) return void (await Promise.allSettled(this.#paths.map((path) => files.removeFile(path))));
     const { pin, cluster, founding } = await raft.holdState();
+    const startMs = clock.monotonicMs();
     const { term, confState: config } = pin.progress;
     const header = encodeBackupHeader({
       ...{ cluster, founding, index: pin.progress.index, term, config, nextId: decodeClusterConfig(config).nextId },
