@@ -21,6 +21,8 @@ const computeLanes = Math.min(3, Math.max(1, availableParallelism() - 1));
 export function deadlineMsOf(path) {
   // npm downloads all packages of the project.
   if (path.startsWith('test/install/')) return 900_000;
+  // It waits for leases, discovery and copies of the names, one after the other.
+  if (/^test\/(?:bad-days|recovery)\//.test(path)) return 900_000;
   if (startsClusters.test(path)) return 240_000;
   return 60_000 * Math.max(1, Number(process.env.OFFSHORE_PROPERTY_RUNS ?? 1));
 }

@@ -2,6 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { runRecoverySeed } from './recovery/run-recovery-seed.ts';
 import { runClusterSeed } from './run-cluster-seed.ts';
 import { runSeed } from './run-seed.ts';
 
@@ -29,6 +30,10 @@ test('a seed of the whole cluster gives one history too', async () => {
 
 test('an encrypted and compressed cluster keeps its invariants', async () => {
   assert.is((await runClusterSeed(3, undefined, 'encrypted')).violation, undefined);
+});
+
+test('a recovery, and a lifecycle rule under wrong clocks, keep their invariants', async () => {
+  for (const seed of [1, 4]) assert.is((await runRecoverySeed(seed)).violation, undefined);
 });
 
 test.run();

@@ -37,7 +37,7 @@ export function withMachineAdvice(
     return code === 'member-removed'
       ? advised('Start without its directory. To use the disk again, delete the directory seeder-N on it first.')
       : error;
-  if (code === 'local-io' || code === 'disk-full')
+  if (code === 'local-io' || code === 'disk-full' || code === 'store-closed')
     return advised('Free some space if the first disk is full, check that it works, and start again.');
   if (code === 'superseded') {
     const disks = `offshore --disks ${options.directories.map(shellWord).join(' ')} shell`;
