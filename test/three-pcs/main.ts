@@ -149,8 +149,6 @@ async function replaceFirstPc({ home, root, directory }: Household): Promise<voi
   for (const name of ['Machines', 'Replace machine']) await root.page.getByRole('link', { name, exact: true }).click();
   await runInvitation(home, root, 'pc1');
   await root.page.getByRole('link', { name: 'Overview' }).click();
-  await root.button('Replace pc1-disk1').click();
-  await root.button('Replace pc1-disk1', root.page.getByRole('dialog')).click();
   await root.page.getByRole('link', { name: 'Save the secret' }).click();
   await saveSecret(root, `${directory}/secret`);
   await root.waitForText(safe);
