@@ -192,7 +192,8 @@ offshore get /home/anna/first.bin /tmp/first.bin`);
     await machine.powerOn();
     await machine.must("until journalctl -u offshore-serve | grep -q 'service add --join'; do sleep 1; done");
     const invitation = await pc1.must(`offshore invite machine ${machine.name} 2>/dev/null`);
-    await machine.must(`echo ${invitation.trim()} | sudo offshore service add --join /srv/offshore`);
+    await machine.must(`mkdir -p /run/systemd/system
+echo ${invitation.trim()} | sudo offshore service add --join /srv/offshore`);
   }
   await pc1.must('until offshore status | grep -q ^OK; do sleep 2; done');
   log('pc1 continued alone as a service, and the two others have rejoined');
