@@ -95,7 +95,8 @@ class RecoveryRun {
       (await this.#play((files) => readWhole(files, expiring))) !== undefined;
     assert(await exists(), 'a clock that was wrong for less than a day deletes nothing');
     await this.#confirmClocks(3 * day);
-    await world.run(10_000);
+    // An idle leader sweeps rarely.
+    for (let tries = 0; tries < 60 && (await exists()); tries++) await world.run(10_000);
     assert(!(await exists()), 'an object expires by a clock that root has confirmed');
   }
 
