@@ -9,7 +9,7 @@ import type { RawNode } from '../core/raw-node.ts';
 import type { ConfState } from '../core/types.ts';
 import type { RaftEvent } from './raft-events.ts';
 import type { PeerStatus } from './raft-status.ts';
-import type { Hello } from './transport/stream.ts';
+import type { Hello, LogEnd } from './transport/stream.ts';
 
 export interface RollbackWatchDeps {
   readonly clock: Clock;
@@ -36,7 +36,7 @@ export class RollbackWatch {
   }
 
   /** What this tracker tells a peer when it opens a stream. */
-  logEnd(): NonNullable<Hello['log']> {
+  logEnd(): LogEnd {
     const { term, commit, lastIndex: last } = this.#deps.core.basicStatus();
     return { term, commit, last };
   }

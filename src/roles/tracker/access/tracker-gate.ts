@@ -194,7 +194,7 @@ export class TrackerGate implements Gate {
     const [, as, bucket, proof = ''] = /^(caller|owner) (\d{1,15}) (\S+)$/.exec(credential) ?? [];
     if ((as !== 'caller' && as !== 'owner') || peer.role !== 's3') throw new OffshoreError('key-refused');
     const [rows, now] = [this.#rows(), this.#now()];
-    const id = proof === '-' ? '' : rows && this.#deps.s3Secrets.keyOf(rows, proof, this.#now().wallMs);
+    const id = proof === '-' ? '' : rows && this.#deps.s3Secrets.keyOf(rows, proof, now.wallMs);
     if (rows === undefined || id === undefined) return undefined;
     const by: Requester = { kind: 's3', id, as, ...(bucket === '0' ? {} : { bucket: Number(bucket) as Ino }) };
     try {
