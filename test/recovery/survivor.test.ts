@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { observe } from '../../src/roles/gateway/alarms/condition.ts';
 import { pause, startOffshore } from '../cluster/live-cluster.ts';
 import { ServedCluster } from '../serve/served-cluster.ts';
 
@@ -106,6 +107,8 @@ test('a recovery that is killed at each of its stages can be repeated, and keeps
   assert.is(await (await fetch(link.replace('127.0.0.1', '127.0.0.2'))).text(), content);
   await cluster.must(['put', '-', '/after'], { stdin: `${content}!` });
   assert.match((await cluster.run(['status'])).stdout, 'ONE COPY: new files are stored only on pc2-disk1');
+  const alarm = observe(JSON.parse((await cluster.run(['status', '--json'])).stdout));
+  assert.match(`${alarm?.message.severity}: ${alarm?.message.text}`, /^warning: .*with one copy, on pc2-disk1/);
 });
 
 test('the first machine stops when it returns, its late file can be read, and it rejoins with its chunks', async () => {

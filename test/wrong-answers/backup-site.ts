@@ -48,6 +48,8 @@ export class BackupSite {
   key: string | undefined;
   risks: readonly string[] = [];
   level = 6;
+  /** The part of the time that is a recent leap of the clock. */
+  leapMs = 0;
   http: OutboundHttp;
   openTarget = (_mode?: 'create'): BackupTarget => {
     const deps = { http: ((...call) => this.http(...call)) as OutboundHttp, clock: this.#clock, rng: seededRng(1) };
@@ -124,6 +126,7 @@ export class BackupSite {
     const backups = {
       overview: async () => ({
         nowMs: this.bucket.nowMs,
+        safeMs: this.bucket.nowMs - this.leapMs,
         level: this.level,
         targets: this.key === undefined ? [] : [{ settings: this.settings, report: {}, risks: this.risks }],
       }),

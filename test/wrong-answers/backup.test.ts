@@ -114,6 +114,20 @@ test('an unreadable point is forgotten once a newer one has expired', async () =
   assert.is((await prune(site))?.forgottenPoints, 2);
 });
 
+test('points from a clock that has leapt do not displace the others, until the leap is trusted', async () => {
+  const site = await twoPoints();
+  site.leapMs = 10 * day;
+  site.bucket.nowMs += site.leapMs;
+  for (const file of [5, 6]) {
+    site.change([file, 7]);
+    await backUp(site);
+    site.bucket.nowMs += hour;
+  }
+  assert.is((await prune(site))?.forgottenPoints, 0);
+  site.leapMs = 0;
+  assert.is((await prune(site))?.forgottenPoints, 1);
+});
+
 test('listings that are always empty fail a round and a verification', async () => {
   const site = (await twoPoints()).copy();
   const empty = reading(

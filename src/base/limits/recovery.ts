@@ -1,6 +1,6 @@
 // Limits of recovery, of finding machines again, and of trust in the wall clock (docs/failures.md).
 
-import { day, MiB, minute, second } from './measures.ts';
+import { day, MiB, minute, second, hour } from './measures.ts';
 
 export const recoveryLimits = {
   /** Clocks that differ by less agree. */
@@ -9,6 +9,8 @@ export const recoveryLimits = {
   clockLeapMsMax: 30 * day,
   /** A clock must agree with itself for this long before a doubt ends, and before its leap deletes anything. */
   clockTrustMs: day,
+  /** While the clock is doubted, a default retention lasts longer by up to this much. */
+  clockLockExtraMsMax: 366 * day,
   /** An idle leader records the time this often, so that a restart does not look like a leap. */
   clockRecordMs: 7 * day,
   /** Of leaps and of corrections. Beyond it, leaps are merged and the oldest corrections are dropped. */
@@ -27,6 +29,9 @@ export const recoveryLimits = {
   rollbackReportMs: day,
   /** The least gap between the Raft ids of a recovered cluster and those that its state knows. */
   recoveredIdGap: 1000,
+  /** After a recovery, a refill from the backups that fails is repeated after a pause, which doubles between these. */
+  refillRetryMsMin: 5 * second,
+  refillRetryMsMax: 6 * hour,
   /** How often `serve` looks at its own addresses and connections. */
   networkCheckMs: 3 * second,
   /** A changed address must last this long, so that a renewed DHCP lease restarts nothing. */

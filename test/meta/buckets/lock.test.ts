@@ -85,6 +85,35 @@ test('the default retention locks files that are written, copied, moved or resto
   await mustBeConsistent(world.state);
 });
 
+test('a leap of the clock lifts a lock only after a day', async () => {
+  const { world } = await TeamBucket.locked(7);
+  await world.must(ann, put(`${bucketPath}/k`));
+  const expectedMs = world.state.wallMs;
+  world.state.wallMs += 10 * day;
+  await world.state.command({
+    kind: 'clock',
+    review: { verdict: 'believed', expectedMs, clockMs: world.state.wallMs },
+  });
+  assert.is(await world.code(root, rm(`${bucketPath}/k`)), 'permission-denied');
+  world.state.age += day;
+  await world.must(root, rm(`${bucketPath}/k`));
+});
+
+test('a retention that begins under a doubted clock is long enough if that clock is right, within a year', async () => {
+  for (const [aheadDays, lockedDays] of [
+    [90, 97],
+    [-9000, 37],
+    [9000, 373],
+  ] as const) {
+    const bucket = await TeamBucket.locked(7);
+    const { state } = bucket.world;
+    const review = { verdict: 'doubted', expectedMs: state.wallMs, clockMs: state.wallMs + aheadDays * day } as const;
+    await state.command({ kind: 'clock', review });
+    await bucket.world.must(ann, put(`${bucketPath}/k`));
+    assert.is(await bucket.lockedDays('k'), lockedDays);
+  }
+});
+
 test('a file that the default retention locked keeps its version id through chmod and later versions', async () => {
   const bucket = await TeamBucket.locked(30);
   await bucket.world.must(ann, put(`${bucketPath}/k`));

@@ -3,6 +3,7 @@
 // `object-lock.ts` protects the locked files themselves.
 
 import type { Ino } from '../../../../base/ids.ts';
+import { limits } from '../../../../base/limits.ts';
 import {
   defaultLock,
   inodeDigits,
@@ -21,7 +22,7 @@ import {
   s3Attributes,
   toAttribute,
 } from '../../../../model/s3.ts';
-import { safeTimeOf } from '../access/fact.ts';
+import { safeTimeOf, leaderTimeOf } from '../access/fact.ts';
 import type { Context } from '../context.ts';
 import { mustInode, putInode } from '../history/history.ts';
 import { linksOf } from '../namespace/names.ts';
@@ -40,7 +41,7 @@ export function lockIncomingNode(
   operation: SingleOperation,
   { ino, name, location }: IncomingNode,
 ): void {
-  const { draft, enteredMs } = context;
+  const { draft } = context;
   const [bucket, inode] = [mustInode(context, location.bucket), mustInode(context, ino)];
   const setsAttribute = (attribute: string): boolean =>
     operation.kind === 'publish' &&
@@ -54,7 +55,7 @@ export function lockIncomingNode(
       putInode(context, ino, withAttributes(inode, dropped), 'shared');
     return;
   }
-  const bucketDefault = defaultLock(bucket, enteredMs);
+  const bucketDefault = defaultLock(bucket, retentionStartMs(context));
   const isWrite = operation.kind === 'publish' || operation.kind === 'copy';
   // A single log entry cannot visit every file of a tree.
   const isTree = operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode);
@@ -82,6 +83,12 @@ export function lockIncomingNode(
     setsAttribute(s3Attributes.object) && actsAsRoot(context) && recordedVersion(inode) !== undefined;
   const version = keepsVersion ? { name: versionAttribute } : newVersion(context, ino);
   putInode(context, ino, withAttributes(inode, keepsLock ? [version] : [lock, version]), 'shared');
+}
+
+/** A doubted clock may be right, and the lock must then not end early. The limit is for one that is not. */
+function retentionStartMs(context: Context): number {
+  const { wallMs, bounds } = leaderTimeOf(context);
+  return bounds === undefined ? context.enteredMs : Math.min(bounds.latestMs, wallMs + limits.clockLockExtraMsMax);
 }
 
 /** Call after `attribute` of a node in a bucket was set or removed. */
