@@ -194,7 +194,7 @@ export class Home {
 
   /** With fewer than three disks, the best status is `DEGRADED`. */
   async waitUntilHealthy(): Promise<void> {
-    const pattern = this.diskCount < 3 ? /^DEGRADED/ : /^OK/;
+    const pattern = this.diskCount < 3 ? /^(?:OK|DEGRADED)/ : /^OK/;
     while (!pattern.test((await this.run(['status', '--timeout=5s'])).stdout)) await pause(1000);
   }
 

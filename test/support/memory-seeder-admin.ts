@@ -35,9 +35,9 @@ export class MemorySeederAdmin implements SeederAdmin {
   }
 
   async successor(old: SeederRow, { onProgress }: Parameters<SeederAdmin['successor']>[1]): Promise<SeederRow> {
-    await onProgress?.(undefined);
+    await onProgress?.(undefined, []);
     const next = { ...old, id: (old.id + 10) as SeederId, state: 'up' as const, wantedBytes: 1 << 20 };
-    await onProgress?.({ ...next, unsettled: 4 });
+    await onProgress?.({ ...next, unsettled: 4 }, []);
     return next;
   }
 }

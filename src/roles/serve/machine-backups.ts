@@ -29,23 +29,33 @@ export async function runMachineBackups(machine: Machine, log: Logger, signal: A
   };
   const ownDirectories = ['/', machine.home, ...machine.disks.map(({ directory }) => directory)];
   const isOnOwnDisk = (url: string, inner: AbortSignal) => sharesDisk(url, ownDirectories, inner);
-  while (!signal.aborted && machine.tracker !== 'none') {
+  if (machine.tracker === 'none') return;
+  const refilling = refillAfterRecovery(machine, log, signal).catch(ignoreOffshoreError);
+  while (!signal.aborted) {
     // A rotation of the secret revokes the key, so the runner ends and starts again with the new key.
-    await withRootClient(machine, async (files) => {
-      const refilling = refillAfterRecovery(machine, { files, log }, signal).catch(ignoreOffshoreError);
-      await new BackupRunner({ ...backupDeps, files, isOnOwnDisk }).run(onEvent, signal).finally(() => refilling);
-    }).catch(ignoreOffshoreError);
+    await withRootClient(machine, (files) =>
+      new BackupRunner({ ...backupDeps, files, isOnOwnDisk }).run(onEvent, signal),
+    ).catch(ignoreOffshoreError);
     await sleep(limits.backupPollMs, nodeClock, signal).catch(ignoreOffshoreError);
+  }
+  await refilling;
+}
+
+/** Fetches the contents that only the lost machines had. It is repeated while a target is absent, or disks are missing. */
+async function refillAfterRecovery(machine: Machine, log: Logger, signal: AbortSignal): Promise<void> {
+  let pauseMs: number = limits.refillRetryMsMin;
+  while (!signal.aborted && readMachineFile(machine.home)?.isRefillDue) {
+    const isDone = await withRootClient(machine, (files) => refillFromAll(files, log, signal)).catch(
+      ignoreOffshoreError,
+    );
+    const file = readMachineFile(machine.home);
+    if (isDone && file !== undefined) return writeMachineFile(machine.home, { ...file, isRefillDue: undefined });
+    await sleep(pauseMs, nodeClock, signal).catch(ignoreOffshoreError);
+    pauseMs = Math.min(2 * pauseMs, limits.refillRetryMsMax);
   }
 }
 
-/** Fetches the contents that only the lost machines had. A target that fails is tried again at the next start. */
-async function refillAfterRecovery(
-  { home }: Machine,
-  { files, log }: { readonly files: RemoteFiles; readonly log: Logger },
-  signal: AbortSignal,
-): Promise<void> {
-  if (readMachineFile(home)?.isRefillDue === undefined) return;
+async function refillFromAll(files: RemoteFiles, log: Logger, signal: AbortSignal): Promise<boolean> {
   let isDone = true;
   for (const { settings } of (await files.backups.overview(signal)).targets) {
     const target = settings.name;
@@ -62,10 +72,9 @@ async function refillAfterRecovery(
       isDone = false;
       log.warn('backup.failed', {
         target,
-        reason: `${error.message}. To fetch missing contents later: offshore backup refill ${target}`,
+        reason: `${error.message}. To fetch missing contents without waiting for the next attempt: offshore backup refill ${target}`,
       });
     }
   }
-  const file = readMachineFile(home);
-  if (isDone && file !== undefined) writeMachineFile(home, { ...file, isRefillDue: undefined });
+  return isDone;
 }

@@ -114,8 +114,9 @@ To add a seeder to a closed cluster, run \`invite seeder NAME\`, then \`offshore
     if (done === undefined) return this.dryRun ? exitStatus.ok : exitStatus.failed;
     if (this.detach) return exitStatus.ok;
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
-    const next = await (await this.remote()).seeders.successor(seeder, { signal: this.signal, onProgress: async (found) => {
-      const text = found === undefined ? `Waiting for an empty ${seeder.name}: start it with its usual options` : `${seeder.name} has ${found.partitions - found.unsettled} of ${found.partitions} partitions`;
+    const next = await (await this.remote()).seeders.successor(seeder, { signal: this.signal, onProgress: async (found, all) => {
+      const down = all.flatMap(({ name, state }) => (state === 'down' ? name : [])).join(', ');
+      const text = found === undefined ? `Waiting for an empty ${seeder.name}: start it with its usual options` : `${seeder.name} has ${found.partitions - found.unsettled} of ${found.partitions} partitions${down && `. The rest may also need ${down} (Ctrl-C ends only the wait)`}`;
       if (!this.quiet) await line.show(text);
     } }).finally(() => line.clear());
     if (this.json) await this.jsonLine({ type: 'seeder', ...next });
