@@ -107,4 +107,12 @@ test('the end waits for what is under way and refuses what comes later', async (
   await Promise.all([first, end]);
 });
 
+test('a queue above another one keeps the error of the disk as the cause', async () => {
+  const cause = new Error('No space left on device');
+  const lower = new WriteQueue('here', () => Promise.reject(cause));
+  const upper = new WriteQueue('here', () => lower.flush());
+
+  assert.is(await upper.flush().catch((error: Error) => error.cause), cause);
+});
+
 test.run();

@@ -1,7 +1,7 @@
 // The order of writes to one store: one at a time reaches the disk, those that wait are joined into one batch (group commit).
 // Owns the poison: after the first failure nothing is written or acknowledged again (src/storage/kv/DESIGN.md, L1).
 
-import { OffshoreError } from '../../base/errors.ts';
+import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { KvDurability, KvWrite } from './kv.ts';
 
@@ -104,6 +104,8 @@ export class WriteQueue {
   }
 
   #refusal(): OffshoreError {
+    // The store below has a queue too, whose error has the disk's own as its cause.
+    if (isOffshoreError(this.poison, 'store-closed')) return this.poison;
     return new OffshoreError('store-closed', { folder: this.#folder }, { cause: this.poison });
   }
 }

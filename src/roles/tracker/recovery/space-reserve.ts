@@ -1,5 +1,6 @@
-// A file that keeps some space on a tracker's disk. When another program fills the disk, the file shrinks just before
-// each write, so that removals still reach the log and the other program cannot take the space in advance.
+// A file that keeps some space on a tracker's disk. When another program fills the disk, half of it is given up at once,
+// for the compactions that LevelDB starts by itself. The rest shrinks just before each write, so that removals still
+// reach the log even if the other program goes on writing.
 
 import { Mutex } from '../../../async/mutex.ts';
 import { limits } from '../../../base/limits.ts';
@@ -23,7 +24,7 @@ export class SpaceReserve {
     this.#data = data;
     this.#path = `${data}/reserve`;
     this.#real = files;
-    this.files = { ...files, space: (path) => this.#space(path) };
+    this.files = { ...files, space: (path) => (path === data ? this.#space() : files.space(path)) };
   }
 
   guard(open: OpenKv): OpenKv {
@@ -41,12 +42,14 @@ export class SpaceReserve {
     };
   }
 
-  async #space(path: string): Promise<DiskSpace> {
-    const space = await this.#real.space(path);
+  async #space(): Promise<DiskSpace> {
+    const space = await this.#real.space(this.#data);
     const floor = judgeSpace(space);
     const wanted = Math.floor(Math.min(limits.trackerReserveBytes, limits.diskCriticalShare * space.totalBytes));
     this.#isShort = floor !== 'ample';
     if (floor === 'ample' && this.#bytes !== wanted) await this.#resize(() => wanted);
+    const half = Math.floor(wanted / 2);
+    if (space.freeBytes < half && (this.#bytes ?? 0) > half) await this.#resize((size) => Math.min(size, half));
     const lowBytes = Math.min(limits.diskCriticalBytes, limits.diskCriticalShare * space.totalBytes);
     return floor === 'critical' && (this.#bytes ?? 0) > wanted / 4
       ? { ...space, freeBytes: Math.ceil(lowBytes) }
