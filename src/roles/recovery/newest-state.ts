@@ -100,7 +100,7 @@ export async function openNewestState(
       hint: 'Name the directories of all disks, or use another machine. With an off-site backup: offshore backup fetch TARGET FILE, and name that file too (for serve: --restore FILE).',
     },
     {
-      message: `The names of the files cannot be read: ${damaged.length === 0 ? 'there is no tracker and no copy of them in these directories' : `damaged are ${listText(damaged)}`}`,
+      message: `The names of the files cannot be read: ${damaged.length === 0 ? 'there is no tracker and no copy of them in these directories' : `${listText(damaged)} ${damaged.length === 1 ? 'is' : 'are'} damaged`}`,
     },
   );
 }
