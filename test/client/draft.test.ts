@@ -108,6 +108,20 @@ test('a draft whose chunk was collected is refused at every publish, not only at
   await world.files.close();
 });
 
+test('a write that fails between two chunks is not published in part', async () => {
+  const world = fakeWorld({ chunkBytes: 2048 });
+  await world.drive((async () => {
+    await world.files.upload(fileOf(patternBytes(1600)), '/f', { signal });
+    const draft = await draftOf(world.another(), '/f');
+    world.cluster.elect(undefined);
+    await draft.write('end', patternBytes(700, 2)).then(() => assert.unreachable('it needs no leader'), (error) => assert.ok(isOffshoreError(error)));
+    world.cluster.elect(new URL(world.cluster.trackerUrls[0] ?? '').hostname);
+    await draft.publish('/f', { signal });
+    assert.equal(Buffer.from(await readAll(world.files, '/f')), Buffer.concat([patternBytes(1600), patternBytes(700, 2)]));
+  })());
+  await world.files.close();
+});
+
 test('a short file whose only chunk was stored, written again and published has the new bytes', async () => {
   const world = fakeWorld({ chunkBytes });
   await world.drive((async () => {

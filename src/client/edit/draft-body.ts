@@ -88,22 +88,31 @@ export class DraftBody {
 
   /**
    * Resolves once the bytes are buffered; starts to store chunks if too many are in memory. Throws the error of an
-   * earlier failed store.
+   * earlier failed store. After any error, either none of the bytes are written, or all and `onWritten` was called.
    */
-  async write(at: number, bytes: Uint8Array): Promise<void> {
+  async write(at: number, bytes: Uint8Array, onWritten?: () => void): Promise<void> {
     this.#throwPendingFailure();
     const { chunkBytes } = this.#base;
+    const [end, last] = [at + bytes.length, Math.floor((at + bytes.length - 1) / chunkBytes)];
+    if (last * chunkBytes > at) await this.#fillGap(last, 0, bytes.subarray(last * chunkBytes - end));
+    const errors: unknown[] = [];
+    const storeFull = async (): Promise<void> => {
+      if (errors.length === 0) await this.#store([...this.#full]).catch((error: unknown) => errors.push(error));
+    };
     for (let done = 0; done < bytes.length; ) {
       const number = Math.floor((at + done) / chunkBytes);
       const from = (at + done) % chunkBytes;
       const part = bytes.subarray(done, done + chunkBytes - from);
-      if (this.#isStreaming(number)) await this.#store([...this.#full]);
-      await this.#put(number, from, part);
+      if (this.#isStreaming(number)) await storeFull();
+      await this.#fillGap(number, from, part);
+      copyInto(this.#open.get(number) ?? this.#openChunk(number, undefined, from), from, part);
       done += part.length;
       this.#bytes = Math.max(this.#bytes, at + done);
       if (from + part.length === chunkBytes) this.#full.add(number);
-      if (this.#full.size >= this.#batchSize) await this.#store([...this.#full]);
+      if (this.#full.size >= this.#batchSize) await storeFull();
     }
+    onWritten?.();
+    if (errors.length > 0) throw errors[0];
     if (this.#open.size - this.#storing.size > limits.draftChunksOpenMax * this.#batchSize)
       await this.#store(this.#waiting.slice(0, this.#batchSize));
     if (this.#deps.memory.bytes > limits.draftBytesMax) await this.flush();
@@ -178,17 +187,14 @@ export class DraftBody {
     this.#recent.clear();
   }
 
-  async #put(number: number, from: number, part: Uint8Array): Promise<void> {
+  /** A write that is not contiguous with the buffered range would leave a gap. This changes no content. */
+  async #fillGap(number: number, from: number, part: Uint8Array): Promise<void> {
     await this.#storing.get(number);
-    let open = this.#open.get(number);
-    // A write that is not contiguous with the buffered range leaves a gap, which must be filled first.
-    if (open !== undefined && leavesGap(open, from, part)) {
-      const whole = await this.#readChunk(number, Math.max(this.#lengthOf(number), open.to));
-      this.#closeChunk(number);
-      open = this.#openChunk(number, whole);
-      if (from > open.to) open.to = from;
-    }
-    copyInto(open ?? this.#openChunk(number, undefined, from), from, part);
+    const open = this.#open.get(number);
+    if (open === undefined || !leavesGap(open, from, part)) return;
+    const whole = await this.#readChunk(number, Math.max(this.#lengthOf(number), open.to));
+    this.#closeChunk(number);
+    this.#openChunk(number, whole).to = Math.max(whole.length, from);
   }
 
   /** Starts to store chunks. Waits while the maximum number of batches is in flight. */

@@ -90,8 +90,7 @@ export class ClusterDraft implements FileDraft {
     this.#writtenBytes += bytes.length;
     if (this.#writtenBytes > limits.uncheckedBytesMax) await this.#mustBeInQuota(start + bytes.length);
     await this.#ensureCapacity(start + bytes.length);
-    this.#recordWrite(at, { start, end: start + bytes.length });
-    await this.#body.write(start, bytes);
+    await this.#body.write(start, bytes, () => this.#recordWrite(at, { start, end: start + bytes.length }));
   }
 
   writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
