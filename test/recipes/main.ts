@@ -56,6 +56,10 @@ await inIsolatedNetwork(async (directory) => {
   if (names.length === Object.keys(scenarios).length) {
     manual.skip(manual.inlineMatching(/^docker/), 'needs a container engine; see ./scripts/test-compose');
     manual.skip(manual.inlineMatching(/^offshore backup refill$/), 'needs an off-site backup; see test/backup/');
+    manual.skip(
+      manual.inlineMatching(/^offshore machine$/),
+      'needs machines of serve; see test/recovery/machines.test.ts',
+    );
     failures.push(...manual.untested().map((recipe) => `${recipe.source}: not run: ${recipe.text}`));
   }
   const report = [
