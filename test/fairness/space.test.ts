@@ -333,7 +333,8 @@ test('a user who uploads chunks and never publishes them cannot fill the disks f
       message.path.endsWith('/abandon')
         ? Promise.resolve({ status: 200, headers: {}, body: [] })
         : send(message, inner);
-  const options = { signal, chunkBytes: MiB };
+  // The chunks in flight can exceed the share, and a tenth of these disks is only 5 MiB.
+  const options = { signal, chunkBytes: MiB / 4 };
   assert.is(await codeOf(clientOf(bob, ignoreAbandon).upload(endlessSource(), '/home/bob/junk', options)), 'disk-full');
   const bytes = randomBytes(2 * MiB);
   await dav.expectStatus(201, 'PUT', '/dav/home/anna/photo', {}, bytes);

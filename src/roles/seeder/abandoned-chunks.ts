@@ -12,7 +12,7 @@ export type AbandonState = 'abandoned' | 'rescued';
 export class AbandonedChunks {
   readonly #clock: Clock;
   /** Oldest first. */
-  readonly #marks = new Map<string, { state: AbandonState; readonly untilMs: number }>();
+  readonly #marks = new Map<string, { rescues: number; readonly untilMs: number }>();
 
   constructor(deps: { readonly clock: Clock }) {
     this.#clock = deps.clock;
@@ -25,19 +25,25 @@ export class AbandonedChunks {
       this.#marks.delete(text);
     }
     this.#marks.delete(formatChunkName(name));
-    this.#marks.set(formatChunkName(name), { state: 'abandoned', untilMs: nowMs + limits.abandonedMsMax });
+    this.#marks.set(formatChunkName(name), { rescues: 0, untilMs: nowMs + limits.abandonedMsMax });
   }
 
   /**
-   * Call this before the touch reaches the store: a deletion that was queued earlier then makes the touch return false.
+   * Rescues the chunks before `request` reaches the store: a deletion that was queued earlier then makes a touch return
+   * false. No upload relies on a request that it has cancelled, which may be the failed upload's own.
    */
-  rescue(name: ChunkName): void {
-    const mark = this.#marks.get(formatChunkName(name));
-    if (mark !== undefined) mark.state = 'rescued';
+  async rescue<T>(names: readonly ChunkName[], signal: AbortSignal, request: () => Promise<T>): Promise<T> {
+    const marks = names.flatMap((name) => this.#marks.get(formatChunkName(name)) ?? []);
+    for (const mark of marks) mark.rescues += 1;
+    try {
+      return await request();
+    } finally {
+      if (signal.aborted) for (const mark of marks) mark.rescues -= 1;
+    }
   }
 
   isAbandoned(name: ChunkName): boolean {
-    return this.#marks.get(formatChunkName(name))?.state === 'abandoned';
+    return this.#marks.get(formatChunkName(name))?.rescues === 0;
   }
 
   /** Clears the mark of each chunk that a file now references. */
@@ -49,6 +55,7 @@ export class AbandonedChunks {
   /** For a chunk that the log has condemned. The mark stays, because each seeder's report may condemn it again. */
   stateOf(name: ChunkName): AbandonState | undefined {
     const mark = this.#marks.get(formatChunkName(name));
-    return mark !== undefined && mark.untilMs > this.#clock.monotonicMs() ? mark.state : undefined;
+    if (mark === undefined || mark.untilMs <= this.#clock.monotonicMs()) return undefined;
+    return mark.rescues > 0 ? 'rescued' : 'abandoned';
   }
 }

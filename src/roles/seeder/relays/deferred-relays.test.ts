@@ -113,7 +113,7 @@ test('a deferred copy is dropped if its upload is abandoned, unless another uplo
     await write(body);
     one.abandoned.abandon(keyOf(body));
   }
-  one.abandoned.rescue(keyOf(shared));
+  await one.abandoned.rescue([keyOf(shared)], never, async () => {});
   await world.clock.advance(limits.deferredRelayMs);
   await world.settle();
   assert.equal([two.store.lookup(keyOf(refused)), two.store.lookup(keyOf(shared))?.stamp], [undefined, 12]);
