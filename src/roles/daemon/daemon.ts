@@ -41,7 +41,7 @@ const exitInsisted = 143;
 /** Never the code of a process: its roles have stopped, and are to be started again. */
 export const restartCode = -1;
 
-type End = { readonly kind: 'restart' } | { readonly kind: 'signal'; readonly signal: string } | { readonly kind: 'failed'; readonly role: string; readonly error: unknown };
+type End = { readonly kind: 'restart'; readonly reason: string } | { readonly kind: 'signal'; readonly signal: string } | { readonly kind: 'failed'; readonly role: string; readonly error: unknown };
 
 /** A process that is a whole machine outlives its seeders, so that a failed disk takes nothing else down and can be reported. */
 export interface MachineHooks extends Pick<RoleDeps, 'provisioned'> {
@@ -50,6 +50,8 @@ export interface MachineHooks extends Pick<RoleDeps, 'provisioned'> {
   readonly background: (log: Logger, signal: AbortSignal) => Promise<void>;
   /** Runs while the roles do, ready or not. They restart when it resolves. */
   readonly watch: (tracker: LocalTracker | undefined, log: Logger, signal: AbortSignal) => Promise<void>;
+  /** Whether the roles are to start again after this failure of the tracker. Asked only once they have been ready. */
+  readonly restartsAfter: (error: unknown, tracker: LocalTracker | undefined) => boolean;
   /** Gives a role's error the remedy for a whole machine. */
   readonly advise: (role: string, error: unknown) => unknown;
 }
@@ -124,9 +126,14 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
   return new Promise((fail) => {
     const ready: Promise<unknown>[] = [];
     let isStopping = false;
+    let wasReady = false;
     // The trackers may be out of reach then, so nothing waits for them.
     const restarting = new AbortController();
     let tracker: LocalTracker | undefined;
+    const restart = (reason: string): void => {
+      restarting.abort(new OffshoreError('stopping'));
+      fail({ kind: 'restart', reason });
+    };
     const start = async (each: RoleOptions, at: number): Promise<'started' | 'failed'> => {
       const { role, options: { id } } = each;
       const deps = await depsOf(at);
@@ -136,7 +143,8 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
           return 'started';
         }
         isStopping = true;
-        fail({ kind: 'failed', role, error });
+        if (role === 'tracker' && wasReady && machine?.restartsAfter(error, tracker) === true) restart('the disk was full');
+        else fail({ kind: 'failed', role, error });
         return 'failed';
       };
       try {
@@ -164,9 +172,10 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
       boundYoungGeneration();
       if (machine !== undefined) {
         const { signal } = lifecycle.own('network', new AbortController(), (each) => each.abort());
-        machine.watch(tracker, log, signal).then(() => (restarting.abort(new OffshoreError('stopping')), fail({ kind: 'restart' })), (error: unknown) => signal.aborted || fail({ kind: 'failed', role: 'process', error }));
+        machine.watch(tracker, log, signal).then(() => restart('an address has changed'), (error: unknown) => signal.aborted || fail({ kind: 'failed', role: 'process', error }));
       }
       await Promise.all(ready);
+      wasReady = true;
       if (!isStopping) await machine?.onReady();
       if (isStopping || machine === undefined) return;
       const stopping = new AbortController();
@@ -207,7 +216,7 @@ async function finish(end: End, { lifecycle, log, clock, startMs, machine }: Fin
   if (end.kind === 'failed') log.error('role.failed', { role: end.role, ...errorFields(error), hint: hintOf(error) });
   // A broken invariant may have damaged what is in memory: nothing more is written, not even to stop cleanly.
   if (end.kind === 'failed' && end.error instanceof AssertionError) return exitFailed;
-  log.info('process.stopping', end.kind === 'signal' ? { signal: end.signal } : { reason: end.kind === 'restart' ? 'an address has changed' : 'a role failed' });
+  log.info('process.stopping', end.kind === 'signal' ? { signal: end.signal } : { reason: end.kind === 'restart' ? end.reason : 'a role failed' });
   if (end.kind === 'restart') (await import('../../platform/http-server.ts')).cutAllConnections();
   const failures = await lifecycle.stop();
   for (const failure of failures) log.error('process.stop-failed', { resource: failure.resource, error: failure.reason });

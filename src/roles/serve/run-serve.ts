@@ -34,7 +34,7 @@ export async function serve(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Resolves with the exit code, or with what the next start needs after an address has changed. */
+/** Resolves with the exit code, or with what the next start needs after an address has changed or a disk was full. */
 async function runMachine(machine: Machine, options: ServeOptions, provision: S3Provision | undefined) {
   let onProvisioned = (): void => undefined;
   const provisioned =
@@ -56,6 +56,13 @@ async function runMachine(machine: Machine, options: ServeOptions, provision: S3
     onReady: () => announce().catch(warnOf),
     background: (log, signal) => runMachineBackups(machine, log, signal),
     advise: (role, error) => withMachineAdvice(error, { role, name: machine.name, options }),
+    // LevelDB reports a compaction that found no space with the next write, which may come long after space was freed.
+    restartsAfter: (error, tracker) => {
+      if (!isOffshoreError(error, 'store-closed') || !/No space left on device|ENOSPC/.test(String(error.cause)))
+        return false;
+      restart = { found: [], unlockSecret: tracker?.secret() ?? machine.unlockSecret };
+      return true;
+    },
     watch: async (tracker, log, signal) => {
       const found = await watchNetwork(machine, { options, tracker, log }, signal);
       restart = { found, unlockSecret: tracker?.secret() ?? machine.unlockSecret };
@@ -63,7 +70,7 @@ async function runMachine(machine: Machine, options: ServeOptions, provision: S3
   };
   const { roles, unlockSecret } = machine;
   const end = await runDaemon({ logLevel: options['log-level'], roles }, { machine: hooks, unlockSecret });
-  return end === restartCode ? mustExist(restart, 'only the watch restarts the roles') : end;
+  return end === restartCode ? mustExist(restart, 'only the hooks restart the roles') : end;
 }
 
 export async function addServeService(argv: readonly string[]): Promise<number> {
