@@ -22,7 +22,7 @@ export const layers = {
     imports: [...ground, 'core', 'protocol', 'async', 'observe', 'src/storage/kv/', 'src/storage/file-io.ts', 'src/storage/state-machine.ts'],
     node: [],
   },
-  erasure: { imports: [...ground, 'core', 'async'], node: [] },
+  erasure: { imports: [...ground, 'core', 'async'], node: ['zlib'] },
   rpc: { imports: [...ground, 'core', 'protocol', 'async'], node: [] },
   client: { imports: [...ground, 'core', 'protocol', 'async', 'observe', 'erasure', 'rpc'], node: [] },
   http: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['crypto', 'zlib'] },
@@ -38,7 +38,7 @@ export const layers = {
   shell: { imports: [...ground, 'core', 'client', 'backup', 'src/s3/import/', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
   // The ports it implements, and the wire's words.
   platform: {
-    imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/transport/stream.ts', 'src/mount/device.ts', 'src/backup/target.ts', 'src/backup/store/cipher.ts', 'src/client/read/block-cache.ts'],
+    imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/erasure/block-crc.ts', 'src/raft/driver/transport/stream.ts', 'src/mount/device.ts', 'src/backup/target.ts', 'src/backup/store/cipher.ts', 'src/client/read/block-cache.ts'],
     node: 'all',
   },
   // Trackers and seeders serve clients; they are none. The leader copies trees for users as a client does.

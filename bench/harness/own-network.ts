@@ -1,6 +1,8 @@
 // A network namespace of the benchmark's own, for references that refuse 127.0.0.1. It has one address, which nobody outside can reach.
 
 import { spawnSync } from 'node:child_process';
+import { closeSync, openSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { Unavailable } from './unavailable.ts';
 
 export const ownNetworkPackages = ['iproute2'] as const;
@@ -32,6 +34,18 @@ export class OwnNetwork implements Disposable {
   /** The same program in this network; files and mounts stay those of everybody (`ip netns exec` would hide a mount that it makes). */
   enter({ program, args }: Program): Program {
     return { program: 'nsenter', args: [`--net=/run/netns/${this.#name}`, program, ...args] };
+  }
+
+  /** Until it is disposed of, the sockets and the children of the calling thread are in this network. */
+  enterHere(): Disposable {
+    const setns = createRequire(`${process.cwd()}/`)('koffi').load(null).func('int setns(int fd, int type)');
+    const [outside, inside] = [openSync('/proc/thread-self/ns/net', 'r'), openSync(`/run/netns/${this.#name}`, 'r')];
+    const enter = (fd: number): void => {
+      if (setns(fd, 0) !== 0) throw new Unavailable('cannot enter a network namespace');
+      closeSync(fd);
+    };
+    enter(inside);
+    return { [Symbol.dispose]: () => enter(outside) };
   }
 
   /** Another namespace, whose only link leads here. Branches reach each other through this one. */

@@ -1,18 +1,25 @@
 // A lightweight S3 load generator for small requests. Every object is unique, and every download is verified by its
 // checksum.
 
+import { connect } from 'node:tls';
 import { hash, randomFillSync } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { httpSend } from '../../src/platform/http-send.ts';
+import { httpSend, type HttpSend } from '../../src/platform/http-send.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import type { Message } from '../../src/protocol/send.ts';
 import { signingKeyOf, signV4 } from '../../src/security/s3-signature.ts';
+import type { Dial } from '../../src/platform/tls/dial.ts';
 
 export interface S3Endpoint {
   readonly url: string;
   readonly id: string;
   readonly secret: string;
+  /** Another server of the cluster, for GET and HEAD. */
+  readonly readUrl?: string;
+  /** With a certificate to trust, requests use TLS. */
+  readonly ca?: string;
+  readonly bucket?: string;
 }
 
 export interface Load {
@@ -23,7 +30,6 @@ export interface Load {
 
 export type Verb = 'PUT' | 'GET' | 'HEAD' | 'list' | 'DELETE';
 
-const bucket = '/load';
 const region = 'us-east-1';
 const signedHeaders = 'host;x-amz-content-sha256;x-amz-date';
 const prefixCount = 20;
@@ -33,7 +39,8 @@ export const listings = 200;
 export class S3Load implements Disposable {
   readonly #endpoint: S3Endpoint;
   readonly #signal: AbortSignal;
-  readonly #send = httpSend({}, { clock: nodeClock });
+  readonly #send: HttpSend;
+  readonly #bucket: string;
   readonly #signingKeys = new Map<string, string>();
   /** The number of the latest `PUT` run. */
   #generation = 0;
@@ -42,11 +49,21 @@ export class S3Load implements Disposable {
   constructor(endpoint: S3Endpoint, signal: AbortSignal) {
     this.#endpoint = endpoint;
     this.#signal = signal;
+    this.#bucket = `/${endpoint.bucket ?? 'load'}`;
+    const { ca } = endpoint;
+    const dial: Dial = (options) => {
+      const socket = connect({ ...options, ca }).setNoDelay(true);
+      return { socket, peer: new Promise((resolve) => socket.once('secureConnect', () => resolve(undefined))) };
+    };
+    this.#send = httpSend(
+      {},
+      { clock: nodeClock, secured: ca === undefined ? undefined : { dial, admit: () => ({}) } },
+    );
   }
 
   /** Creates the bucket. A store that has just started may fail its first writes. */
   async untilReady(): Promise<void> {
-    await this.#request('PUT', bucket);
+    await this.#request('PUT', this.#bucket);
     for (let tries = 1; ; tries += 1) {
       try {
         return void (await this.run('PUT', { objects: 16, bytes: 4096, clients: 1 }));
@@ -90,10 +107,10 @@ export class S3Load implements Disposable {
   ): Promise<unknown> {
     const prefix = `set-${set}/${number % prefixCount}/`;
     if (verb === 'list')
-      return this.#request('GET', `${bucket}?list-type=2&max-keys=100&prefix=${encodeURIComponent(prefix)}`);
-    const path = `${bucket}/${prefix}${number}`;
+      return this.#request('GET', `${this.#bucket}?list-type=2&max-keys=100&prefix=${encodeURIComponent(prefix)}`);
+    const path = `${this.#bucket}/${prefix}${number}`;
     if (verb === 'PUT') {
-      body.writeDoubleLE(Math.random());
+      for (let at = 0; at < body.length; at += 2 ** 20) body.writeDoubleLE(Math.random(), at);
       this.#checksums.set(path, crc32(body));
       return this.#request(verb, path, [body]);
     }
@@ -104,7 +121,8 @@ export class S3Load implements Disposable {
   }
 
   async #request(method: Message['method'], path: string, body: Message['body'] = []): Promise<readonly Uint8Array[]> {
-    const { url, id, secret } = this.#endpoint;
+    const { id, secret, readUrl } = this.#endpoint;
+    const url = (method === 'GET' || method === 'HEAD' ? readUrl : undefined) ?? this.#endpoint.url;
     const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
     const date = time.slice(0, 8);
     const key = this.#signingKeys.get(date) ?? signingKeyOf(secret, { date, region });

@@ -153,6 +153,7 @@ function compare(
     unit: 'operations/s',
     better: 'more',
     ours: ourContender.side(),
+    note: `${other.store.name} ${other.store.durability}`,
   } as const;
   if (other.problem !== undefined) return [{ ...common, missing: { name: otherContender.name, ...other.problem } }];
   return [

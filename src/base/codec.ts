@@ -299,3 +299,7 @@ export function putU32(bytes: Uint8Array, at: number, value: number): void {
 export function getU32(bytes: Uint8Array, at: number): number {
   return (((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number)) >>> 0;
 }
+
+// A full collection frees the shape of a class without instances, and with it all optimized code that reads or writes a
+// record (docs/decisions/0097).
+Object.assign(ByteWriter, { shapeKeepers: [new ByteWriter(), new ByteReader(used)] });

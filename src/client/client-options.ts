@@ -10,6 +10,7 @@ import type { LogIndex } from '../base/ids.ts';
 import type { ClusterIdentity } from '../rpc/cluster-identity.ts';
 import type { ChunkReaderDeps } from './read/chunk-reader.ts';
 import type { RecentBodies } from './shared/recent-bodies.ts';
+import type { Mediation } from './shared/shared-batches.ts';
 
 export interface OffshoreClientOptions {
   /** Base URLs, `http://127.0.0.1:7001`; at least one. Others are learnt from hints. */
@@ -36,10 +37,14 @@ export interface OffshoreClientDeps {
   /** For content ids, whose inputs are short enough to hash on the calling thread. */
   readonly sha256: Sha256;
   readonly log?: ClientLog;
+  /** The tracker and the seeders in this process, which are asked first. */
+  readonly localUrls?: ReadonlySet<string> | undefined;
   /** For an owner that needs to know which cluster has responded. */
   readonly identity?: ClusterIdentity;
   /** For clients that share calls. One cache serves all clients of a process. */
   readonly recentBodies?: RecentBodies;
+  /** For clients in a node that has a key. */
+  readonly mediation?: Mediation | undefined;
   /** Replaces the seeders, for a client that reads from a backup. */
   readonly chunkSource?: ChunkReaderDeps['source'];
 }

@@ -134,7 +134,7 @@ class OffshoreClient implements ServingFiles {
   readonly #closing = new Canceller();
 
   constructor(options: OffshoreClientOptions, deps: OffshoreClientDeps, calls: 'own' | 'shared') {
-    const { clock, rng, send, hasher, sha256, log } = deps;
+    const { clock, rng, send, hasher, sha256, log, localUrls } = deps;
     const { identity = new ClusterIdentity() } = deps;
     this.#identity = identity;
     const timeoutMs = options.timeoutMs ?? limits.requestTimeoutMs;
@@ -146,7 +146,7 @@ class OffshoreClient implements ServingFiles {
     if (options.trackers.length === 0) throw new OffshoreError('bad-option', { option: 'tracker' }, { message: 'No tracker specified' });
     this.#options = options;
     this.#deps = deps;
-    this.#trackers = new TrackerClient({ trackers: options.trackers, timeoutMs, ...(options.at === undefined ? {} : { at: options.at }) }, { identity, send, clock, rng });
+    this.#trackers = new TrackerClient({ trackers: options.trackers, timeoutMs, ...(options.at === undefined ? {} : { at: options.at }) }, { identity, send, clock, rng, localUrls });
     this.trackers = new ClusterTrackers({ trackers: this.#trackers, identity, send, clock, sha256 });
     this.seeders = new ClusterSeeders({ trackers: this.#trackers, clock });
     this.jobs = new ClusterJobs({ trackers: this.#trackers, clock });
@@ -162,11 +162,12 @@ class OffshoreClient implements ServingFiles {
     this.#checking = { trackers: this.#trackers, layouts: this.#layouts, identity, send, clock };
     this.#timeoutMs = timeoutMs;
     this.checks = new ClusterChecks(this.#checking);
-    this.#seeders = new SeederClient(patience, { identity, send, clock, hasher: deps.hasher });
+    this.#seeders = new SeederClient(patience, { identity, send, clock, hasher, localUrls });
     this.#doubts = new Doubts({ identity, send, clock });
     const shares = calls === 'shared' ? { trackers: this.#trackers, seeders: this.#seeders, clock } : undefined;
     this.#reads = shares && new SharedReads(shares);
-    this.#session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal, shared: shares && new SharedBatches(shares) });
+    const batches = shares && new SharedBatches(shares, deps.mediation);
+    this.#session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal, shared: batches });
     this.locks = new ClusterLocks({ trackers: this.#trackers, session: this.#session, clock, rng });
     const session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal });
     this.trees = new ClusterTrees({ trackers: this.#trackers, session, level, clock, rng });
@@ -190,7 +191,7 @@ class OffshoreClient implements ServingFiles {
       },
     };
     this.backups = clusterBackups({ ...uploads, identity, send });
-    this.bodies = new SharedBodies(uploads, deps.recentBodies);
+    this.bodies = new SharedBodies(uploads, batches, deps.recentBodies);
     this.#uploads = shares === undefined ? uploads : { ...uploads, bodies: this.bodies };
     const heldClasses = new LeasedFileClass({ trackers: this.#trackers, clock });
     const contents = new ClusterContents({ context: this.#uploads, classes: heldClasses });

@@ -30,7 +30,8 @@ export type PublishedPage =
   | { readonly kind: 'staged'; readonly page: PageId };
 
 export type FileContent =
-  | { readonly kind: 'inline'; readonly bytes: Uint8Array }
+  /** With a class, the leader later moves it to the seeders, and it may be larger. Format level 6. */
+  | { readonly kind: 'inline'; readonly bytes: Uint8Array; readonly storageClass?: string }
   | {
     readonly kind: 'chunked';
     readonly bytes: number;
@@ -233,12 +234,17 @@ export function isGrouped(operation: Operation): operation is GroupedOperation {
 /** The format level that a cluster must have for the operation (docs/formats.md, Levels): older trackers stop at some, and pass over parts of others. */
 export function levelOfOperation(operation: Operation): number {
   if (operation.kind === 'copy-node' && operation.restored !== undefined) return 6;
+  if (operation.kind === 'together' ? operation.operations.some(logsBody) : logsBody(operation)) return 6;
   if (operation.kind === 'together' ? operation.operations.some(needsLevel5) : needsLevel5(operation)) return 5;
   if (operation.kind === 'edit-lock' || (operation.kind === 'together' && operation.operations.some(({ kind }) => kind === 'edit-lock'))) return 4;
   if (operation.kind === 'take-lease' || operation.kind === 'renew-lease' || operation.kind === 'drop-lease' || (operation.kind === 'together' && operation.done !== undefined)) return 3;
   const isNew = operation.kind === 'together' || ('follow' in operation && operation.follow === 'none')
     || (operation.kind === 'publish' && (operation.extended !== undefined || operation.content.kind === 'bundled')) || (operation.kind === 'rename' && operation.replace === 'exchange');
   return isNew ? 2 : 1;
+}
+
+function logsBody(operation: SingleOperation): boolean {
+  return operation.kind === 'publish' && operation.content.kind === 'inline' && operation.content.storageClass !== undefined;
 }
 
 function needsLevel5(operation: SingleOperation): boolean {

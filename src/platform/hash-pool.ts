@@ -14,7 +14,7 @@ import type { ChunkId } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { ChunkHasher, HashedChunk } from '../erasure/chunk-hasher.ts';
 import { expectBodies } from './expect-bodies.ts';
-import { blockCrc } from './hashing/block-crc.ts';
+import { blockCrc } from '../erasure/block-crc.ts';
 
 export interface HashPool extends Required<Omit<ChunkHasher, 'midstatesOf'>>, Pick<ChunkHasher, 'midstatesOf'> {
   /** Hashes that are under way fail as `aborted`. */

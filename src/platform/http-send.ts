@@ -6,6 +6,8 @@ import { limits } from '../base/limits.ts';
 import type { Answer, Message, Send } from '../protocol/send.ts';
 import type { ConnectionDeps, HttpNode } from './http-connection.ts';
 import { type Exchange, HttpConnections } from './http-connections.ts';
+import { localUrls } from './calls/local-calls.ts';
+import { LocalConnections } from './calls/local-connections.ts';
 
 const portMax = 65_535;
 
@@ -20,11 +22,11 @@ export interface HttpSend extends Send {
 }
 
 export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOptions, deps: ConnectionDeps): HttpSend {
-  const nodes = new Map<string, HttpConnections>();
-  const connectionsTo = (url: string): HttpConnections => {
+  const nodes = new Map<string, HttpConnections | LocalConnections>();
+  const connectionsTo = (url: string): HttpConnections | LocalConnections => {
     const known = nodes.get(url);
     if (known !== undefined) return known;
-    const made = new HttpConnections(mustParseUrl(url), deps);
+    const made = new (localUrls.has(url) ? LocalConnections : HttpConnections)(mustParseUrl(url), deps);
     nodes.set(url, made);
     return made;
   };

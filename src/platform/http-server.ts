@@ -10,11 +10,12 @@ import { OffshoreError } from '../base/errors.ts';
 import { limits, second } from '../base/limits.ts';
 import { callsProtocol } from '../protocol/call-frame.ts';
 import { routes } from '../protocol/routes.ts';
-import { FramedConnection, type FramedRequest } from './calls/framed-connection.ts';
+import { FramedConnection, type FramedRequest, type FramedConnectionDeps } from './calls/framed-connection.ts';
 import { evictIdleConnections } from './idle-connections.ts';
 import { rejectUnparsable, type ConnectionHistory } from './http-unparsable.ts';
 import { confirmUpgrade, UpgradableMessage } from './http-upgrades.ts';
 import { type ServerTls, serveTlsAndHttp } from './tls/shared-port.ts';
+import { maybeServeLocally } from './calls/local-calls.ts';
 
 /** What a handler finds in `c.env` when the request came over a socket. */
 export interface SocketBindings {
@@ -86,8 +87,12 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
   server.maxConnections = options.connectionsMax ?? limits.connectionsMax;
   server.setTimeout(limits.socketIdleMsMax);
   server.on('clientError', (error, stream) => rejectUnparsable(error, stream as Socket, traffic.on(stream as Socket)));
-  const serveFrames = (socket: Socket): FramedConnection =>
-    new FramedConnection(socket, { handle: (framed) => void handleFrame(options.app, framed), onIdle: (isIdle) => noteIdle(socket, isIdle) });
+  const serveFrames = (socket: Socket): CallServer => {
+    const calls: FramedConnectionDeps = { handle: (framed) => void handleFrame(options.app, framed), onIdle: (isIdle) => noteIdle(socket, isIdle) };
+    const local = maybeServeLocally(socket, calls);
+    if (local === undefined) confirmUpgrade(socket, callsProtocol);
+    return local ?? new FramedConnection(socket, calls);
+  };
   if (options.onUpgrade !== undefined) handUpgrades(server, traffic, { onUpgrade: options.onUpgrade, serveFrames });
   const endEarly = options.tls === undefined ? undefined : serveTlsAndHttp(server, options.tls, deps);
   const noteIdle = evictIdleConnections(server);
@@ -127,12 +132,14 @@ export function timeOutOnlySilentPeer(outgoing: ServerResponse, isReadingBody: (
   });
 }
 
+type CallServer = Pick<FramedConnection, 'close'>;
+
 /** What must end before the server is closed. */
 class Traffic {
   /** By connection: one Set of all responses would keep every one of them alive until a full garbage collection. */
   readonly #connections = new Map<Socket, { last: IncomingMessage; active: ServerResponse[] }>();
   readonly upgraded = new Set<Socket>();
-  readonly framed = new Map<Socket, FramedConnection>();
+  readonly framed = new Map<Socket, CallServer>();
   #closing = false;
 
   on(socket: Socket): ConnectionHistory {
@@ -176,13 +183,13 @@ function endAfterAnswer(outgoing: ServerResponse): void {
   if (!outgoing.headersSent) outgoing.setHeader('connection', 'close');
 }
 
-function handUpgrades(server: Server, traffic: Traffic, { onUpgrade, serveFrames }: Required<Pick<HttpServerOptions, 'onUpgrade'>> & { readonly serveFrames: (socket: Socket) => FramedConnection }): void {
+function handUpgrades(server: Server, traffic: Traffic, { onUpgrade, serveFrames }: Required<Pick<HttpServerOptions, 'onUpgrade'>> & { readonly serveFrames: (socket: Socket) => CallServer }): void {
   server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
     const socket = stream as Socket;
     if (request.url === routes.calls.pattern) {
       if (request.headers.upgrade !== callsProtocol || head.length > 0 || traffic.isClosing) return void socket.destroy();
       traffic.framed.set(socket.once('close', () => traffic.framed.delete(socket)), serveFrames(socket));
-      return confirmUpgrade(socket, callsProtocol);
+      return;
     }
     traffic.upgraded.add(socket);
     socket.once('close', () => traffic.upgraded.delete(socket));

@@ -70,6 +70,8 @@ export const collectionAnswer = v.object({
   /** Chunks that small files share, and that have bytes of deleted ones because they could not be read or stored anew. They are tried again. */
   stuckChunks: v.exactOptional(whole),
   seeders: v.array(seederLeftovers),
+  /** Up to which entry the trackers are to erase the small bodies that have left their log, and how far they all have. */
+  erasure: v.exactOptional(v.object({ through: whole, erasedThrough: whole })),
 });
 export type CollectionAnswer = TypeOf<typeof collectionAnswer>;
 

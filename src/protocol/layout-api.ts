@@ -41,6 +41,8 @@ export const layoutAnswer = v.object({
   layout: v.exactOptional(layout),
   /** The cluster's format level. Trackers of the first release, which support only level 1, omit it. */
   level: v.exactOptional(whole),
+  /** The trackers take small bodies into their log. */
+  logsBodies: v.exactOptional(v.boolean()),
 });
 export type LayoutAnswer = TypeOf<typeof layoutAnswer>;
 

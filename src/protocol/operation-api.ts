@@ -22,7 +22,8 @@ import { chunkId, contentId, hex, ino, logIndex, pageId, path, text, whole } fro
 
 /** `FileContent` with inline bytes in base64. */
 export type WireFileContent =
-  Exclude<FileContent, { kind: 'inline' }> | { readonly kind: 'inline'; readonly base64: string };
+  | Exclude<FileContent, { kind: 'inline' }>
+  | { readonly kind: 'inline'; readonly base64: string; readonly storageClass?: string };
 type Publish = Extract<SingleOperation, { kind: 'publish' }>;
 export type WireSingleOperation =
   | Exclude<SingleOperation, { kind: 'publish' | 'journal' | 'copy-node' }>
@@ -63,7 +64,10 @@ const extendedValue = v.exactOptional(v.pipe(text, v.maxLength(2 * limits.extend
 const entries = v.pipe(v.array(manifestEntryOf(chunkBytes)), v.minLength(1), v.maxLength(limits.pageEntriesMax));
 
 const content = kindsOf<WireFileContent>({
-  inline: { base64: v.pipe(v.string(), v.maxLength(2 * limits.inlineBytesMax)) },
+  inline: {
+    base64: v.pipe(v.string(), v.maxLength(2 * limits.loggedBodyBytesMax)),
+    storageClass: v.exactOptional(text),
+  },
   chunked: {
     bytes: whole,
     chunkBytes,

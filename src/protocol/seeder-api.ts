@@ -40,8 +40,15 @@ export const storedChunk = v.object({
   chunk: chunkId,
   /** Seeders that hold it, or their shard of it, durably; at least `min` when relaying. */
   seeders: v.array(nodeName),
+  /** The seeder follows `offshore-pass-to`. */
+  isPassingOn: v.exactOptional(v.literal(true)),
 });
 export type StoredChunk = TypeOf<typeof storedChunk>;
+
+/** `to`: the id of the seeder that the chunk was to be passed on to. */
+export const passedOnRequest = v.object({ storageClass: className, chunk: chunkId, to: whole });
+export type PassedOnRequest = TypeOf<typeof passedOnRequest>;
+export const passedOnAnswer = v.object({ isStored: v.boolean() });
 
 /** A chunk that is to be stored in another class as well. Layout version and stamp come as with other writes. */
 export const convertRequest = v.object({ chunk: chunkId, bytes: v.pipe(whole, v.minValue(1), v.maxValue(limits.chunkBytesMax)), from: className, to: className });

@@ -14,12 +14,16 @@ export interface Message {
   readonly path: string;
   readonly headers: Headers;
   readonly body: readonly Uint8Array[];
+  /** This process has computed the chunk id in the path from the body. It never reaches another process. */
+  readonly isHashed?: true;
 }
 
 export interface Answer {
   readonly status: number;
   /** The connection, if the node has upgraded it to page frames. */
   readonly line?: PageConnection;
+  /** A seeder of this process has verified the chunk in the body, and keeps no reference to it. */
+  readonly isVerified?: true;
   readonly headers: Headers;
   readonly body: readonly Uint8Array[];
 }

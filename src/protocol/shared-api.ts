@@ -5,6 +5,7 @@ import { limits } from '../base/limits.ts';
 import { batchAnswer } from './batch-api.ts';
 import { manifestAnswer, nodeAnswer } from './namespace-api.ts';
 import type { Schema, TypeOf } from './schema/typed.ts';
+import { headerNames } from './headers.ts';
 
 /**
  * With neither field, the request must be retried on its own: it would delay the others, or needs a tracker's full
@@ -39,3 +40,19 @@ export const batchesRequest = v.object({
 
 export const batchesAnswer = v.object({ results: v.array(sharedResult(batchAnswer)) });
 export type BatchesAnswer = TypeOf<typeof batchesAnswer>;
+
+/** The header that would authenticate the user in a request of its own. */
+export const mediatedCredential = v.object({
+  header: v.picklist([headerNames.key, headerNames.link, headerNames.s3]),
+  value: v.string(),
+});
+export type MediatedCredential = TypeOf<typeof mediatedCredential>;
+
+/** Each batch names its credential by position. The response is a `batchesAnswer`. */
+export const mediatedBatchesRequest = v.object({
+  credentials: v.pipe(v.array(mediatedCredential), v.maxLength(limits.sharedBatchesMax)),
+  batches: v.pipe(
+    v.array(v.object({ credential: v.number(), batch: v.unknown() })),
+    v.maxLength(limits.sharedBatchesMax),
+  ),
+});

@@ -19,6 +19,8 @@ export interface RoleDeps {
   readonly metrics: OpenMetrics;
   readonly send: Send;
   readonly program: ProgramVersion;
+  /** For a gateway or an S3 role: the URLs of the tracker and the seeders in its process. */
+  readonly localUrls?: ReadonlySet<string> | undefined;
   /** S3 requests and probes wait for this, so that none finds the first key or bucket missing. */
   readonly provisioned?: Promise<unknown> | undefined;
   /** Unlocks an encrypted tracker: after a recovery, or when `serve` restarts its roles. */

@@ -75,12 +75,15 @@ export class TrackerClient {
   readonly #doubt: LeaderDoubt;
   /** Reads of the namespace are as of this entry, and nothing can be changed. */
   readonly #at: LogIndex | undefined;
+  readonly #localUrls: ReadonlySet<string> | undefined;
+  #localAvoidedUntilMs = 0;
   #holder: Headers = {};
   #view: LeaderView;
   /** Until the first answer of any tracker: when this client began to ask. Nobody answering at all means a wrong address or no cluster. */
   #contact: { readonly kind: 'made' } | { readonly kind: 'sought'; readonly sinceMs: number | undefined } = { kind: 'sought', sinceMs: undefined };
 
-  constructor(options: { readonly trackers: readonly string[]; readonly timeoutMs: number; readonly at?: LogIndex }, deps: { readonly identity: ClusterIdentity; readonly send: Send; readonly clock: Clock; readonly rng: Rng }) {
+  constructor(options: { readonly trackers: readonly string[]; readonly timeoutMs: number; readonly at?: LogIndex }, deps: { readonly identity: ClusterIdentity; readonly send: Send; readonly clock: Clock; readonly rng: Rng; readonly localUrls?: ReadonlySet<string> | undefined }) {
+    this.#localUrls = deps.localUrls;
     this.#timeoutMs = options.timeoutMs;
     this.#at = options.at;
     this.#identity = deps.identity;
@@ -118,7 +121,7 @@ export class TrackerClient {
     return this.#run({ purpose: this.#prefersLeader ? 'lead' : purpose, route, query: { ...query, ...when }, body: [], schema, tried: new Set(), unsure: false }, signal);
   }
 
-  /** A linearizable read with a body. It prefers the leader, which needs the fewest messages for it and has always applied the log. */
+  /** A linearizable read with a body. Without a local tracker it prefers the leader, which needs the fewest messages for it and has always applied the log. */
   query<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal): Promise<TypeOf<Of>> {
     const purpose = this.#view.leader === undefined ? 'read' : 'lead';
     return this.#run({ purpose, route, query: {}, body: [encodeJson(body)], schema, isRead: true, tried: new Set(), unsure: false }, signal);
@@ -173,6 +176,7 @@ export class TrackerClient {
   async #attempt<Of extends Schema>(ask: Ask<Of>, attempt: Attempt): Promise<TypeOf<Of>> {
     const url = this.#next(ask);
     ask.tried.add(url);
+    const startedMs = this.#clock.monotonicMs();
     try {
       const answer = await this.#askOne(url, ask, attempt.signal);
       this.#identity.check(answer, url);
@@ -181,6 +185,7 @@ export class TrackerClient {
       this.#view = learn(this.#view, ask.purpose === 'lead' && !isRead(ask) ? { kind: 'led', url } : { kind: 'answered', url });
       return value;
     } catch (error) {
+      if (this.#localUrls?.has(url) === true && isRead(ask) && isOffshoreError(error) && error.code !== 'aborted' && error.code !== 'not-leader' && error.row.status >= 500) this.#avoidLocal(startedMs);
       throw this.#afterFailure(url, ask, error, attempt.signal);
     }
   }
@@ -197,7 +202,16 @@ export class TrackerClient {
     return now - (this.#contact.sinceMs ?? now);
   }
 
+  /** A tracker that is catching up keeps reads waiting, so it is avoided for a multiple of the time that it has cost. */
+  #avoidLocal(startedMs: number): void {
+    const nowMs = this.#clock.monotonicMs();
+    this.#localAvoidedUntilMs = nowMs + limits.trackerPenaltyMs + limits.localTrackerPenaltyFactor * (nowMs - startedMs);
+  }
+
   #next(ask: Ask): string {
+    const local = this.#view.trackers.find((url) => this.#localUrls?.has(url));
+    const mayBeLocal = ask.tried.size === 0 && (ask.purpose === 'read' || ask.isRead === true);
+    if (local !== undefined && mayBeLocal && this.#clock.monotonicMs() >= this.#localAvoidedUntilMs) return local;
     const pick = (): string | undefined => nextTracker(this.#view, { purpose: ask.purpose, tried: ask.tried, turn: this.#turn, nowMs: this.#clock.monotonicMs() });
     const url = pick();
     if (url !== undefined) return url;

@@ -1,11 +1,9 @@
 // The S3 service of the HTTP pipeline. Routes each request to its operation, and renders errors as XML documents.
 
 import { AssertionError } from '../base/assert.ts';
-import type { Clock } from '../base/clock.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { randomId } from '../base/random-id.ts';
-import type { Rng } from '../base/rng.ts';
 import { FairPool } from '../async/fair-pool.ts';
 import type { HttpReply } from '../http/reply.ts';
 import type { HttpExchange, HttpService } from '../http/service.ts';
@@ -15,7 +13,6 @@ import { bucketRecordOf } from '../protocol/s3-api.ts';
 import { hashSignedText } from '../security/s3-signature.ts';
 import type { S3SharedState } from './call.ts';
 import { ChunkCache } from './chunk-cache.ts';
-import type { S3Cluster } from './cluster.ts';
 import { corsHeaders } from './core/cors.ts';
 import { errorElement, S3Error, toS3Error } from './core/errors.ts';
 import { readRequest, type S3Request } from './core/request.ts';
@@ -25,6 +22,7 @@ import { KeyMutexes } from './key-mutexes.ts';
 import { S3DirectoryCache } from './directory-cache.ts';
 import { operationOf } from './operation-table.ts';
 import { SignatureVerifier } from './signatures.ts';
+import type { RawBody } from './body/payload.ts';
 
 export class S3Service implements HttpService {
   readonly methods = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS'];
@@ -32,6 +30,7 @@ export class S3Service implements HttpService {
   readonly #domain: string | undefined;
   readonly #shared: S3SharedState;
   readonly #log: Logger;
+  readonly #md5Threads: RawBody['md5Threads'];
   readonly #requests = new FairPool({ resource: 'S3 requests', size: limits.s3RequestsMax });
 
   constructor(
@@ -41,10 +40,12 @@ export class S3Service implements HttpService {
       clock,
       rng,
       log,
-    }: { readonly cluster: S3Cluster; readonly clock: Clock; readonly rng: Rng; readonly log: Logger },
+      md5Threads,
+    }: Pick<S3SharedState, 'cluster' | 'clock' | 'rng'> & Pick<RawBody, 'md5Threads'> & { readonly log: Logger },
   ) {
     this.#domain = domain;
     this.#log = log;
+    this.#md5Threads = md5Threads;
     this.#shared = {
       cluster,
       clock,
@@ -92,7 +93,7 @@ export class S3Service implements HttpService {
       rng,
       http,
       request,
-      rawBody: { headers: request.headers, body: http.body, signing },
+      rawBody: { headers: request.headers, body: http.body, signing, md5Threads: this.#md5Threads },
       ticket,
       id,
       signal,

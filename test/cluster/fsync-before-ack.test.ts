@@ -102,27 +102,24 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
     }
     for (const [i, name] of ['traced-chunked', 'traced-inline'].entries()) {
       const index = indexOf(receipts[i] ?? '');
-      seen(`${follower} accepts entry ${index} (${name})`, durableWrite(traceOf(follower), /raft-log\/\d+\.log$/, name), acceptance(traceOf(follower), index));
-      showLeader(leader, traceOf(leader), name);
+      seen(`${follower} accepts entry ${index} (${name})`, durableWrite(traceOf(follower), /raft-log\/prewritten$/, name, dsyncOf(cluster.pid(follower))), acceptance(traceOf(follower), index));
+      showLeader({ name: leader, pid: cluster.pid(leader) ?? 0 }, traceOf(leader), name);
     }
   });
 });
 
-/** Its answer to the chunk comes after the sync of the segment with the chunk's record; answers when that was. */
-function showSeeder({ name, pid }: { name: string; pid: number }, trace: readonly TracedCall[], chunk: Buffer): number {
+function dsyncOf(pid: number | undefined): (descriptor: number) => boolean {
   const flagsOf = (descriptor: number): string => /^flags:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/fdinfo/${descriptor}`, 'utf8'))?.[1] ?? '0';
-  const hasDsync = (descriptor: number): boolean => (Number.parseInt(flagsOf(descriptor), 8) & constants.O_DSYNC) !== 0;
-  const durable = durableWrite(trace, /segments\/\d+\.seg$/, chunk.toString('latin1'), hasDsync);
-  const answer = answerToFrame(trace, chunk) ?? answerTo(trace, `PUT /v1/chunks/copies%3D3/${chunk.toString('hex')}`);
-  assert.is(answer.bytes.startsWith('HTTP/') ? statusOf(answer) : answer.bytes.charCodeAt(5), 201);
-  seen(`${name} answers 201 to the chunk`, durable, answer);
-  return durable.sync.endTime ?? Infinity;
+  return (descriptor) => (Number.parseInt(flagsOf(descriptor), 8) & constants.O_DSYNC) !== 0;
 }
 
-/** Undefined where the chunk did not come in a frame of a relay. */
-function answerToFrame(trace: readonly TracedCall[], chunk: Buffer): TracedCall | undefined {
-  const frame = trace.find((call) => call.name === 'read' && call.bytes.startsWith('OSRF') && call.bytes.includes(chunk.toString('latin1')));
-  return frame === undefined ? undefined : trace.find((call) => call.begin > frame.begin && call.name.startsWith('write') && call.target === frame.target);
+/** Its answer to the chunk comes after the sync of the segment with the chunk's record; answers when that was. */
+function showSeeder({ name, pid }: { name: string; pid: number }, trace: readonly TracedCall[], chunk: Buffer): number {
+  const durable = durableWrite(trace, /segments\/\d+\.seg$/, chunk.toString('latin1'), dsyncOf(pid));
+  const answer = answerTo(trace, `PUT /v1/chunks/copies%3D3/${chunk.toString('hex')}`);
+  assert.is(statusOf(answer), 201);
+  seen(`${name} answers 201 to the chunk`, durable, answer);
+  return durable.sync.endTime ?? Infinity;
 }
 
 /** The client's answer comes after two copies are durable anywhere. One clock made all the times. */
@@ -133,7 +130,7 @@ function showCoordinator(traceOf: (name: string) => readonly TracedCall[], durab
     const trace = traceOf(name);
     // A relay says so in its headers; the coordinator's own request comes without.
     const asked = trace.find((call) => call.name === 'read' && call.bytes.includes(request));
-    return asked === undefined || asked.bytes.includes('offshore-relay: none') ? [] : [{ name, answer: answerTo(trace, request) }];
+    return asked === undefined || /offshore-relay(?:: |":")none/.test(asked.bytes) ? [] : [{ name, answer: answerTo(trace, request) }];
   });
   assert.is(answers.length, 1, 'one seeder was the coordinator');
   const [{ name, answer } = { name: '', answer: undefined }] = answers;
@@ -142,8 +139,8 @@ function showCoordinator(traceOf: (name: string) => readonly TracedCall[], durab
 }
 
 /** The client's answer comes after the leader's own log holds the entry durably. Its state follows. */
-function showLeader(name: string, trace: readonly TracedCall[], file: string): void {
-  const log = durableWrite(trace, /raft-log\/\d+\.log$/, file);
+function showLeader({ name, pid }: { name: string; pid: number }, trace: readonly TracedCall[], file: string): void {
+  const log = durableWrite(trace, /raft-log\/prewritten$/, file, dsyncOf(pid));
   assert.ok(durableWrite(trace, /states\/[^/]+\/\d+\.log$/, file).write.begin > log.sync.begin, 'the state is written after the log');
   const asked = trace.filter((call) => call.begin < log.write.begin && call.bytes.includes('POST /v1/batch')).at(-1);
   assert.ok(asked !== undefined, 'the batch came to the leader');

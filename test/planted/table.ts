@@ -22,5 +22,6 @@ import { stateBugs } from './bugs/state.ts';
 import { storageBugs } from './bugs/storage.ts';
 import { timeTravelBugs } from './bugs/time-travel.ts';
 import type { PlantedBug } from './planted-bug.ts';
+import { shortPathBugs } from './bugs/short-paths.ts';
 
-export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs, ...volumeBugs, ...openFileBugs, ...recoveryBugs];
+export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...shortPathBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs, ...grantBugs, ...encryptionBugs, ...volumeBugs, ...openFileBugs, ...recoveryBugs];

@@ -115,6 +115,8 @@ export class SimTracker implements Machine {
       const options = {
         id: this.name as NodeName, advertise: this.url, data: dataFolder, peers: this.#initial,
         ...this.settings.beginning, timing: this.settings.timing, logTail: this.settings.logTail, whenWiped: this.#join,
+        // The checkers watch the log's batches as they reach the store.
+        prewrittenBytes: 0,
         losesWakeUp: () => world.links.chance(world.links.weather.wakeUpLossShare),
       };
       const deps: RoleDeps & TrackerPorts = {

@@ -50,7 +50,7 @@ const bundle = plain<BundleChunk>({ chunk: hex(32), bytes: number });
 const bundledContent = plain<Of<FileContent, 'bundled'>>({
   kind: fc.constant('bundled'), bytes: number, chunkBytes: number, storageClass: text, contentId: hex(32), stamp: number, bundle, offset: number,
 });
-const content: fc.Arbitrary<FileContent> = fc.oneof(plain<Of<FileContent, 'inline'>>({ kind: fc.constant('inline'), bytes }), chunkedContent, bundledContent);
+const content: fc.Arbitrary<FileContent> = fc.oneof(plain<Of<FileContent, 'inline'>>({ kind: fc.constant('inline'), bytes, storageClass: text }, 'storageClass'), chunkedContent, bundledContent);
 
 const extended = list(plain<ExtendedChange>({ name: text, value: text }, 'value'));
 const directory = { kind: fc.constant('make-directory'), path: text, mode: number, parents, follow: fc.constant('none') };

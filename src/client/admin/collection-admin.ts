@@ -55,7 +55,8 @@ export class ClusterCollection implements CollectionAdmin {
 }
 
 /** `given`: how it was when the log had given up everything that was due. Seeders that answer must have followed it up to there. */
-function isDone(goal: CollectionGoal, given: CollectionAnswer, { seeders }: CollectionAnswer): boolean {
+function isDone(goal: CollectionGoal, given: CollectionAnswer, { seeders, erasure }: CollectionAnswer): boolean {
+  if (goal === 'space' && (erasure?.erasedThrough ?? 0) < (given.erasure?.through ?? 0)) return false;
   return goal === 'history' || seeders.every(({ presence, collectedThrough, purgedThrough }) =>
     presence === 'away' || (collectedThrough >= given.index && (goal === 'chunks' || purgedThrough >= given.purgeThrough)));
 }

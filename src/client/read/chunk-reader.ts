@@ -145,7 +145,7 @@ export class ChunkReader {
     if (parsed === undefined || lists === undefined) return [];
     const { seeders, clock } = this.#deps;
     const zone = this.#zone === undefined ? {} : { zone: this.#zone };
-    return rankCopies(readersOf(layout, lists, slotsHolding(parsed, chunk.bytes)), { chunk: chunk.chunk, ...zone, nowMs: clock.monotonicMs(), healthOf: seeders.healthOf, readingFrom: seeders.readingFrom, preferred });
+    return rankCopies(readersOf(layout, lists, slotsHolding(parsed, chunk.bytes)), { chunk: chunk.chunk, ...zone, nowMs: clock.monotonicMs(), healthOf: seeders.healthOf, readingFrom: seeders.readingFrom, localUrls: seeders.localUrls, preferred });
   }
 
   async #attempt(chunk: ChunkToRead, tries: Tries, attempt: Attempt): Promise<Uint8Array> {
@@ -162,7 +162,8 @@ export class ChunkReader {
   async #fetch(copy: SeederInfo, chunk: ChunkToRead, tries: Tries, signal: AbortSignal): Promise<Uint8Array> {
     return this.#tried(copy, chunk, tries, signal, async () => {
       const { seeders, hasher } = this.#deps;
-      const bytes = await seeders.get(copy, chunk, signal);
+      const { bytes, isVerified } = await seeders.get(copy, chunk, signal);
+      if (isVerified) return bytes;
       const named = await hasher.nameOwned?.(bytes, chunk.chunk) ?? { chunk: await hasher.name(bytes), bytes };
       if (named.chunk === chunk.chunk) return named.bytes;
       seeders.blame(copy);

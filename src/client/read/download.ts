@@ -4,7 +4,6 @@
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { mustNotBeAborted } from '../../async/abort.ts';
 import { forEachLimit } from '../../async/for-each-limit.ts';
-import { fromBase64 } from '../../base/base64.ts';
 import { equalBytes, isZero } from '../../base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
@@ -23,6 +22,7 @@ import { BundledRemoteFile } from './bundled-file.ts';
 import { type BundledManifestContent, isGone, ManifestPages } from './manifest-pages.ts';
 import type { FileSource, ReadOptions, RemoteFile, TransferOptions } from '../remote-files.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
+import { decodeJsonBytes } from '../../protocol/json-body.ts';
 
 export interface DownloadDeps {
   readonly trackers: TrackerClient;
@@ -100,7 +100,7 @@ export function bundledLocationOf(
 }
 
 function mustDecode(path: string, base64: string, node: NodeInfo): Uint8Array {
-  const bytes = fromBase64(base64);
+  const bytes = decodeJsonBytes(base64);
   if (bytes === undefined || bytes.length !== node.bytes)
     throw new OffshoreError('bad-answer', { path, reason: 'invalid inline content' });
   return bytes;

@@ -13,9 +13,10 @@ import { type FileToBundle, bundleFiles } from '../write/bundle-files.ts';
 import { toContent } from '../write/small-contents.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 import type { RecentBodies } from './recent-bodies.ts';
+import type { SharedBatches } from './shared-batches.ts';
 
 export interface StoredBody {
-  readonly content: Exclude<FileContent, { kind: 'inline' }>;
+  readonly content: FileContent;
   readonly reach: Reach;
   /** Call after the cluster has refused the file. A chunk is freed when all of its files were refused. */
   abandon(): Promise<void>;
@@ -23,15 +24,26 @@ export interface StoredBody {
 
 type SharedBodiesContext = Omit<UploadContext, 'bodies'>;
 
+/** A majority of at least three trackers. */
+const loggedReach: Reach = { copies: 2, lossesSurvived: 1 };
+
 export class SharedBodies {
   readonly #context: SharedBodiesContext;
+  readonly #batches: Pick<SharedBatches, 'pending'> | undefined;
   readonly #recent: RecentBodies | undefined;
   /** By storage class, so that a class without space fails only its own files. */
   readonly #calls = new Map<string, SharedCalls<Uint8Array, StoredBody>>();
+  #bundling = 0;
+  #busyUntilMs = 0;
 
-  constructor(context: SharedBodiesContext, recent: RecentBodies | undefined) {
+  constructor(
+    context: SharedBodiesContext,
+    batches: Pick<SharedBatches, 'pending'> | undefined,
+    recent: RecentBodies | undefined,
+  ) {
     this.#context = context;
     this.#recent = recent;
+    this.#batches = batches;
   }
 
   /** Whether a file of this length can be stored here. */
@@ -40,14 +52,32 @@ export class SharedBodies {
   }
 
   /**
-   * Makes the bytes durable; they must be published within a few minutes. Returns undefined if they are all zeros. In
-   * that case, and after `reupload`, the caller uses `upload`.
+   * Makes the bytes durable, unless they are to go into the log; they must be published within a few minutes. Returns
+   * undefined if they are all zeros. In that case, and after `reupload`, the caller uses `upload`.
    */
   async store(bytes: Uint8Array, storageClass: string, signal: AbortSignal): Promise<StoredBody | undefined> {
     if (isZero(bytes)) return undefined;
     if (bytes.length > limits.bundledBytesMax) return (await this.#storeAll([bytes], storageClass, signal))[0];
+    const { layouts, chunkBytes } = this.#context;
+    // The trackers compute the content id of a logged body for the default chunk size.
+    const mayLog =
+      bytes.length <= limits.loggedBodyBytesMax && chunkBytes === limits.chunkBytesDefault && !this.#isBusy();
+    if (mayLog && !layouts.logsBodies(storageClass)) await layouts.grant(storageClass, signal, 'reused');
+    if (mayLog && layouts.logsBodies(storageClass))
+      return { content: { kind: 'inline', bytes, storageClass }, reach: loggedReach, abandon: async () => undefined };
     const calls = this.#calls.get(storageClass) ?? this.#open(storageClass);
-    return calls.run(bytes, signal);
+    this.#bundling += 1;
+    return calls.run(bytes, signal).finally(() => {
+      this.#bundling -= 1;
+    });
+  }
+
+  /** With so many concurrent writes of one user, bundling them here is cheaper than moving them out of the log later. */
+  #isBusy(): boolean {
+    const nowMs = this.#context.clock.monotonicMs();
+    if (this.#bundling + (this.#batches?.pending ?? 0) >= limits.busyWriterRequestsMin)
+      this.#busyUntilMs = nowMs + limits.busyWriterMs;
+    return nowMs < this.#busyUntilMs;
   }
 
   #open(storageClass: string): SharedCalls<Uint8Array, StoredBody> {
@@ -67,7 +97,7 @@ export class SharedBodies {
   async #storeAll(bodies: readonly Uint8Array[], storageClass: string, signal: AbortSignal): Promise<StoredBody[]> {
     const context = this.#context;
     const { layouts, level, hasher, writer } = context;
-    const grant = await layouts.grant(storageClass, signal, 'recent');
+    const grant = await layouts.grant(storageClass, signal, 'reused');
     const files = await Promise.all(bodies.map(async (bytes) => ({ bytes, chunk: await hasher.name(bytes) })));
     const pace = bodies.every(({ length }) => length <= limits.bundledBytesMax) ? 'small' : 'usual';
     const send = async (chunk: FileToBundle, fileCount: number): Promise<Omit<StoredBody, 'content'>> => {

@@ -24,8 +24,11 @@ export interface WriteGrant {
   readonly stamp: LogIndex;
 }
 
-/** `recent`: reuse the stamp of the last grant if it is very recent. This saves a request, and risks `reupload`. */
-export type StampAge = 'fresh' | 'recent';
+/**
+ * `recent` takes the stamp of the last grant for a second, and `reused` for a minute. This saves a request, and risks
+ * `reupload`.
+ */
+export type StampAge = 'fresh' | 'recent' | 'reused';
 
 export class LayoutCache {
   readonly #timeoutMs: number;
@@ -34,9 +37,10 @@ export class LayoutCache {
   readonly #clock: Clock;
   readonly #rng: Rng;
   readonly #reads = new Coalesce<string, { readonly layout: Layout; readonly index: LogIndex }>();
-  readonly #lastGrants = new Map<string, { readonly grant: WriteGrant; readonly untilMs: number }>();
+  readonly #lastGrants = new Map<string, { readonly grant: WriteGrant; readonly readMs: number }>();
   #layout: Layout | undefined;
   #level = 1;
+  #logsBodies = false;
   /** Shared between uploads, so that only the first of many files waits for a seeder. */
   #seederlessSinceMs: number | undefined;
 
@@ -59,6 +63,11 @@ export class LayoutCache {
   /** The cluster's format level, as last reported by the trackers. */
   get level(): number {
     return this.#level;
+  }
+
+  /** Whether the trackers took small bodies into their log when they were last asked, and the class had seeders. */
+  logsBodies(storageClass: string): boolean {
+    return this.#logsBodies && this.#lastGrants.has(storageClass);
   }
 
   /** The cached layout, if any. */
@@ -87,9 +96,10 @@ export class LayoutCache {
   async grant(storageClass: string, signal: AbortSignal, stamp: StampAge = 'fresh'): Promise<WriteGrant> {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#lastGrants.get(storageClass);
-    if (stamp === 'recent' && last !== undefined && nowMs < last.untilMs) return last.grant;
+    const ageMsMax = stamp === 'reused' ? limits.stampReusedMs : limits.stampRecentMs;
+    if (stamp !== 'fresh' && last !== undefined && nowMs - last.readMs < ageMsMax) return last.grant;
     const grant = await this.#readGrant(storageClass, signal);
-    this.#lastGrants.set(storageClass, { grant, untilMs: nowMs + limits.stampRecentMs });
+    this.#lastGrants.set(storageClass, { grant, readMs: nowMs });
     return grant;
   }
 
@@ -160,6 +170,7 @@ export class LayoutCache {
       );
       this.#identity.learn(response.cluster, 'layout');
       this.#level = Math.max(this.#level, response.level ?? 1);
+      this.#logsBodies = response.logsBodies === true;
       return { layout: this.#adopt(response.layout), index: response.index };
     });
   }

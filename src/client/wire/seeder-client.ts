@@ -68,6 +68,7 @@ export class SeederClient {
   readonly #health = new Map<SeederId, SeederHealth>();
   /** Whole chunks that are being read. */
   readonly #reading = new Map<SeederId, number>();
+  readonly localUrls: ReadonlySet<string> | undefined;
   readonly readHedges: HedgeBudget;
   readonly writeHedges: HedgeBudget;
   readonly #reads = new Latency();
@@ -76,7 +77,8 @@ export class SeederClient {
   readonly #smallWrites = new Latency();
 
   /** How long callers wait for a chunk to be read or written, whoever does it in the end. */
-  constructor(patience: { readonly readMs: number; readonly writeMs: number }, deps: { readonly identity: ClusterIdentity; readonly send: Send; readonly clock: Clock; readonly hasher: ChunkHasher }) {
+  constructor(patience: { readonly readMs: number; readonly writeMs: number }, deps: { readonly identity: ClusterIdentity; readonly send: Send; readonly clock: Clock; readonly hasher: ChunkHasher; readonly localUrls?: ReadonlySet<string> | undefined }) {
+    this.localUrls = deps.localUrls;
     this.readHedges = new HedgeBudget({ lateMsMin: limits.hedgeReadMsLate, patienceMs: patience.readMs });
     this.writeHedges = new HedgeBudget({ lateMsMin: limits.hedgeWriteMsLate, patienceMs: patience.writeMs });
     this.#identity = deps.identity;
@@ -120,7 +122,7 @@ export class SeederClient {
   async put(seeder: SeederInfo, chunk: PackedChunk, as: WriteAs, signal: AbortSignal, pace: Pace = 'usual'): Promise<StoredChunk> {
     const path = pathTo('putChunk', { class: as.grant.storageClass, chunk: chunk.chunk });
     const headers = { ...this.#writeHeaders(as, bytesType), ...midstatesHeader(this.#hasher.midstatesOf?.(chunk.chunk)) };
-    const message = { method: 'PUT', path, headers, body: [chunk.bytes] } as const;
+    const message = { method: 'PUT', path, headers, body: [chunk.bytes], isHashed: true } as const;
     const answer = await this.#exchange({ seeder, ms: limits.requestTimeoutMs, message, latency: pace === 'small' ? this.#smallWrites : this.#writes }, signal);
     return mustParse(answer, storedChunk, seeder.name);
   }
@@ -149,14 +151,14 @@ export class SeederClient {
     await this.#send({ to: seeder.url, method: 'POST', path: pathTo('abandon'), headers, body: [encodeJson(request)] }, signal);
   }
 
-  /** The whole chunk, as it came: the caller verifies it. */
-  async get(seeder: SeederInfo, chunk: ChunkRef & { readonly bytes: number }, signal: AbortSignal): Promise<Uint8Array> {
+  /** The whole chunk, as it came: the caller verifies it, unless a seeder of this process has. */
+  async get(seeder: SeederInfo, chunk: ChunkRef & { readonly bytes: number }, signal: AbortSignal): Promise<{ readonly bytes: Uint8Array; readonly isVerified: boolean }> {
     const { id } = seeder;
     this.#reading.set(id, this.readingFrom(id) + 1);
     const answer = await this.#ask(seeder, chunk, undefined, signal, { [headerNames.verifies]: 'sha256' }).finally(() => this.#reading.set(id, this.readingFrom(id) - 1));
     const body = concatBytes(answer.body);
     if (body.length !== chunk.bytes) throw new OffshoreError('chunk-corrupt', { chunk: chunk.chunk, node: seeder.name, bytes: body.length });
-    return body;
+    return { bytes: body, isVerified: answer.isVerified === true };
   }
 
   /** Those of the chunks that the seeder has, as they came: the caller verifies them. */
@@ -234,7 +236,9 @@ export class SeederClient {
       mustSucceed(answer, seeder.name);
       const tookMs = this.#clock.monotonicMs() - startedMs;
       exchange.latency?.add(tookMs);
-      this.#health.set(seeder.id, afterSuccess(this.#health.get(seeder.id) ?? unknownHealth, tookMs, startedMs + tookMs));
+      const health = this.#health.get(seeder.id) ?? unknownHealth;
+      // The time of a write is mostly that of the other copies.
+      this.#health.set(seeder.id, headerNames.stamp in exchange.message.headers ? { ...health, failures: 0 } : afterSuccess(health, tookMs, startedMs + tookMs));
       return answer;
     } catch (error) {
       // Being stopped by the caller says nothing about the seeder, nor do answers that are in order.

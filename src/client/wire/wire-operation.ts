@@ -18,5 +18,6 @@ function toWireSingle(operation: SingleOperation): WireSingleOperation {
   if (operation.kind !== 'publish') return operation;
   const { content } = operation;
   if (content.kind !== 'inline') return { ...operation, content };
-  return { ...operation, content: { kind: 'inline', base64: encodeJsonBytes(content.bytes) } };
+  const { bytes, ...rest } = content;
+  return { ...operation, content: { ...rest, base64: encodeJsonBytes(bytes) } };
 }

@@ -64,9 +64,10 @@ async function uploadShared(source: UploadSource, path: string, options: UploadO
   try {
     const outcome = await publishOnce(content, path, options, context);
     if (outcome?.ok === false && outcome.code === 'reupload') return undefined;
-    const { index } = mustBeDone(outcome, { path });
+    const { index, contentId = content.kind === 'inline' ? undefined : content.contentId } = mustBeDone(outcome, { path });
+    if (contentId === undefined) throw new OffshoreError('bad-answer', { path, reason: 'missing content id' });
     options.onProgress?.({ path, bytesTotal: bytes.length, bytesDone: bytes.length, bytesShared: 0, chunksDone: 1 });
-    return { path, bytes: bytes.length, contentId: content.contentId, index, ...reach, bytesShared: 0 };
+    return { path, bytes: bytes.length, contentId, index, ...reach, bytesShared: 0 };
   } catch (error) {
     if (isRefusal(error)) await abandon();
     throw error;

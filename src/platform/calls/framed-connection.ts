@@ -15,6 +15,8 @@ import { writeParts } from './write-parts.ts';
 export interface FramedRequest extends RequestHead {
   readonly socket: Socket;
   readonly bodyBytes: number;
+  /** Set for a call from this process. */
+  readonly local?: { readonly isHashed: boolean };
   /** Aborts when the peer disconnects. */
   readonly signal: AbortSignal;
   /** The response status, once there is a response. */

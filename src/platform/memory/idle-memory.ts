@@ -30,6 +30,7 @@ export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): 
 /** Runs after V8's own collections, so it never wakes an idle process. */
 function releaseGarbageUnderLoad(clock: Clock): void {
   let baselineBytes = process.memoryUsage.rss();
+  let keptBufferBytes = 0;
   let checkedMs = clock.monotonicMs();
   new PerformanceObserver(() => {
     if (clock.monotonicMs() - checkedMs < limits.busyCheckMs) return;
@@ -37,10 +38,15 @@ function releaseGarbageUnderLoad(clock: Clock): void {
     baselineBytes = Math.min(baselineBytes, process.memoryUsage.rss());
     if (process.memoryUsage.rss() < baselineBytes + limits.busyGrowthBytes) return;
     const { heapUsed, arrayBuffers } = process.memoryUsage();
-    if (arrayBuffers >= limits.busyBufferBytesMin && heapUsed <= limits.busyHeapBytesMax) {
+    keptBufferBytes = Math.min(keptBufferBytes, arrayBuffers);
+    if (
+      arrayBuffers >= Math.max(limits.busyBufferBytesMin, keptBufferBytes + limits.busyGrowthBytes) &&
+      heapUsed <= limits.busyHeapBytesMax
+    ) {
       collectGarbage('all');
       // V8 frees buffers on another thread, and the second collection waits for that.
       collectGarbage('young');
+      keptBufferBytes = process.memoryUsage().arrayBuffers;
     }
     baselineBytes = returnFreePages();
   }).observe({ type: 'gc' });

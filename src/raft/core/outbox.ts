@@ -19,7 +19,9 @@ export function send(raft: Raft, type: MessageType, fields: MessageFields): void
 export function forwardToLeader(raft: Raft, message: Message): void {
   const termless = message.type === 'MsgProp' || message.type === 'MsgReadIndex';
   const from = message.from === noNode ? raft.id : message.from;
-  post(raft, { ...message, from, to: raft.lead, term: termless ? 0 : raft.term });
+  // A read names the term in which its follower was after the read began.
+  const namesTerm = message.type === 'MsgReadIndex' && from === raft.id && raft.config.readOnly === 'paired';
+  post(raft, { ...message, from, logTerm: namesTerm ? raft.term : message.logTerm, to: raft.lead, term: termless ? 0 : raft.term });
 }
 
 function post(raft: Raft, message: Message): void {

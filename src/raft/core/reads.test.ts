@@ -47,6 +47,28 @@ test('a leader answers a read after a quorum of heartbeats (thesis 6.4)', () => 
   assert.equal(answers(group, 1), ['r@2']);
 });
 
+for (const [voters, learners, expected] of [[[1, 2, 3], [], ['r@2']], [[1, 2, 3, 4, 5], [], []], [[1, 3, 4], [2], []]] as const) {
+  test(`a follower's read needs ${expected.length === 0 ? '' : 'no '}heartbeats among the voters ${voters}`, () => {
+    const group = new TestGroup({ voters: [...voters], learners: [...learners], readOnly: 'paired' });
+    group.elect(1);
+    ask(group, 2, 'r');
+    group.settle(ofType('MsgHeartbeat'));
+    assert.equal(answers(group, 2), expected);
+  });
+}
+
+test('a read from a follower in a later term does not confirm a deposed leader', () => {
+  const group = new TestGroup({ voters: [1, 2, 3], readOnly: 'paired' });
+  group.elect(1);
+  group.raw(3).campaign();
+  group.settle(isolating(1));
+  ask(group, 2, 'r');
+  const request = group.process(2).messages.find(ofType('MsgReadIndex'));
+  assert.ok(request);
+  group.step({ ...request, to: 1 });
+  assert.equal(group.process(1).messages.filter(ofType('MsgReadIndexResp')), []);
+});
+
 test('a leader that was cut off answers no read', () => {
   const group = new TestGroup({ voters: [1, 2, 3] });
   group.elect(1);

@@ -8,6 +8,7 @@ import type { PendingRead } from './read-only.ts';
 import { broadcastHeartbeatWith, committedInThisTerm } from './replicate.ts';
 import type { Message } from './types.ts';
 import { noNode } from './types.ts';
+import { jointVote } from './quorum.ts';
 
 /** On the leader. */
 export function handleReadRequest(raft: Raft, request: Message): void {
@@ -52,7 +53,7 @@ export function handleReadAnswer(raft: Raft, message: Message): void {
 
 function prove(raft: Raft, request: Message): void {
   const leased = raft.config.readOnly === 'lease' && raft.lease === 'trusted' && raft.leadTransferee === noNode;
-  if (leased || raft.tracker.isOnlyVoter(raft.id)) {
+  if (leased || isConfirmedByPair(raft, request) || raft.tracker.isOnlyVoter(raft.id)) {
     answer(raft, request, raft.log.committed);
     return;
   }
@@ -61,6 +62,12 @@ function prove(raft: Raft, request: Message): void {
     return;
   }
   broadcastHeartbeatWith(raft, raft.reads.add({ request, index: raft.log.committed }, raft.id));
+}
+
+/** Neither this leader nor the follower had voted in a later term when the read began. If they are a quorum, no later leader existed then. */
+function isConfirmedByPair(raft: Raft, { from, logTerm }: Message): boolean {
+  if (logTerm !== raft.term) return false;
+  return jointVote(raft.tracker.configuration, new Map([[raft.id, true], [from, true]])) === 'won';
 }
 
 function answerAll(raft: Raft, reads: readonly PendingRead[]): void {

@@ -46,5 +46,5 @@ function checkConfig(config: RaftConfig): void {
   assert(config.electionTick > config.heartbeatTick, 'elections outlast heartbeats');
   assert(config.maxInflightMsgs > 0 && config.maxInflightBytes > 0, 'something may be in flight');
   assert(config.maxCommittedSizePerReady > 0, 'something may be applied');
-  assert(config.readOnly === 'safe' || config.checkQuorum, 'a lease needs the quorum check');
+  assert(config.readOnly !== 'lease' || config.checkQuorum, 'a lease needs the quorum check');
 }

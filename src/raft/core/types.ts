@@ -157,8 +157,8 @@ export interface Logger {
   error(text: string): void;
 }
 
-/** `lease` trusts clocks for reads on the leader; it needs `checkQuorum`. */
-export type ReadOnlyOption = 'safe' | 'lease';
+/** `paired` is `safe`, and counts a follower's request as its confirmation. `lease` trusts clocks for reads on the leader; it needs `checkQuorum`. */
+export type ReadOnlyOption = 'safe' | 'paired' | 'lease';
 
 export interface RaftConfig {
   readonly id: RaftId;

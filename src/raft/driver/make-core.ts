@@ -24,7 +24,7 @@ export function makeCore(
     asyncStorageWrites: true,
     preVote: true,
     checkQuorum: true,
-    readOnly: 'safe',
+    readOnly: 'paired',
     maxSizePerMsg: limits.messageBytesMax,
     maxCommittedSizePerReady: limits.appliedBytesPerReady,
     maxUncommittedEntriesSize: limits.uncommittedBytesMax,

@@ -32,6 +32,7 @@ import { type RoleDeps, type RunningRole, type LocalTracker } from '../role.ts';
 import { withLastDay } from '../../observe/last-day.ts';
 import { variableWarnings } from '../variable-warnings.ts';
 import { checkFirstStart, writeMarker } from './first-start.ts';
+import { localUrls } from '../../platform/calls/local-calls.ts';
 
 const exitOk = 0;
 const exitFailed = 1;
@@ -90,6 +91,8 @@ export async function runDaemon(options: ProcessOptions, { machine, unlockSecret
   }
   if (testSwitches.poisonsBuffers) chunkBuffers.onReturn = (bytes) => bytes.fill(0xdb);
   allowHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
+  localUrls.clear();
+  for (const { role, options: { advertise } } of options.roles) if (role === 'tracker' || role === 'seeder') localUrls.add(advertise);
   const send = lifecycle.own('send', httpSend({}, { clock }), (each) => each.close());
   void releaseMemoryWhenIdle(clock, lifecycle.own('memory', new AbortController(), (each) => each.abort()).signal);
   const depsOf = async (at: number): Promise<RoleDeps> => {
@@ -97,7 +100,7 @@ export async function runDaemon(options: ProcessOptions, { machine, unlockSecret
     const { role, options: { id } } = mustExist(options.roles[at], 'one of the roles');
     const counted = withLastDay(await openMetrics(delays), clock);
     const metrics = role === 'tracker' ? withOnBusy(counted, clock, () => tuneCompiler('early')) : counted;
-    return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program, unlockSecret };
+    return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program, unlockSecret, localUrls: role === 'gateway' || role === 's3' ? localUrls : undefined };
   };
   const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock, log, machine })]);
   const code = await finish(end, { lifecycle, log, clock, startMs, machine });

@@ -33,6 +33,7 @@ import { gatewayRouter } from './gateway-router.ts';
 import { LinkService } from './link-service.ts';
 import { UserRequests } from './user-requests.ts';
 import { UserAuthenticator } from './user-authenticator.ts';
+import { batchRoute, type Mediation } from '../../client/shared/shared-batches.ts';
 
 export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log, rng } = deps;
@@ -40,15 +41,17 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const lifecycle = new Lifecycle({ clock });
   const identity = openIdentity(options, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
-  const hasher = lifecycle.own('hash pool', fingerprintHasher(nodeHasher()), (each) => each.close());
+  const hasher = lifecycle.own('hash pool', deps.localUrls?.size ? nodeHasher() : fingerprintHasher(nodeHasher()), (each) => each.close());
   const cluster = new ClusterIdentity();
-  const serving = { clock, rng, hasher, sha256: sha256Of, log, recentBodies: new RecentBodies({ clock }) };
-  const clientOn = (send: Send): RemoteFiles => createServingClient({ trackers }, { ...serving, send, identity: cluster });
+  const serving = { clock, rng, hasher, sha256: sha256Of, log, localUrls: deps.localUrls, recentBodies: new RecentBodies({ clock }) };
+  const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });
+  const route = batchRoute('mediatedBatches', { trackers: guests, clock });
+  const clientOn = (send: Send, mediation?: Mediation): RemoteFiles => createServingClient({ trackers }, { ...serving, send, mediation, identity: cluster });
   const files = lifecycle.own('client', clientOn(access?.dialer.send ?? deps.send), (each) => each.close());
   const links = identity && lifecycle.own('link clients', new ClientPool({
     create: (token) => {
       const send = clientSend({ trackers, credential: { [headerNames.link]: token } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
-      const client = clientOn(send);
+      const client = clientOn(send, { route, credential: { header: headerNames.link, value: token } });
       return { files: client, close: () => client.close().finally(() => send.close()) };
     },
   }), (each) => each.close());
@@ -58,11 +61,11 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
     create: (bearer) => {
       const hasKey = identity !== undefined && bearer.startsWith('Bearer ');
       const send = !hasKey ? httpSend({}, { clock }) : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
-      const client: RemoteFiles = createServingClient({ trackers, hasKey }, { ...serving, send });
+      const mediation = hasKey ? { route, credential: { header: headerNames.key, value: bearer } } : undefined;
+      const client: RemoteFiles = createServingClient({ trackers, hasKey }, { ...serving, send, mediation });
       return { files: client, close: () => client.close().finally(() => send.close()) };
     },
   }), (each) => each.close());
-  const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });
   const authenticator = new UserAuthenticator({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, clients });
   const logins = new ConsoleLogins(options, { clock, files, identity, trackers: guests });
   const nodes = () => identity?.list.trust.nodes ?? [];

@@ -14,7 +14,7 @@ import { callsProtocol } from '../../protocol/call-frame.ts';
 import { formatTook, headerNames, jsonType } from '../../protocol/headers.ts';
 import { decodeJson, encodeJson } from '../../protocol/json-body.ts';
 import { routes, type RouteName } from '../../protocol/routes.ts';
-import type { Headers as SentHeaders } from '../../protocol/send.ts';
+import { type Headers as SentHeaders, type Answer } from '../../protocol/send.ts';
 import type { BodyBudget } from './body-budget.ts';
 import { type ConnectionInfo, connectionOf } from '../../platform/tls/shared-port.ts';
 import { authorizeRoute, type RouteCaller, type Gate, type Credentials } from './gate.ts';
@@ -76,7 +76,7 @@ export function mount(app: Hono, route: RouteName, handler: Handler): void {
   app.on(method === 'HEAD' ? 'GET' : method, pattern, (c, next) => (isMine(c.req.method) ? serve(c, route, guarded) : next()));
 }
 
-export interface AnswerParts {
+export interface AnswerParts extends Pick<Answer, 'isVerified'> {
   readonly status: number;
   readonly headers?: SentHeaders;
   readonly body?: readonly Uint8Array[];
@@ -155,7 +155,7 @@ export async function answer(c: Context, parts: AnswerParts): Promise<Response> 
   headers[headerNames.contentLength] ??= String(bytes);
   const { outgoing, framed, takesFrames } = socketOf(c);
   if (framed !== undefined) {
-    await framed.respond({ status: parts.status, headers, body });
+    await framed.respond({ ...parts, headers, body });
     return alreadySent();
   }
   if (takesFrames === true) headers[headerNames.frames] = callsProtocol;
@@ -253,7 +253,7 @@ function collect(incoming: IncomingMessage, expected: Expected, signal: AbortSig
   });
 }
 
-function sendParts(outgoing: ServerResponse, parts: Required<AnswerParts>): Promise<void> {
+function sendParts(outgoing: ServerResponse, parts: Answer): Promise<void> {
   return new Promise((resolve) => {
     if (outgoing.destroyed || outgoing.headersSent) return resolve();
     outgoing.once('finish', resolve);

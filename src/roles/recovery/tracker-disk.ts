@@ -37,6 +37,7 @@ import { isPublicTrackerRow } from '../tracker/encryption/tracker-encryption.ts'
 import { WitnessStore } from '../tracker/journal/witness-store.ts';
 import { readSalvagedLog } from '../tracker/recovery/repair-log.ts';
 import type { Scratch } from './scratch.ts';
+import { prewrittenOpen } from '../../storage/kv/kv-prewritten.ts';
 
 export interface TrackerDisk {
   readonly data: string;
@@ -57,7 +58,7 @@ export function metaFolders(data: string, open: OpenKv): MetaFolders {
 
 export function openWithKeys(diskKeys: readonly DiskKey[]): OpenKv {
   const io = nodeFileIo();
-  const open = checkedOpen(openLevelKv, io);
+  const open = prewrittenOpen(checkedOpen(openLevelKv, io), io);
   return new EncryptedStores({ open, io, keys: () => diskKeys, isPublic: isPublicTrackerRow }).open;
 }
 

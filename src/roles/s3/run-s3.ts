@@ -22,6 +22,7 @@ import { mountNodeRoutes } from '../http/node-routes.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { ClusterForS3 } from './s3-cluster.ts';
+import { Md5Threads } from '../../platform/hashing/md5-threads.ts';
 
 export async function runS3(options: S3Options, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log } = deps;
@@ -33,7 +34,11 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   }
   const lifecycle = new Lifecycle({ clock });
   const access = lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
-  const hasher = lifecycle.own('hash pool', fingerprintHasher(nodeHasher()), (each) => each.close());
+  const hasher = lifecycle.own(
+    'hash pool',
+    deps.localUrls?.size ? nodeHasher() : fingerprintHasher(nodeHasher()),
+    (each) => each.close(),
+  );
   const cluster = lifecycle.own('clients', new ClusterForS3(options, { ...deps, access, hasher }), (each) =>
     each.close(),
   );
@@ -61,7 +66,7 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   mount(app, 'minioHealth', async (c, signal) =>
     answer(c, { status: c.req.param('probe') === 'live' || (await cluster.hasLeader(signal)) ? 200 : 503 }),
   );
-  const service = new S3Service({ domain }, { ...deps, cluster });
+  const service = new S3Service({ domain }, { ...deps, cluster, md5Threads: new Md5Threads() });
   const first = pipelineListener((incoming) => (isForNode(incoming, domain) ? undefined : service), {
     ...deps,
     accessLog,

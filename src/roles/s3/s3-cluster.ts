@@ -28,6 +28,7 @@ import type { RoleDeps } from '../role.ts';
 import { KeyLookupCache } from './lookup-cache.ts';
 import { ListingBatcher } from './listing-batcher.ts';
 import { KeyLookupBatcher } from './lookup-batcher.ts';
+import { type BatchRoute, batchRoute } from '../../client/shared/shared-batches.ts';
 
 interface S3ClusterDeps extends RoleDeps {
   readonly access: NodeAccess;
@@ -41,6 +42,7 @@ export class ClusterForS3 implements S3Cluster {
   readonly #deps: S3ClusterDeps;
   readonly #trackers: TrackerClient;
   readonly #clients = new ClientPool({ create: (credential) => this.#createClient(credential) });
+  readonly #batches: BatchRoute;
   readonly #recentBodies: RecentBodies;
   readonly #lookupCache = new KeyLookupCache(limits.s3LookupCacheBytes);
   readonly #usersFetch = new Coalesce<'users', void>();
@@ -51,11 +53,12 @@ export class ClusterForS3 implements S3Cluster {
     this.#deps = deps;
     this.#recentBodies = new RecentBodies(deps);
     this.#trackers = this.#createTrackerClient(deps.access.dialer.send);
+    this.#batches = batchRoute('mediatedBatches', { trackers: this.#trackers, clock: deps.clock });
   }
 
   async ticket(request: S3TicketRequest, signal: AbortSignal): Promise<S3Ticket | undefined> {
     await this.#deps.provisioned;
-    return (await this.#trackers.ask('s3Ticket', request, s3TicketAnswer, signal)).ticket;
+    return (await this.#trackers.query('s3Ticket', request, s3TicketAnswer, signal)).ticket;
   }
 
   /** Whether a linearizable read succeeds promptly. Concurrent probes share one. */
@@ -121,15 +124,17 @@ export class ClusterForS3 implements S3Cluster {
       rng,
       hasher,
       log,
+      localUrls,
     } = this.#deps;
     const trackers = this.#urls;
     const send = clientSend(
       { trackers, credential: { [headerNames.s3]: credential } },
       { list: identity.list, context: identity.context, plain: this.#deps.send, clock, rng },
     );
+    const mediation = { route: this.#batches, credential: { header: headerNames.s3, value: credential } };
     const files = createServingClient(
       { trackers },
-      { send, clock, rng, hasher, sha256: sha256Of, log, recentBodies: this.#recentBodies },
+      { send, clock, rng, hasher, sha256: sha256Of, log, localUrls, mediation, recentBodies: this.#recentBodies },
     );
     return {
       ...s3ClientOf(files, { clock, cache: this.#lookupCache }),

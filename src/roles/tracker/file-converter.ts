@@ -14,7 +14,10 @@ import type { FileManifest } from '../../storage/meta/query-types.ts';
 import type { BundledBody } from './bundled-file-reader.ts';
 import { ChunkConversions, type ChunkConversionsDeps } from './chunk-conversions.ts';
 import type { Proposer } from './proposer.ts';
-import { readLocal } from './tracker-raft.ts';
+import { readLocal, metaMachine } from './tracker-raft.ts';
+import { within } from '../../async/deadline.ts';
+import { sleep } from '../../async/sleep.ts';
+import { isLoggedFile } from '../../storage/meta/core/content/logged-bodies.ts';
 
 export type FileConverterDeps = ChunkConversionsDeps & { readonly proposer: Pick<Proposer, 'propose'> };
 
@@ -46,6 +49,7 @@ export class FileConverter {
   }
 
   async #attempt(ino: Ino, mayGoOn: () => Promise<boolean>, signal: AbortSignal): Promise<Attempted> {
+    await this.#waitUntilMoved(ino, signal);
     const file = await this.#read(ino, 0);
     if (file === undefined || file.node.storageClass === undefined || file.node.storageClass === this.#to) return 'as-it-is';
     const { node, body } = file;
@@ -69,6 +73,14 @@ export class FileConverter {
     const closing = body.pageCount === 1 ? [] : [this.#batch([{ kind: 'close-upload', upload }])];
     const { results } = await this.#deps.proposer.propose([{ kind: 'convert', ino, version: node.version, content }, ...closing], signal);
     return judge(results[0]);
+  }
+
+  /** A body that is still in the log would reach the seeders in its former class. */
+  async #waitUntilMoved(ino: Ino, signal: AbortSignal): Promise<void> {
+    const { raft, clock } = this.#deps;
+    await within(signal, limits.requestTimeoutMs, clock, async (inner) => {
+      while (isLoggedFile(metaMachine(raft).rows, ino)) await sleep(limits.jobPollMs, clock, inner);
+    });
   }
 
   /** Out of the chunk that it shares; the leader joins it with others of its new class later. */

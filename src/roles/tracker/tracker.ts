@@ -94,6 +94,10 @@ import { repairLog } from './recovery/repair-log.ts';
 import { Supersession, mountSupersessionApi } from './recovery/supersession.ts';
 import { SeederChanges } from './seeder-changes.ts';
 import { peerClocks, ClockDuty, mountClockApi } from './time/clock-duty.ts';
+import { TrackerStores } from './logged/tracker-stores.ts';
+import { BodyEraser } from './logged/body-eraser.ts';
+import { BodyMover } from './logged/body-mover.ts';
+import { takesBodies } from './logged/takes-bodies.ts';
 
 /** What only a process or a simulated one can give. */
 export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawIncarnation' | 'defer' | 'dial'> & {
@@ -112,6 +116,7 @@ export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawInc
 /** Where Raft's timing, or what a cluster begins with, differs from production's. */
 export type TrackerTuning = Pick<RaftOptions, 'timing' | 'logTail' | 'whenWiped'> & {
   readonly layout?: RebalancerTuning;
+  readonly prewrittenBytes?: number;
   readonly settings?: readonly ConfigSetting[];
   /** True when a duty is not to hear of what happened just now. */
   readonly losesWakeUp?: () => boolean;
@@ -137,8 +142,9 @@ export interface RunningTracker {
 
 export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders' | 'found' | 'nameCopyDirectories'> & TrackerTuning, ports: RoleDeps & TrackerPorts): Promise<Tracker> {
   const { clock, log, metrics, identity, lock } = ports;
-  const encryption = identity && lock && new TrackerEncryption(options, { ...ports, identity, lock });
-  const deps = { ...ports, openKv: encryption?.stores.open ?? ports.openKv };
+  const stores = new TrackerStores({ data: options.data, prewrittenBytes: options.prewrittenBytes ?? limits.prewrittenBytes }, ports);
+  const encryption = identity && lock && new TrackerEncryption(options, { ...ports, openKv: stores.open, identity, lock });
+  const deps = { ...ports, openKv: encryption?.stores.open ?? stores.open };
   let diskReady = Promise.resolve();
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((resolve) => {
@@ -164,6 +170,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
         deps.onQuiet?.(event.isQuiet);
       }
       if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') {
+        if (stores.level < 6 && raft.status().phase === 'running') stores.level = metaMachine(raft).level();
         access.credentialManager.refresh();
         witness.dropEnded();
       }
@@ -188,13 +195,14 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, reclaimer: roomMaker });
   const consoleFolders = new ConsoleDirectories({ ...deps, raft, proposer, recalls });
   const replayer = new Replayer({ ...deps, raft, proposer, layouts, rebalancer, roster, recovery, onBug: fail });
+  const eraser = new BodyEraser(options, { ...deps, raft, stores, wakeUps });
   const encryptionDeps = { raft, proposer, roster, secretManager, encryption, send: deps.send, clock };
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
     new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer, new UsageCounter({ raft, proposer }),
     new EventQueuer({ raft, proposer, backlogs: access.eventSender.backlogs }),
-    access.eventSender, new EncryptionDuty(encryptionDeps), new ClockDuty({ ...deps, raft, proposer }),
+    access.eventSender, new EncryptionDuty(encryptionDeps), new ClockDuty({ ...deps, raft, proposer }), new BodyMover({ ...deps, raft, proposer, layouts, rebalancer, roster }),
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -212,7 +220,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountFindApi(app, { raft, recalls, clock });
   mountWatchApi(app, { raft, clock });
   mountHistoryApi(app, { raft, recalls });
-  mountBatchApi(app, { raft, proposer, recalls, clock, canStore: () => roster.canStore(), onKeyless: (address) => gate.noteKeyless(address) });
+  mountBatchApi(app, { raft, proposer, recalls, clock, canStore: () => roster.canStore(), takesBodies: takesBodies(raft, roster), onKeyless: (address) => gate.noteKeyless(address) });
   mount(app, 'consoleFolders', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     mustLead(raft);
@@ -227,7 +235,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountFeedApi(app, { raft, clock });
   mountSeederApi(app, { raft, proposer, roster, strays });
   mountDeletionApi(app, { raft, proposer, strays });
-  mountCollectionApi(app, { raft, proposer, roster, bundler });
+  mountCollectionApi(app, { ...deps, raft, proposer, roster, bundler, eraser });
   mountSettingsApi(app, { raft, proposer, send: deps.send, clock });
   const seederChanges = new SeederChanges({ raft, proposer, roster, layouts });
   mountSeederAdminApi(app, { raft, proposer, roster, layouts }, seederChanges);
@@ -235,7 +243,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   for (const mountApi of [mountMachineInvitations, mountSeatApi, mountMachineChanges, mountClockApi]) mountApi(app, machineDeps);
   mountInventoryApi(app, { raft, roster, layouts });
   mountStatusApi(app, { raft, proposer, nameCopies, roster, layouts, encryption, health: new HealthMemo({ clock }), send: deps.send, clock });
-  mountTrackerApi(app, { raft, proposer, nameCopies, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
+  mountTrackerApi(app, { raft, proposer, nameCopies, eraser, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
   const backups = new Backups({ raft, recovery, secretManager, clock });
   mountBackupApi(app, backups, (by, signal) => credentialManager.auditBackup(by, signal));
 
@@ -253,7 +261,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       const dutyDeps = { leadership: () => raft.leadership(), wakeUps, clock, log };
       const ended = started.then(async () => {
         credentialManager.refresh();
-        await Promise.all([kept, witness.open(), nameCopies?.run(signal), encryption?.run(raft, signal), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
+        await Promise.all([kept, witness.open(), eraser.run(signal), nameCopies?.run(signal), encryption?.run(raft, signal), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
         await witness.close();
       }, () => undefined);
       ended.catch(failAs);

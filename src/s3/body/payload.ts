@@ -7,11 +7,16 @@ import { S3Error } from '../core/errors.ts';
 import { parseNonNegativeInteger } from '../core/request.ts';
 import { parseAlgorithm, checksumHeader, claimedChecksum, startDigest } from './checksums.ts';
 import { type FrameSigning, decodeFrames } from './frames.ts';
+import { limits } from '../../base/limits.ts';
 
 export interface RawBody {
   readonly headers: ReadonlyMap<string, string>;
   readonly body: AsyncIterable<Uint8Array>;
   readonly signing: FrameSigning | undefined;
+  /** Yields the parts of a large body while another thread computes their MD5. */
+  readonly md5Threads?:
+    | { digest(parts: AsyncIterable<Uint8Array>, onDigest: (hex: string) => void): AsyncIterable<Uint8Array> }
+    | undefined;
 }
 
 export interface PayloadOptions {
@@ -74,17 +79,23 @@ export class Payload {
   }
 
   async *parts(): AsyncGenerator<Uint8Array, void, undefined> {
-    const { headers, body, signing } = this.#raw;
+    const { headers, body, signing, md5Threads } = this.#raw;
     const algorithm = this.#algorithm;
     const declaredSha256 = headers.get('x-amz-content-sha256') ?? '';
     const sha256 = declaredSha256.length === 64 ? createHash('sha256') : undefined;
-    const md5 = this.#options.md5 === 'always' || headers.has('content-md5') ? createHash('md5') : undefined;
+    const needsMd5 = this.#options.md5 === 'always' || headers.has('content-md5');
+    const threads = needsMd5 && (this.bytes ?? 0) >= limits.md5ThreadBytesMin ? md5Threads : undefined;
+    const md5 = needsMd5 && threads === undefined ? createHash('md5') : undefined;
     const checksum = algorithm && (await startDigest(algorithm));
     const trailer = new Map<string, string>();
     let bytes = 0;
-    for await (const part of this.#isFramed
+    const decoded = this.#isFramed
       ? decodeFrames(body, declaredSha256.startsWith('STREAMING-AWS4') ? signing : undefined, trailer)
-      : body) {
+      : body;
+    const onDigest = (hex: string): void => {
+      this.md5 = hex;
+    };
+    for await (const part of threads?.digest(decoded, onDigest) ?? decoded) {
       bytes += part.length;
       if (bytes > this.#options.bytesMax) throw new S3Error('EntityTooLarge');
       if (bytes > (this.bytes ?? bytes)) throw new S3Error('IncompleteBody');
@@ -94,7 +105,7 @@ export class Payload {
     if (bytes !== (this.bytes ?? bytes)) throw new S3Error('IncompleteBody');
     if (sha256 !== undefined && sha256.digest('hex') !== declaredSha256.toLowerCase())
       throw new S3Error('XAmzContentSHA256Mismatch');
-    this.md5 = md5?.digest('hex');
+    this.md5 ??= md5?.digest('hex');
     const declaredMd5 = headers.get('content-md5');
     if (declaredMd5 !== undefined && Buffer.from(declaredMd5, 'base64').toString('hex') !== this.md5)
       throw new S3Error('BadDigest', 'Content-MD5 does not match the body');

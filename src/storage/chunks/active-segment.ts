@@ -34,6 +34,10 @@ export class ActiveSegment {
   readonly #handle: FileHandle;
   /** Appended and not written yet, from `#durable` to `#tail`. */
   #parts: Uint8Array[] = [];
+  /** Up to here the file has been written, so a sync need not wait for the file system's journal. */
+  #prewritten = 0;
+  /** Of the small groups since the last large one. */
+  #runBytes = 0;
   #durable: number;
   #tail: number;
 
@@ -66,11 +70,21 @@ export class ActiveSegment {
   /** One write and one fsync for everything appended since the last call. */
   async makeDurable(): Promise<void> {
     if (this.#parts.length === 0) return;
-    const parts = joinSmall(this.#parts);
+    const parts = [...joinSmall(this.#parts), ...this.#zerosAhead()];
     this.#parts = [];
     await this.#handle.write(this.#durable, parts, this.#tail - this.#durable < limits.directBytesMin ? 'write-through' : 'bypass');
     await this.#handle.sync();
     this.#durable = this.#tail;
+  }
+
+  /** In proportion to a run of small groups, so that large chunks are not written twice. */
+  #zerosAhead(): readonly Uint8Array[] {
+    const bytes = this.#tail - this.#durable;
+    const ahead = Math.min(8 * this.#runBytes, limits.prewrittenAheadBytesMax, this.roomBytes);
+    this.#runBytes = bytes > limits.prewrittenGroupBytesMax ? 0 : this.#runBytes + bytes;
+    if (this.#runBytes === 0 || ahead === 0 || this.#tail <= this.#prewritten) return [];
+    this.#prewritten = this.#tail + ahead;
+    return [new Uint8Array(ahead)];
   }
 
   close(): Promise<void> {

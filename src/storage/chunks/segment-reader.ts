@@ -1,7 +1,6 @@
 // Reads bodies out of segments: positioned reads on cached descriptors, every touched block checked against its CRC-32 or its tag.
 // Unless the caller verifies the bytes itself, it never hands out a byte whose block does not match. It never writes.
 
-import { crc32 } from 'node:zlib';
 import type { ByteRange } from '../../base/byte-range.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -11,6 +10,7 @@ import { type EncodedSize, storedOffsetOf } from './core/body-encoding.ts';
 import { blocksOf, type Location } from './core/record-format.ts';
 import type { BodyCodec } from './encoding/body-codec.ts';
 import { segmentPath } from './segment-pool.ts';
+import { blockCrc } from '../../erasure/block-crc.ts';
 
 export interface BodyPlace extends EncodedSize {
   readonly at: Location;
@@ -153,7 +153,7 @@ function verified(blocks: Uint8Array, place: BodyPlace, range: ByteRange): Uint8
 /** True when every block of `bytes` has the CRC-32 at its place in `crcs`. */
 export function blocksMatch(bytes: Uint8Array, crcs: Uint32Array): boolean {
   for (let at = 0, block = 0; at < bytes.length; at += limits.blockBytes, block += 1) {
-    if (crc32(bytes.subarray(at, at + limits.blockBytes)) !== crcs[block]) return false;
+    if (blockCrc(bytes.subarray(at, at + limits.blockBytes)) !== crcs[block]) return false;
   }
   return true;
 }

@@ -57,6 +57,8 @@ export class LevelKv implements Kv {
   readonly #queue: WriteQueue;
   /** For one group after the other: the collector does not see how large what it holds is. Closed with the database. */
   readonly #rows: RowBatch;
+  /** Each resolves when its pin is released. */
+  readonly #pins = new Set<Promise<void>>();
 
   constructor(folder: string, database: Database) {
     this.#folder = folder;
@@ -90,16 +92,28 @@ export class LevelKv implements Kv {
   pin(): KvPin {
     const snapshot = this.#database.snapshot();
     const [database, folder] = [this.#database, this.#folder];
+    let onReleased = (): void => undefined;
+    const released = new Promise<void>((resolve) => { onReleased = resolve; });
+    this.#pins.add(released);
     return {
       get: (key) => getOne(database, folder, key, snapshot),
       getMany: (keys) => getSeveral(database, folder, keys, snapshot),
       page: (range, limit) => readPage(database, folder, range, limit, snapshot),
-      release: () => snapshot.close(),
+      release: () => snapshot.close().finally(() => this.#pins.delete(released) && onReleased()),
     };
   }
 
   flush(): Promise<void> {
     return this.#queue.flush();
+  }
+
+  /** A table at the lowest level is rewritten only if one above overlaps it, so the two deletions make one that spans the range. */
+  async erase({ from, to }: Required<Pick<KvRange, 'from' | 'to'>>): Promise<void> {
+    await Promise.all(this.#pins);
+    await this.flush();
+    await this.write([{ kind: 'delete', key: from }, { kind: 'delete', key: to }], 'synced');
+    await this.#database.compactRange(from, to);
+    await this.flush();
   }
 
   /** Waits for the writes under way; a write called later is refused. */

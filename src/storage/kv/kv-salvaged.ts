@@ -10,6 +10,14 @@ import { readLiveTables } from './check-level-files.ts';
 import { type LevelRow, tableRows, logBatches } from './core/level-rows.ts';
 import { blockKv } from './kv-blocks.ts';
 import type { Kv } from './kv.ts';
+import {
+  decodeGeneration,
+  findRecords,
+  type Generation,
+  generationKey,
+  prewrittenName,
+  saltBytes,
+} from './prewritten-records.ts';
 
 export interface SalvagedKv {
   readonly kv: Kv;
@@ -34,6 +42,18 @@ export async function salvageKv(folder: string, io: FileIo): Promise<SalvagedKv>
       if (row.sequence >= (newest.get(key)?.sequence ?? 0)) newest.set(key, row);
     }
   }
+  let lastKeys = lastBatch.map(({ key }) => key);
+  const [generation, file] = [
+    newest.get(toHex(generationKey))?.value,
+    await io.readFile(`${folder}/${prewrittenName}`),
+  ];
+  newest.delete(toHex(generationKey));
+  if (file === undefined && generation !== undefined) lastKeys = [];
+  for (const batch of file === undefined ? [] : findRecords(file, generationOf(generation, file)).batches) {
+    for (const { key, ...write } of batch)
+      newest.set(toHex(key), { key, sequence: 0, value: write.kind === 'put' ? write.value : undefined });
+    lastKeys = batch.map(({ key }) => key);
+  }
   const rows = [...newest.values()]
     .flatMap(({ key, value }) => (value === undefined ? [] : [{ key, value }]))
     .sort((left, right) => compareBytes(left.key, right.key));
@@ -41,6 +61,11 @@ export async function salvageKv(folder: string, io: FileIo): Promise<SalvagedKv>
   if (last === undefined) throw new OffshoreError('state-damaged', { folder });
   return {
     kv: blockKv({ lastKeys: [last.key], rowsOf: () => encodeShape(blockRowsShape, rows) }),
-    lastBatch: lastBatch.map(({ key }) => key),
+    lastBatch: lastKeys,
   };
+}
+
+/** Without the store's own, the newest generation that has the salt of the file's first record counts. */
+function generationOf(stored: Uint8Array | undefined, file: Uint8Array): Generation {
+  return (stored && decodeGeneration(stored)) ?? { salt: file.subarray(0, saltBytes), number: 1 };
 }

@@ -47,6 +47,8 @@ export interface Kv extends KvReader {
   pin(): KvPin;
   /** Makes every earlier write durable (src/storage/kv/DESIGN.md, L7). */
   flush(): Promise<void>;
+  /** Removes the deleted and overwritten values of a range from the files. Waits for older pins. Neither bound may be a key. */
+  erase?(range: Required<Pick<KvRange, 'from' | 'to'>>): Promise<void>;
   /** After it nothing else may be called. */
   close(): Promise<void>;
 }

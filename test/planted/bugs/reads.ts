@@ -18,9 +18,16 @@ export const readBugs: readonly PlantedBug[] = [
     detectors: ['simulator', 'src/raft/core/reads.test.ts'],
   },
   {
+    id: 'paired-read-ignores-the-term', what: 'A leader counts a read from a follower in another term as a confirmation.',
+    file: 'src/raft/core/reads.ts',
+    find: 'logTerm !== raft.term',
+    replace: 'logTerm === 0',
+    detectors: ['src/raft/core/reads.test.ts'],
+  },
+  {
     id: 'reads-trust-a-lease', pitfall: 'P24', what: 'A leader trusts its clock, and serves reads without confirming its leadership.',
     file: 'src/raft/driver/make-core.ts',
-    find: "readOnly: 'safe'",
+    find: "readOnly: 'paired'",
     replace: "readOnly: 'lease'",
     detectors: ['test/raft-driver/leadership.test.ts', 'simulator'],
   },

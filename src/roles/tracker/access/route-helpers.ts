@@ -15,7 +15,7 @@ import { timeRecordOf } from '../../../storage/meta/core/time/time-record.ts';
 import { believedTime } from '../../../storage/meta/core/time/trusted-time.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
-import { frameOf } from '../../http/exchange.ts';
+import { frameOf, type Frame } from '../../http/exchange.ts';
 import type { Proposer } from '../proposer.ts';
 import { metaMachine, readState, type TrackerRaft } from '../tracker-raft.ts';
 
@@ -87,7 +87,10 @@ export async function readRows<Value>(
 
 /** The namespace as the caller may see it. */
 export function queriesForCaller(c: Context, queries: MetaQueries): UserQueries {
-  const { caller, wallMs } = frameOf(c);
+  return queriesForFrame(frameOf(c), queries);
+}
+
+export function queriesForFrame({ caller, wallMs }: Frame, queries: MetaQueries): UserQueries {
   return new UserQueries(queries, { by: caller.by, wallMs: wallMs() as WallMillis });
 }
 

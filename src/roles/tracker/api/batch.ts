@@ -11,12 +11,12 @@ import { type RestoreAnswer, restoreRequest } from '../../../protocol/history-ap
 import { decodeJsonBytes } from '../../../protocol/json-body.ts';
 import type { WireOperation, WireSingleOperation } from '../../../protocol/operation-api.ts';
 import { empty } from '../../../protocol/schema/values.ts';
-import { type BatchesAnswer, batchesRequest } from '../../../protocol/shared-api.ts';
+import { type BatchesAnswer, batchesRequest, mediatedBatchesRequest, mediatedCredential } from '../../../protocol/shared-api.ts';
 import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand, Command, CommandResult } from '../../../storage/meta/core/command.ts';
 import { sessionsToEvict } from '../../../storage/meta/claims/session-eviction.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
-import { answerJson, frameOf, inRaft, knockOf, mount, mustFitSchema, readJson } from '../../http/exchange.ts';
+import { answerJson, frameOf, inRaft, knockOf, mount, mustFitSchema, readJson, type Frame } from '../../http/exchange.ts';
 import { drawSecret } from '../../../platform/node-crypto.ts';
 import { recallLeasesWithQuotas, rejectLeasesWithQuotas } from '../lease-quotas.ts';
 import type { Proposer } from '../proposer.ts';
@@ -27,8 +27,8 @@ import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { anyone, sessionOwner } from '../../../storage/meta/core/access/batch-user.ts';
 import { sessionTable } from '../../../storage/meta/core/records/records-cluster.ts';
-import type { RouteCaller } from '../../http/gate.ts';
-import { queriesForCaller } from '../access/route-helpers.ts';
+import { type RouteCaller, authorizeRoute } from '../../http/gate.ts';
+import { queriesForFrame } from '../access/route-helpers.ts';
 import { mustLead } from '../must-lead.ts';
 import { needsInspection, TreeInspector } from '../sharing/tree-inspector.ts';
 import { TreeRestorer } from '../sharing/tree-restorer.ts';
@@ -40,6 +40,8 @@ export interface BatchApiDeps {
   readonly clock: Clock;
   /** False while a journal record could not be replayed, for lack of seeders or space. */
   readonly canStore?: () => boolean;
+  /** False while small bodies must not go into the log. */
+  readonly takesBodies?: () => boolean;
   /** 64 hex digits that nobody can guess; those of the operating system if absent. */
   readonly drawSecret?: () => string;
   /** Told of each client that changes files without a key. */
@@ -63,16 +65,32 @@ export function mountBatchApi(app: Hono, given: BatchApiDeps): void {
   mount(app, 'closeSession', (c, signal) => closeSession(c, deps, signal));
   mount(app, 'batch', async (c, signal) => {
     const request = await readJson(c, batchRequest, limits.jsonBodyBytesMax, signal);
-    return await answerJson(c, await inRaft(c, () => runBatch(c, request, deps, signal)));
+    return await answerJson(c, await inRaft(c, () => runBatch(c, frameOf(c).caller, request, deps, signal)));
   });
+  // A batch that meets a lease or needs an inspection ends with `leased`, so that the others need not wait with it.
+  const once: TreeRecalls['change'] = (...args) => deps.proposer.one(...args).catch((error: unknown) => Promise.reject(needsInspection(error) ? new OffshoreError('leased') : error));
+  const impatient = { ...deps, recalls: { change: once } };
+  const runAll = async <Item>(c: Context, items: readonly Item[], run: (item: Item) => Promise<BatchAnswer>): Promise<Response> => {
+    mustLead(deps.raft);
+    return answerJson(c, { results: await inRaft(c, () => Promise.all(items.map((item) => resultOf(() => run(item))))) } satisfies BatchesAnswer);
+  };
   mount(app, 'batches', async (c, signal) => {
     const { batches } = await readJson(c, batchesRequest, limits.jsonBodyBytesMax, signal);
-    mustLead(deps.raft);
-    // A batch that meets a lease or needs an inspection ends with `leased`, so that the others need not wait with it.
-    const once: TreeRecalls['change'] = (...args) => deps.proposer.one(...args).catch((error: unknown) => Promise.reject(needsInspection(error) ? new OffshoreError('leased') : error));
-    const impatient = { ...deps, recalls: { change: once } };
-    const run = (batch: unknown) => resultOf(async () => runBatch(c, mustFitSchema(batch, batchRequest), impatient, signal));
-    return answerJson(c, { results: await inRaft(c, () => Promise.all(batches.map(run))) } satisfies BatchesAnswer);
+    return runAll(c, batches, (batch) => runBatch(c, frameOf(c).caller, mustFitSchema(batch, batchRequest), impatient, signal));
+  });
+  mount(app, 'mediatedBatches', async (c, signal) => {
+    const { credentials, batches } = await readJson(c, mediatedBatchesRequest, limits.jsonBodyBytesMax, signal);
+    const [{ connection }, { gate }] = [knockOf(c), frameOf(c)];
+    const callers = new Map<number, Promise<RouteCaller>>();
+    const authorize = async (at: number): Promise<RouteCaller> => {
+      const { header, value } = mustFitSchema(credentials[at], mediatedCredential);
+      return authorizeRoute(gate, 'batch', { connection, header: (name) => (name === header ? value : undefined) });
+    };
+    return runAll(c, batches, async ({ credential, batch }) => {
+      const caller = callers.get(credential) ?? authorize(credential);
+      callers.set(credential, caller);
+      return runBatch(c, await caller, mustFitSchema(batch, batchRequest), impatient, signal);
+    });
   });
 }
 
@@ -128,15 +146,14 @@ async function closeSession(c: Context, { raft, proposer }: BatchApiDeps, signal
   return answerJson(c, {});
 }
 
-async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, signal: AbortSignal): Promise<BatchAnswer> {
-  const { caller } = frameOf(c);
+async function runBatch(c: Context, caller: RouteCaller, sent: BatchRequest, deps: BatchApiDeps, signal: AbortSignal): Promise<BatchAnswer> {
   if (caller.by === undefined) deps.onKeyless?.(knockOf(c).connection.address);
   const request = sent.directories === undefined ? sent : resolvePrecondition(sent, caller, deps.raft);
-  const command = toCommand(request, { holder: holderOf(c), level: metaMachine(deps.raft).level() }, caller);
+  const command = toCommand(request, { holder: holderOf(c), level: metaMachine(deps.raft).level(), takesBodies: deps.takesBodies ?? (() => true) }, caller);
   checkBatch(command);
   if (command.operations.some(isJournalRecord)) mustBeReplayable(deps);
-  if (caller.by !== undefined && command.operations.some(copiesPast)) await mustHaveBeenOpen(c, command, deps);
-  if ((caller.actor?.uid ?? 0) !== 0) await mustHaveBeenWithinReach(c, command, deps);
+  if (caller.by !== undefined && command.operations.some(copiesPast)) await mustHaveBeenOpen({ ...frameOf(c), caller }, command, deps);
+  if ((caller.actor?.uid ?? 0) !== 0) await mustHaveBeenWithinReach({ ...frameOf(c), caller }, command, deps);
   const { index, results } = await deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary');
   assert(results.kind === 'batch', 'a batch answers with outcomes');
   if (command.holder === undefined) return { index, outcomes: results.outcomes };
@@ -159,36 +176,36 @@ function copiesPast(operation: Operation): operation is Extract<Operation, { kin
   return operation.kind === 'copy-node' && operation.source.until !== undefined;
 }
 
-async function mustHaveBeenOpen(c: Context, { operations }: BatchCommand, { raft }: BatchApiDeps): Promise<void> {
+async function mustHaveBeenOpen(frame: Frame, { operations }: BatchCommand, { raft }: BatchApiDeps): Promise<void> {
   for (const { source } of operations.filter(copiesPast)) {
     mustLead(raft);
-    await readLocal(raft, (queries) => queriesForCaller(c, queries).mustHaveBeenAccessible(source));
+    await readLocal(raft, (queries) => queriesForFrame(frame, queries).mustHaveBeenAccessible(source));
   }
 }
 
-async function mustHaveBeenWithinReach(c: Context, { operations }: BatchCommand, { raft }: BatchApiDeps): Promise<void> {
+async function mustHaveBeenWithinReach(frame: Frame, { operations }: BatchCommand, { raft }: BatchApiDeps): Promise<void> {
   const inos = singlesOf(operations).flatMap((each) => (each.kind === 'attach' ? [each.ino] : each.kind === 'copy-node' ? [each.source.ino] : []));
   if (inos.length === 0) return;
   mustLead(raft);
-  await readLocal(raft, (queries) => queriesForCaller(c, queries).mustHaveBeenWithinReach(inos));
+  await readLocal(raft, (queries) => queriesForFrame(frame, queries).mustHaveBeenWithinReach(inos));
 }
 
-function toCommand(request: BatchRequest, { holder, level }: { readonly holder: string | undefined; readonly level: number }, { by, user = anyone }: RouteCaller): BatchCommand {
+function toCommand(request: BatchRequest, { holder, level, takesBodies }: { readonly holder: string | undefined; readonly level: number; readonly takesBodies: () => boolean }, { by, user = anyone }: RouteCaller): BatchCommand {
   const { session } = request;
-  return { kind: 'batch', operation: request.operationId, user, operations: request.operations.map((operation) => forLevel(toOperation(operation), level)), ...(by === undefined ? {} : { by }), ...(session === undefined ? {} : { session }), ...(holder === undefined ? {} : { holder }) };
+  return { kind: 'batch', operation: request.operationId, user, operations: request.operations.map((operation) => forLevel(toOperation(operation, takesBodies), level)), ...(by === undefined ? {} : { by }), ...(session === undefined ? {} : { session }), ...(holder === undefined ? {} : { holder }) };
 }
 
-function toOperation(operation: WireOperation): Operation {
-  return operation.kind === 'together' ? { ...operation, operations: operation.operations.map(toGrouped) } : toSingle(operation);
+function toOperation(operation: WireOperation, takesBodies: () => boolean): Operation {
+  return operation.kind === 'together' ? { ...operation, operations: operation.operations.map((each) => toGrouped(each, takesBodies)) } : toSingle(operation, takesBodies);
 }
 
-function toGrouped(operation: WireSingleOperation): GroupedOperation {
-  const single = toSingle(operation);
+function toGrouped(operation: WireSingleOperation, takesBodies: () => boolean): GroupedOperation {
+  const single = toSingle(operation, takesBodies);
   if (!isGrouped(single)) throw new OffshoreError('bad-request', { field: 'operations', problem: `must not include ${single.kind} in a transaction` });
   return single;
 }
 
-function toSingle(operation: WireSingleOperation): SingleOperation {
+function toSingle(operation: WireSingleOperation, takesBodies: () => boolean): SingleOperation {
   if (operation.kind === 'journal') {
     const { base64, ...target } = operation;
     return { ...target, record: mustDecode(base64, 'base64') };
@@ -196,7 +213,10 @@ function toSingle(operation: WireSingleOperation): SingleOperation {
   if (operation.kind !== 'publish') return operation;
   const { content } = operation;
   if (content.kind !== 'inline') return { ...operation, content };
-  return { ...operation, content: { kind: 'inline', bytes: mustDecode(content.base64, 'content.base64') } };
+  const { base64, ...rest } = content;
+  // `apply` refuses an empty body with `reupload`. A refusal here would hide the outcome of an earlier attempt.
+  const isRefused = rest.storageClass !== undefined && !takesBodies();
+  return { ...operation, content: { ...rest, bytes: mustDecode(isRefused ? '' : base64, 'content.base64') } };
 }
 
 function mustDecode(base64: string, field: string): Uint8Array {

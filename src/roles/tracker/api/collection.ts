@@ -13,11 +13,12 @@ import type { Bundler } from '../duties/bundle.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
-import { readState, type TrackerRaft } from '../tracker-raft.ts';
+import { metaMachine, readState } from '../tracker-raft.ts';
 import { auditCommand } from '../access/route-helpers.ts';
+import { seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
+import { loggedOf } from '../../../storage/meta/core/content/logged-bodies.ts';
 
-export interface CollectionApiDeps {
-  readonly raft: TrackerRaft;
+export interface CollectionApiDeps extends TrackerViewDeps {
   readonly proposer: Pick<Proposer, 'one' | 'clusterAge'>;
   readonly roster: Roster;
   readonly bundler: Pick<Bundler, 'stuck'>;
@@ -29,9 +30,17 @@ export function mountCollectionApi(app: Hono, deps: CollectionApiDeps): void {
     const { age, index: upTo } = readQuery(c, collectionQuery);
     const asOf = age === undefined || upTo === undefined ? undefined : { age, index: upTo };
     const { index, value } = await readState(deps.raft, signal, (queries) => read(queries, deps, asOf));
-    return answerJson(c, { index, ...value } satisfies CollectionAnswer);
+    return answerJson(c, { index, ...value, ...await erasure(deps, signal) } satisfies CollectionAnswer);
   });
   mount(app, 'collectNow', (c, signal) => collectNow(c, deps, signal));
+}
+
+/** Trackers that do not respond or are short of space erase later, and are not waited for. */
+async function erasure(deps: CollectionApiDeps, signal: AbortSignal): Promise<Pick<CollectionAnswer, 'erasure'>> {
+  const through = loggedOf(metaMachine(deps.raft).rows).eraseThrough;
+  if (through === 0) return {};
+  const erased = (await seeTrackers(deps, signal)).map(({ self }) => (self?.disk === 'ample' ? self.erasedThrough : undefined) ?? through);
+  return { erasure: { through, erasedThrough: Math.min(...erased) } };
 }
 
 async function collectNow(c: Context, deps: CollectionApiDeps, signal: AbortSignal): Promise<Response> {

@@ -13,6 +13,7 @@ import type { Rebalancer } from '../duties/rebalance.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import { mustLead } from '../must-lead.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
+import { offersLog } from '../logged/takes-bodies.ts';
 
 export interface LayoutApiDeps {
   readonly raft: TrackerRaft;
@@ -37,7 +38,7 @@ async function layout(c: Context, deps: LayoutApiDeps, signal: AbortSignal): Pro
   if (asked.class !== undefined && isClient) await layOut(asked.class, deps, signal);
   const { value } = await readState(deps.raft, signal, (queries) => read(queries, deps.layouts, asked.known));
   const cluster = mustExist(deps.raft.status().cluster, 'a running tracker knows its cluster');
-  return answerJson(c, { ...value, cluster } satisfies LayoutAnswer);
+  return answerJson(c, { ...value, cluster, logsBodies: offersLog(deps.raft) } satisfies LayoutAnswer);
 }
 
 /** The stamp is read before the layout: a stamp that is too old costs a retry, one that is too new could lose a chunk. */

@@ -3,7 +3,6 @@
 import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
-import { toBase64 } from '../../../base/base64.ts';
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import {
@@ -24,6 +23,7 @@ import { mapLimit } from '../../../async/for-each-limit.ts';
 import type { AuthorizedManifest, UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import { queriesForCaller } from '../access/route-helpers.ts';
 import { editLocksQuery } from '../../../protocol/console-api.ts';
+import { encodeJsonBytes } from '../../../protocol/json-body.ts';
 
 export interface NamespaceApiDeps {
   readonly raft: StateReader;
@@ -102,13 +102,13 @@ async function manifest(c: Context, deps: NamespaceApiDeps, signal: AbortSignal)
     : await deps.recalls.read({ holder: holderOf(c), reach: { inos: [ino as Ino] } }, signal, (queries) => queriesForCaller(c, queries).manifest({ kind: 'ino', ino: ino as Ino }, range));
   const { node: info, body } = value;
   const content = body.kind === 'bundled' && (wants === undefined || value.bundles === 'hidden')
-    ? { kind: 'inline', base64: toBase64(await deps.bundled.read(value, body, signal)) } as const
+    ? { kind: 'inline', base64: encodeJsonBytes(await deps.bundled.read(value, body, signal)) } as const
     : toWireContent(value, range.fromPage);
   return answerJson(c, { index, node: info, content } satisfies ManifestAnswer);
 }
 
 export function toWireContent({ node: info, body }: FileManifest, firstPage: number): ManifestAnswer['content'] {
-  if (body.kind === 'inline') return { kind: 'inline', base64: toBase64(body.bytes) };
+  if (body.kind === 'inline') return { kind: 'inline', base64: encodeJsonBytes(body.bytes) };
   const { storageClass = '' } = info;
   if (body.kind === 'bundled') return { ...body, storageClass };
   const { chunkBytes, pageCount, pages } = body;
@@ -148,7 +148,7 @@ function hasBytesInline({ body, bundles }: AuthorizedManifest): boolean {
 }
 
 function toListed({ node: { ino, version, storageClass = '', contentId }, body }: FileManifest): ListedManifest {
-  if (body.kind === 'inline') return { ino, version, storageClass, pageCount: 0, entries: [], inline: toBase64(body.bytes) };
+  if (body.kind === 'inline') return { ino, version, storageClass, pageCount: 0, entries: [], inline: encodeJsonBytes(body.bytes) };
   if (body.kind === 'bundled') {
     const { bundle, offset, chunkBytes } = body;
     const place = { offset, chunkBytes, contentId: mustExist(contentId, 'a file has a content id') };

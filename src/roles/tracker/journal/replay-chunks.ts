@@ -1,4 +1,4 @@
-// Reads and stores the chunks of a replay, in one storage class and under one stamp, as a client would.
+// Reads and stores the chunks of a replay or a move, in one storage class and under one stamp, as a client would.
 
 import { mustExist } from '../../../base/assert.ts';
 import { concatBytes, isZero, toHex } from '../../../base/bytes.ts';
@@ -66,6 +66,10 @@ export class ReplayChunks {
 
   async store(bytes: Uint8Array, signal: AbortSignal): Promise<ManifestEntry> {
     if (isZero(bytes)) return { kind: 'hole', bytes: bytes.length };
+    return { kind: 'chunk', ...(await this.storeChunk(bytes, signal)) };
+  }
+
+  async storeChunk(bytes: Uint8Array, signal: AbortSignal): Promise<BundleChunk> {
     const { storageClass, stamp, layout } = this.target;
     const chunk = this.#idOf(bytes);
     const headers = chunkWriteHeaders({ layout: layout.version, stamp, reach: undefined });
@@ -77,7 +81,7 @@ export class ReplayChunks {
       timeoutMs: timeoutFor(bytes.length),
     } as const;
     await this.#trySeeders(chunk, signal, (seeder) => sendToSeeder(seeder, request, this.#deps, signal));
-    return { kind: 'chunk', chunk, bytes: bytes.length };
+    return { chunk, bytes: bytes.length };
   }
 
   #idOf(bytes: Uint8Array): ChunkId {

@@ -8,6 +8,7 @@ import { KiB, MiB } from '../../../base/limits/measures.ts';
 import { judgeSpace } from '../../../raft/driver/disk/disk-floors.ts';
 import type { FileIo, DiskSpace } from '../../../storage/file-io.ts';
 import type { OpenKv } from '../../../storage/kv/kv.ts';
+import { prewrittenName } from '../../../storage/kv/prewritten-records.ts';
 
 export class SpaceReserve {
   /** Reports a full disk as merely low while the reserve lasts. */
@@ -85,7 +86,10 @@ export class SpaceReserve {
   async #logBytes(folder: string): Promise<number> {
     let bytes = 0;
     for (const name of await this.#real.list(folder)) {
-      const file = name.endsWith('.log') ? await this.#real.open(`${folder}/${name}`, 'read') : undefined;
+      const file =
+        name.endsWith('.log') || name === prewrittenName
+          ? await this.#real.open(`${folder}/${name}`, 'read')
+          : undefined;
       bytes += (await file?.size().finally(() => file.close())) ?? 0;
     }
     return bytes;

@@ -38,7 +38,6 @@ import { answer, answerJson, frameOf, jsonAnswer, mount, readJson, readQuery } f
 import { type AccessRouteDeps, nowOf, readRows } from '../access/route-helpers.ts';
 import type { S3Secrets } from '../access/s3-secrets.ts';
 import { metaMachine } from '../tracker-raft.ts';
-import { mustLead } from '../must-lead.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { toWireContent } from '../api/namespace.ts';
 import { resultOf } from '../batched-result.ts';
@@ -57,7 +56,6 @@ type PackedKeyLookup = { -readonly [Field in keyof WireKeyLookup]: WireKeyLookup
 export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   mount(app, 's3Ticket', async (c, signal) => {
     const request = await readJson(c, s3TicketRequest, 8 * limits.headersBytesMax, signal);
-    mustLead(deps.raft);
     const found = await readRows(deps, signal, (view) => ticketFor(view, request, deps));
     if (found.ticket !== undefined) await ensureBucketsDirectory(deps, signal);
     return answerJson(c, found);

@@ -113,7 +113,7 @@ function checkOperation(operation: Operation): void {
 }
 
 function checkContent(content: FileContent): void {
-  if (content.kind === 'inline') return;
+  if (content.kind === 'inline') return must(isWellFormed(content.storageClass ?? ''), 'content');
   must(isCount(content.bytes) && isCount(content.chunkBytes) && isCount(content.stamp) && isWellFormed(content.storageClass), 'content');
   if (content.kind === 'bundled') return must(isHex(content.contentId, 64) && isHex(content.bundle.chunk, 64) && isCount(content.bundle.bytes) && isCount(content.offset), 'bundle location');
   must(isHex(content.contentId, 64) && (content.upload === undefined || isHex(content.upload, 32)), 'content id');

@@ -6,6 +6,7 @@ import { levelOfOperation } from '../../../model/operation.ts';
 import { levelOfAccessChange } from './access/change.ts';
 import type { Command } from './command.ts';
 import { levelOfSetting } from './settings.ts';
+import { fromLog } from './content/logged-bodies.ts';
 
 /** The level of clusters and programs that predate format levels. */
 export const firstLevel = 1;
@@ -33,8 +34,9 @@ export function levelOf(command: Command): number {
     case 'set-config':
       return levelOfSetting(command.setting.name);
     case 'thin':
-    case 'relocate':
       return 2;
+    case 'relocate':
+      return command.files.some(({ from }) => from === fromLog) ? 6 : 2;
     case 'recall-leases':
     case 'expire-leases':
       return 3;

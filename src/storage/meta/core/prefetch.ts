@@ -18,6 +18,7 @@ import { type ChangeRow, changeTable, operationTable } from './records/records-c
 import { detachedTable, direntTable, hasContent, historyTable, type Inode, inodeTable, quotaTable, standingTable } from './records/records-names.ts';
 import { rootIno } from './namespace/resolve.ts';
 import type { Table } from './records/tables.ts';
+import { fromLog, loggedTable } from './content/logged-bodies.ts';
 
 /** `undefined`: not fetched yet. `null`: no such row. */
 export type Peek = (key: Key) => Uint8Array | null | undefined;
@@ -121,7 +122,8 @@ function wishCommand(wishes: Wishes, command: Command): void {
       wishEntries(wishes, formatStorageClass(fromClassCode(command.classCode)), [{ kind: 'chunk', ...command.bundle }]);
       for (const { content, from } of command.files) {
         wishes.wish(contentTable, content);
-        wishPage(wishes, { classCode: command.classCode, page: from });
+        if (from === fromLog) wishes.wish(loggedTable, content);
+        else wishPage(wishes, { classCode: command.classCode, page: from });
       }
       return;
     case 'reap':

@@ -9,12 +9,14 @@ import { readHexField, readVariant, writeHex } from '../records/record-parts.ts'
 
 const pageKinds = ['carried', 'staged'] as const;
 const entryKinds = ['hole', 'chunk'] as const;
-const contentKinds = ['inline', 'chunked', 'bundled'] as const;
+const contentKinds = ['inline', 'chunked', 'bundled', 'logged'] as const;
 
 export function writeContent(writer: ByteWriter, content: FileContent): void {
-  writer.u8(contentKinds.indexOf(content.kind));
+  const isLogged = content.kind === 'inline' && content.storageClass !== undefined;
+  writer.u8(contentKinds.indexOf(isLogged ? 'logged' : content.kind));
   if (content.kind === 'inline') {
     writer.bytes(content.bytes);
+    if (content.storageClass !== undefined) writer.text(content.storageClass);
     return;
   }
   writer.varint(content.bytes).varint(content.chunkBytes).text(content.storageClass);
@@ -32,6 +34,7 @@ export function writeContent(writer: ByteWriter, content: FileContent): void {
 export function readContent(reader: ByteReader): FileContent {
   const kind = readVariant(reader, contentKinds);
   if (kind === 'inline') return { kind, bytes: reader.bytes() };
+  if (kind === 'logged') return { kind: 'inline', bytes: reader.bytes(), storageClass: reader.text() };
   const head = {
     bytes: reader.varint(),
     chunkBytes: reader.varint(),

@@ -7,12 +7,14 @@ import type { Context } from '../context.ts';
 import { emitFeed } from './feed.ts';
 import { collectionFact, noCollection } from '../records/records-facts.ts';
 import { type ChunkRow, chunkTable, type ClassChunk, condemnedTable, unreferencedTable } from '../records/records-content.ts';
+import { eraseLoggedBodies } from './logged-bodies.ts';
 
 /** Marks what an administrator does not want to wait for; the leader's duties do the rest. */
 export function collectNow(context: Context, what: 'history' | 'chunks'): CommandResult {
   const { draft, index, age } = context;
   const fact = draft.get(collectionFact, 'only') ?? noCollection;
   draft.put(collectionFact, 'only', what === 'history' ? { ...fact, dropHistoryThrough: index } : { ...fact, dropChunksBefore: { index, age }, purgeThrough: index });
+  if (what === 'chunks') eraseLoggedBodies(context);
   return { kind: 'done' };
 }
 

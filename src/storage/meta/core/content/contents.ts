@@ -19,6 +19,7 @@ import { holdPage, holdStaged, maybeHoldAgain, releasePage } from './pages.ts';
 import { type ClassPage, contentCountTable, contentTable, pageTable } from '../records/records-content.ts';
 import { type FileBodyRef, hasContent } from '../records/records-names.ts';
 import { releaseInSteps } from '../claims/release-in-steps.ts';
+import { addLoggedBody, mustAcceptBody, removeLoggedBody } from './logged-bodies.ts';
 
 export interface PreparedContent {
   readonly bytes: number;
@@ -29,21 +30,24 @@ export interface PreparedContent {
 /** Checks everything about what a writer wants to publish, takes the references and makes the content row. */
 export function prepareContent(context: Context, content: FileContent): PreparedContent {
   switch (content.kind) {
-    case 'inline': return prepareInline(context, content.bytes);
+    case 'inline': return prepareInline(context, content);
     case 'chunked': return prepareChunked(context, content);
     case 'bundled': return prepareBundled(context, content);
     default: return unreachable(content);
   }
 }
 
-function prepareInline(context: Context, bytes: Uint8Array): PreparedContent {
-  if (bytes.length > context.settings.inlineBytes) throw refusal('bad-request', { reason: 'too large to be inline', bytes: bytes.length });
+function prepareInline(context: Context, { bytes, storageClass }: Extract<FileContent, { kind: 'inline' }>): PreparedContent {
+  const code = storageClass === undefined ? undefined : mustAcceptBody(context, bytes.length, storageClass);
+  if (code === undefined && bytes.length > context.settings.inlineBytes) throw refusal('bad-request', { reason: 'too large to be inline', bytes: bytes.length });
   const entries: ManifestEntry[] = bytes.length === 0 ? [] : [{ kind: 'chunk', chunk: toHex(context.sha256([bytes])) as ChunkId, bytes: bytes.length }];
   const contentId = contentIdOf({ bytes: bytes.length, chunkBytes: limits.chunkBytesDefault, entries }, context.sha256);
   if (bytes.length === 0) return { bytes: 0, contentId, body: { kind: 'empty' } };
   const number = allocate(context.draft, 'content');
   context.draft.insert(contentTable, number, { kind: 'inline', bytes });
-  return { bytes: bytes.length, contentId, body: { kind: 'inline', content: number } };
+  if (code === undefined) return { bytes: bytes.length, contentId, body: { kind: 'inline', content: number } };
+  addLoggedBody(context, number, { classCode: code, bytes: bytes.length });
+  return { bytes: bytes.length, contentId, body: { kind: 'chunked', content: number, chunkBytes: limits.chunkBytesDefault, classCode: code } };
 }
 
 function prepareChunked(context: Context, content: Extract<FileContent, { kind: 'chunked' }>): PreparedContent {
@@ -147,6 +151,7 @@ export function releaseContent(context: Context, body: FileBodyRef): number {
   if (count > 1) return 0;
   const content = mustExist(draft.get(contentTable, body.content), 'a counted content exists');
   draft.remove(contentTable, body.content);
+  if (content.kind === 'inline' && body.kind === 'chunked') removeLoggedBody(context, body.content);
   if (content.kind === 'inline') return 0;
   if (content.kind === 'bundled') {
     leaveBundle(context, content, { content: body.content, bytes: content.bytes });

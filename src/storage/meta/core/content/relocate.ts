@@ -1,5 +1,5 @@
-// Moves small files into another bundle, either from a bundle that has lost files or from chunks of their own. Their
-// content is unchanged, so versions, history and snapshots are unaffected. The leader has had the new chunk written.
+// Moves small files into another bundle, from a bundle that has lost files, from chunks of their own or from the state.
+// Their content is unchanged, so versions, history and snapshots are unaffected. The leader has had the new chunk written.
 // Its stamp and each file are validated again here, which makes the command idempotent.
 
 import type { PageId } from '../../../../base/ids.ts';
@@ -9,7 +9,7 @@ import { joinBundle, leaveBundle, setGap, mergeGaps } from './bundles.ts';
 import { condemnIdle } from './collect.ts';
 import type { Command, CommandResult, RelocatedFile } from '../command.ts';
 import { type Context, refusal, type Steps } from '../context.ts';
-import { holdPage, releasePage } from './pages.ts';
+import { holdPage, releasePage, maybeHoldAgain } from './pages.ts';
 import {
   type ClassChunk,
   type Content,
@@ -19,6 +19,7 @@ import {
   pageTable,
 } from '../records/records-content.ts';
 import { collectionFact, noCollection } from '../records/records-facts.ts';
+import { fromLog, loggedTable, removeLoggedBody } from './logged-bodies.ts';
 
 type Relocate = Extract<Command, { kind: 'relocate' }>;
 
@@ -40,7 +41,7 @@ export function* relocate(context: Context, command: Relocate): Steps<CommandRes
   const needed = new Set<number>();
   let page: PageId | undefined;
   for (const file of files) {
-    const to = relocateOne(context, command, file, isMarked(file.from) ? purging : context);
+    const to = relocateOne(context, { ...command, page }, file, isMarked(file.from) ? purging : context);
     if (to === undefined) skipped.push(file);
     else needed.add(file.offset);
     page ??= to;
@@ -49,7 +50,14 @@ export function* relocate(context: Context, command: Relocate): Steps<CommandRes
   // The new chunk also contains the bytes of any file that was deleted in the meantime.
   const unneeded = skipped.filter(({ offset }) => !needed.has(offset));
   const gap = unneeded.reduce<Gap | undefined>(
-    (all, { from }) => mergeGaps(all, gaps.get(from) ?? { since: age, why: 'for-good' }),
+    (all, { from }) =>
+      mergeGaps(
+        all,
+        gaps.get(from) ?? {
+          since: from === fromLog && marked.index > command.stamp ? marked.age : age,
+          why: 'for-good',
+        },
+      ),
     undefined,
   );
   if (page !== undefined) setGap(draft, { classCode, page }, gap);
@@ -61,24 +69,28 @@ export function* relocate(context: Context, command: Relocate): Steps<CommandRes
 /** Returns the page of the new chunk, or undefined if the file is no longer in its old location. */
 function relocateOne(
   context: Context,
-  { classCode, bundle, stamp }: Relocate,
+  { classCode, bundle, stamp, page: held }: Relocate & { readonly page: PageId | undefined },
   file: RelocatedFile,
   releasing: Context,
 ): PageId | undefined {
   const { draft } = context;
   const { content, from, offset } = file;
   const row = draft.get(contentTable, content);
-  const bytes =
-    row === undefined || row.kind === 'inline' || row.classCode !== classCode ? undefined : bytesIn(context, row, from);
-  if (row === undefined || bytes === undefined) return undefined;
+  const logged = from === fromLog ? draft.get(loggedTable, content) : undefined;
+  if (row === undefined || (row.kind === 'inline' ? logged : row)?.classCode !== classCode) return undefined;
+  const bytes = row.kind === 'inline' ? row.bytes.length : bytesIn(context, row, from);
+  if (bytes === undefined) return undefined;
   if (offset + bytes > bundle.bytes)
     throw refusal('bad-request', { reason: 'a file extends past the end of its bundle', offset, bytes });
   const entries = [{ kind: 'chunk', ...bundle } as const];
-  const { page } = holdPage(context, { classCode, entries, chunkBytes: limits.chunkBytesMax, stamp });
+  const { page } =
+    (held && maybeHoldAgain(context, { classCode, page: held })) ||
+    holdPage(context, { classCode, entries, chunkBytes: limits.chunkBytesMax, stamp });
   draft.put(contentTable, content, { kind: 'bundled', classCode, page, offset, bytes });
   joinBundle(draft, { classCode, page }, { content, bytes });
   if (row.kind === 'bundled') leaveBundle(releasing, { classCode, page: from }, { content, bytes });
-  releasePage(releasing, { classCode, page: from });
+  if (row.kind === 'inline') removeLoggedBody(context, content);
+  else releasePage(releasing, { classCode, page: from });
   return page;
 }
 

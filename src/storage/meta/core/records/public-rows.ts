@@ -32,6 +32,7 @@ const publicTables: ReadonlySet<number> = new Set(
       'bundle',
       'gap',
       'ownedBytes',
+      'logged',
     ] as const
   ).map((name) => tableNumbers[name]),
 );

@@ -71,6 +71,7 @@ export const tableNumbers = {
   treeGuard: 66,
   heir: 67,
   restoredTree: 68,
+  logged: 69,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;

@@ -2,8 +2,8 @@
 // remainder with the same CRC, which takes only XORs (docs/decisions/0296).
 
 import { crc32 } from 'node:zlib';
-import { limits } from '../../base/limits.ts';
-import { instantiate } from '../../base/wasm.ts';
+import { limits } from '../base/limits.ts';
+import { instantiate } from '../base/wasm.ts';
 import { wasm } from './crc32-fold.wat';
 
 interface Kernel {

@@ -4,8 +4,8 @@ import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { patternBytes } from '../../../test/support/fake-client.ts';
-import { limits } from '../../base/limits.ts';
+import { patternBytes } from '../../test/support/fake-client.ts';
+import { limits } from '../base/limits.ts';
 import { blockCrc } from './block-crc.ts';
 
 test('blocks of any length and alignment have the CRC-32 that zlib computes, and stay unchanged', () => {
