@@ -15,7 +15,6 @@ import { kubernetesBundle, kubernetesBundleName } from './scripts/build/kubernet
 import { copyAddons, levelAddon } from './scripts/build/level-addon.mjs';
 import { libraryFiles } from './scripts/build/library.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
-import { plainMembers } from './scripts/build/plain-members.mjs';
 import { withPlainWrappers } from './scripts/build/plain-wrappers.mjs';
 import { withQuickSpreads } from './scripts/build/quick-spreads.mjs';
 import { compiledWat } from './scripts/compiled-wat.mjs';
@@ -45,7 +44,7 @@ export async function build(outDir = join(root, 'dist'), plugins = []) {
     logLevel: 'warning',
     // Only strings: esbuild makes a module of an object, and has every other module import it.
     define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_CONSOLE: JSON.stringify(JSON.stringify(page.files)), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(JSON.stringify(addons.attributes)), OFFSHORE_FFI_ADDONS: JSON.stringify(JSON.stringify(addons.ffi)) },
-    plugins: [levelAddon(addons.level), compiledWat, ...plugins, plainMembers],
+    plugins: [levelAddon(addons.level), compiledWat, ...plugins],
   });
   writeFileSync(temporary, await withQuickSpreads(withPlainWrappers(readFileSync(temporary, 'latin1'))), 'latin1');
   const others = [[addons.attributes, attributesPackage], [addons.ffi, ffiPackage]].flatMap(([names, folder]) => (Object.keys(names).length === 0 ? [] : [partOf(folder)]));

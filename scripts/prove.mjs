@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as esbuild from 'esbuild';
 import { build } from '../build.mjs';
-import { plainMembersAndQuickSpreads } from './build/plain-members.mjs';
+import { quickSpreads } from './build/quick-spreads.mjs';
 import { compiledWat } from './compiled-wat.mjs';
 import { root } from './source-files.mjs';
 
@@ -97,7 +97,7 @@ async function startBundle() {
   if (proof.on === 'executable' && process.env['OFFSHORE_BUILT'] === undefined) await build();
   await esbuild.build({
     absWorkingDir: root, entryPoints: ['main', ...(proof.with ?? [])].map((program) => `test/${proof.folder}/${program}.ts`), outdir, outExtension: { '.js': '.mjs' },
-    bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'linked', sourcesContent: false, logLevel: 'warning', plugins: [compiledWat, plainMembersAndQuickSpreads],
+    bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'linked', sourcesContent: false, logLevel: 'warning', plugins: [compiledWat, quickSpreads],
   });
   // The short runs of ./scripts/test pass V8 flags.
   const argv = [...process.execArgv, '--enable-source-maps', join(outdir, 'main.mjs'), ...(proof.args ?? []), ...args];

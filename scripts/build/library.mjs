@@ -4,7 +4,7 @@
 import * as esbuild from 'esbuild';
 import { compiledWat } from '../compiled-wat.mjs';
 import { read, root } from '../source-files.mjs';
-import { plainMembersAndQuickSpreads } from './plain-members.mjs';
+import { quickSpreads } from './quick-spreads.mjs';
 
 /** Returns the contents by file name. */
 export async function libraryFiles() {
@@ -19,7 +19,7 @@ export async function libraryFiles() {
     format: 'cjs',
     legalComments: 'none',
     logLevel: 'warning',
-    plugins: [compiledWat, plainMembersAndQuickSpreads],
+    plugins: [compiledWat, quickSpreads],
   });
   return {
     'library.cjs': outputFiles[0].text,

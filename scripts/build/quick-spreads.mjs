@@ -2,7 +2,10 @@
 // spread first, and gives each clone a new hidden class as soon as a field is added. That takes ten times as long,
 // and slows all code that reads it (docs/decisions/0097). After an empty first spread, the fields are copied.
 
+import { readFile } from 'node:fs/promises';
+import { join, sep } from 'node:path';
 import { transform } from 'esbuild';
+import { root } from '../source-files.mjs';
 
 /** `code` must be minified. Throws if a string or pattern in it looks like a spread. */
 export async function withQuickSpreads(code) {
@@ -11,6 +14,17 @@ export async function withQuickSpreads(code) {
   if (before === after) return quick;
   throw new Error('The bundle contains "{..." outside an object spread, for example in a string; rewrite that code');
 }
+
+/** A plugin that does the same to the source, for bundles that are not minified. */
+export const quickSpreads = {
+  name: 'quick-spreads',
+  setup(build) {
+    build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      if (!path.startsWith(join(root, 'src') + sep) || path.endsWith('.test.ts')) return undefined;
+      return { contents: (await readFile(path, 'utf8')).replace(/\{(?=\s+\.\.\.)/g, '{ ...void 0,'), loader: 'ts' };
+    });
+  },
+};
 
 /** esbuild removes empty spreads. Returns undefined if the code cannot be parsed. */
 async function simplified(code) {

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import * as esbuild from 'esbuild';
-import { plainMembersAndQuickSpreads } from '../build/plain-members.mjs';
+import { quickSpreads } from '../build/quick-spreads.mjs';
 import { compiledWat } from '../compiled-wat.mjs';
 import { root } from '../source-files.mjs';
 import { tellingTests } from '../telling-tests.mjs';
@@ -27,7 +27,7 @@ const options = {
   sourcemap: 'external',
   sourcesContent: false,
   logLevel: 'silent',
-  plugins: [tellingTests, compiledWat, plainMembersAndQuickSpreads],
+  plugins: [tellingTests, compiledWat, quickSpreads],
 };
 
 export function bundleOf(path) {

@@ -16,12 +16,12 @@ export async function bundle(entry: string, bug: PlantedBug | undefined): Promis
   const outfile = `${outputFolder}/${process.pid}/${entry.replaceAll('/', '-').replace(/\.ts$/, '')}-${bug?.id ?? 'as-it-is'}.mjs`;
   const { tellingTests } = await import(resolve('scripts/telling-tests.mjs')) as { readonly tellingTests: esbuild.Plugin };
   const { compiledWat } = await import(resolve('scripts/compiled-wat.mjs')) as { readonly compiledWat: esbuild.Plugin };
-  const { plainMembersAndQuickSpreads } = await import(resolve('scripts/build/plain-members.mjs')) as { readonly plainMembersAndQuickSpreads: esbuild.Plugin };
+  const { quickSpreads } = await import(resolve('scripts/build/quick-spreads.mjs')) as { readonly quickSpreads: esbuild.Plugin };
   // Another detector may be starting the same bundle, and must not see half of it.
   const written = `${outfile}.${randomUUID()}.mjs`;
   const { metafile } = await esbuild.build({
     entryPoints: [entry], outfile: written, bundle: true, metafile: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external',
-    banner: { js: tellCpuTime }, logLevel: 'silent', plugins: [tellingTests, compiledWat, ...(bug === undefined ? [] : [planting(bug)]), plainMembersAndQuickSpreads],
+    banner: { js: tellCpuTime }, logLevel: 'silent', plugins: [tellingTests, compiledWat, ...(bug === undefined ? [] : [planting(bug)]), quickSpreads],
   });
   await rename(written, outfile);
   if (bug !== undefined && metafile.inputs[bug.file] === undefined) throw new Error(`${entry} does not import ${bug.file}, so it cannot detect ${bug.id}`);
