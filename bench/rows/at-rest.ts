@@ -15,7 +15,7 @@ import { listings, S3Load } from '../harness/s3-load.ts';
 import { contestsOf, directoriesOf } from './meta-contests.ts';
 import { amountOf, clientCount, everybody } from './meta.ts';
 import { prepareProgram, trialOn } from './mounted-programs.ts';
-import { untilEvicted, workloadsOf } from './object-stores.ts';
+import { untilMoved, workloadsOf } from './object-stores.ts';
 import type { Row } from './row.ts';
 
 type Measure = (races: PairedRaces, clusters: readonly OwnCluster[], bench: Bench) => Promise<void>;
@@ -45,7 +45,7 @@ const s3Requests: Measure = async (races, clusters, bench) => {
       );
     for (const client of clients.values()) await client.untilReady();
     for (const load of workloadsOf(bench)) {
-      if (load.verb === 'GET' && load.bytes <= limits.bundledBytesMax) await untilEvicted(bench);
+      if (load.verb === 'GET' && load.bytes <= limits.bundledBytesMax) await untilMoved(bench);
       const amount = load.verb === 'list' ? listings : load.objects;
       for (let runsBack = bench.sizes.rounds - 1; runsBack >= 0; runsBack -= 1) {
         await races.round({ name: load.name, unit: 'operations/s', amount }, (cluster) => ({

@@ -87,7 +87,7 @@ export const frozenSeeder: Row = {
           using client = new S3Load({ url: live.url('s3-1'), ...(await addS3Key(live)) }, bench.signal);
           await client.untilReady();
           await client.run('PUT', load);
-          if (verb === 'GET') await untilEvicted(bench);
+          if (verb === 'GET') await untilMoved(bench);
           await client.run(verb, load);
           const work = async (): Promise<number> => {
             process.kill(Number(live.pid(`seeder-${1 + (round % 3)}`)), 'SIGSTOP');
@@ -130,16 +130,16 @@ async function runWorkloads({ store, contenders }: Entrant, bench: Bench): Promi
     await client.untilReady();
     for (const verb of ['PUT', 'GET', 'DELETE'] as const) await client.run(verb, first as Load);
     for (const [work, contender] of contenders) {
-      if (work.verb === 'GET' && work.bytes <= limits.bundledBytesMax) await untilEvicted(bench);
+      if (work.verb === 'GET' && work.bytes <= limits.bundledBytesMax) await untilMoved(bench);
       await contender.measure({ groups, work: async () => void (await client.run(work.verb, work)) });
     }
   });
   await serving.finally(() => rm(`${bench.folder}/store`, { recursive: true, force: true }));
 }
 
-/** The S3 role caches small objects that it has just stored, but these rows must measure reads from seeders. */
-export function untilEvicted({ signal }: Bench): Promise<void> {
-  return pause(limits.recentBodiesMs, undefined, { signal });
+/** Small objects leave the log within seconds, and these rows must measure reads from seeders. */
+export function untilMoved({ signal }: Bench): Promise<void> {
+  return pause(2 * limits.loggedBodyMs, undefined, { signal });
 }
 
 function compare(

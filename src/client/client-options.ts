@@ -9,7 +9,6 @@ import type { ClientLog } from './client-log.ts';
 import type { LogIndex } from '../base/ids.ts';
 import type { ClusterIdentity } from '../rpc/cluster-identity.ts';
 import type { ChunkReaderDeps } from './read/chunk-reader.ts';
-import type { RecentBodies } from './shared/recent-bodies.ts';
 import type { Mediation } from './shared/shared-batches.ts';
 
 export interface OffshoreClientOptions {
@@ -41,8 +40,6 @@ export interface OffshoreClientDeps {
   readonly localUrls?: ReadonlySet<string> | undefined;
   /** For an owner that needs to know which cluster has responded. */
   readonly identity?: ClusterIdentity;
-  /** For clients that share calls. One cache serves all clients of a process. */
-  readonly recentBodies?: RecentBodies;
   /** For clients in a node that has a key. */
   readonly mediation?: Mediation | undefined;
   /** Replaces the seeders, for a client that reads from a backup. */

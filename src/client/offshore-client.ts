@@ -172,7 +172,7 @@ class OffshoreClient implements ServingFiles {
     const session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal });
     this.trees = new ClusterTrees({ trackers: this.#trackers, session, level, clock, rng });
     const zone = options.zone === undefined ? {} : { zone: options.zone };
-    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, ranges: shares && new SharedRanges(shares), recentBodies: deps.recentBodies, source: deps.chunkSource, hasher, clock, rng, ...(log === undefined ? {} : { log }) });
+    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, ranges: shares && new SharedRanges(shares), source: deps.chunkSource, hasher, clock, rng, ...(log === undefined ? {} : { log }) });
     this.#bundles = new BundleReader({ layouts: this.#layouts, seeders: this.#seeders, reader: this.#reader, doubts: this.#doubts, hasher, sha256, clock });
     this.#bandwidth = new Bandwidth({ clock });
     this.#downloads = { trackers: this.#trackers, reader: this.#reader, hasher, bandwidth: this.#bandwidth, bundles: this.#bundles };
@@ -191,7 +191,7 @@ class OffshoreClient implements ServingFiles {
       },
     };
     this.backups = clusterBackups({ ...uploads, identity, send });
-    this.bodies = new SharedBodies(uploads, batches, deps.recentBodies);
+    this.bodies = new SharedBodies(uploads, batches);
     this.#uploads = shares === undefined ? uploads : { ...uploads, bodies: this.bodies };
     const heldClasses = new LeasedFileClass({ trackers: this.#trackers, clock });
     const contents = new ClusterContents({ context: this.#uploads, classes: heldClasses });

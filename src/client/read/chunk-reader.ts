@@ -1,7 +1,6 @@
 // Reads one chunk from the best copy that gives the right bytes, or from the first shards that do. What it returns has been compared with the chunk's id;
 // it never says that a chunk is gone before it has asked every seeder of a fresh layout.
 
-import type { RecentBodies } from '../shared/recent-bodies.ts';
 import type { SharedRanges } from '../shared/shared-ranges.ts';
 import type { ChunkPart } from '../../model/chunk-parts.ts';
 import { within } from '../../async/deadline.ts';
@@ -46,7 +45,6 @@ export interface ChunkReaderDeps {
   readonly log?: ClientLog;
   /** Of a client that serves many requests at once. */
   readonly ranges?: SharedRanges | undefined;
-  readonly recentBodies?: RecentBodies | undefined;
   /** Returns verified bytes in place of the seeders. */
   readonly source?: ((chunk: ChunkToRead, signal: AbortSignal) => Promise<Uint8Array>) | undefined;
 }
@@ -125,9 +123,7 @@ export class ChunkReader {
 
   /** A small part, in a call that it shares with other reads. Undefined when that does not give the right bytes. */
   async readShared(chunk: Omit<ChunkToRead, 'path'>, { offset, bytes }: ChunkPart, isRight: (found: Uint8Array) => Promise<boolean>, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { ranges, recentBodies, layouts, doubts } = this.#deps;
-    const recent = recentBodies?.read(chunk.chunk, { offset, bytes });
-    if (recent !== undefined && await isRight(recent)) return recent;
+    const { ranges, layouts, doubts } = this.#deps;
     const layout = layouts.peek();
     const parsed = parseStorageClass(chunk.storageClass);
     if (ranges === undefined || layout === undefined || (parsed?.kind === 'ec' && isCut(parsed, chunk.bytes))) return undefined;

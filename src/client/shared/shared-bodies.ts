@@ -12,7 +12,6 @@ import { abandonChunks } from '../write/abandon.ts';
 import { type FileToBundle, bundleFiles } from '../write/bundle-files.ts';
 import { toContent } from '../write/small-contents.ts';
 import type { UploadContext } from '../write/upload-context.ts';
-import type { RecentBodies } from './recent-bodies.ts';
 import type { SharedBatches } from './shared-batches.ts';
 
 export interface StoredBody {
@@ -30,19 +29,13 @@ const loggedReach: Reach = { copies: 2, lossesSurvived: 1 };
 export class SharedBodies {
   readonly #context: SharedBodiesContext;
   readonly #batches: Pick<SharedBatches, 'pending'> | undefined;
-  readonly #recent: RecentBodies | undefined;
   /** By storage class, so that a class without space fails only its own files. */
   readonly #calls = new Map<string, SharedCalls<Uint8Array, StoredBody>>();
   #bundling = 0;
   #busyUntilMs = 0;
 
-  constructor(
-    context: SharedBodiesContext,
-    batches: Pick<SharedBatches, 'pending'> | undefined,
-    recent: RecentBodies | undefined,
-  ) {
+  constructor(context: SharedBodiesContext, batches: Pick<SharedBatches, 'pending'> | undefined) {
     this.#context = context;
-    this.#recent = recent;
     this.#batches = batches;
   }
 
@@ -103,7 +96,6 @@ export class SharedBodies {
     const send = async (chunk: FileToBundle, fileCount: number): Promise<Omit<StoredBody, 'content'>> => {
       const reference = { chunk: chunk.chunk, bytes: chunk.bytes.length };
       const { reach } = writer.judge(reference, await writer.send(chunk, grant, signal, pace), grant);
-      if (pace === 'small') this.#recent?.put(chunk.chunk, chunk.bytes);
       let remaining = fileCount;
       const abandon = async (): Promise<void> => {
         remaining -= 1;

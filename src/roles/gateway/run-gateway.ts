@@ -2,7 +2,6 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
-import { RecentBodies } from '../../client/shared/recent-bodies.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
 import { fingerprintHasher } from '../../platform/hashing/fingerprint-hasher.ts';
@@ -43,7 +42,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const hasher = lifecycle.own('hash pool', deps.localUrls?.size ? nodeHasher() : fingerprintHasher(nodeHasher()), (each) => each.close());
   const cluster = new ClusterIdentity();
-  const serving = { clock, rng, hasher, sha256: sha256Of, log, localUrls: deps.localUrls, recentBodies: new RecentBodies({ clock }) };
+  const serving = { clock, rng, hasher, sha256: sha256Of, log, localUrls: deps.localUrls };
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });
   const route = batchRoute('mediatedBatches', { trackers: guests, clock });
   const clientOn = (send: Send, mediation?: Mediation): RemoteFiles => createServingClient({ trackers }, { ...serving, send, mediation, identity: cluster });

@@ -8,7 +8,6 @@ import { memoizeLast3 } from '../../base/memoize-last.ts';
 import { limits } from '../../base/limits.ts';
 import { explainOldLeader } from '../../client/admin/account-admin.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
-import { RecentBodies } from '../../client/shared/recent-bodies.ts';
 import type { ServingFiles } from '../../client/shared/serving-files.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { EncryptionCoverage } from '../../model/encryption.ts';
@@ -43,7 +42,6 @@ export class ClusterForS3 implements S3Cluster {
   readonly #trackers: TrackerClient;
   readonly #clients = new ClientPool({ create: (credential) => this.#createClient(credential) });
   readonly #batches: BatchRoute;
-  readonly #recentBodies: RecentBodies;
   readonly #lookupCache = new KeyLookupCache(limits.s3LookupCacheBytes);
   readonly #usersFetch = new Coalesce<'users', void>();
   #users = { names: new Map<number, string>(), atMs: Number.NEGATIVE_INFINITY };
@@ -51,7 +49,6 @@ export class ClusterForS3 implements S3Cluster {
   constructor({ trackers }: { readonly trackers: readonly string[] }, deps: S3ClusterDeps) {
     this.#urls = trackers;
     this.#deps = deps;
-    this.#recentBodies = new RecentBodies(deps);
     this.#trackers = this.#createTrackerClient(deps.access.dialer.send);
     this.#batches = batchRoute('mediatedBatches', { trackers: this.#trackers, clock: deps.clock });
   }
@@ -134,7 +131,7 @@ export class ClusterForS3 implements S3Cluster {
     const mediation = { route: this.#batches, credential: { header: headerNames.s3, value: credential } };
     const files = createServingClient(
       { trackers },
-      { send, clock, rng, hasher, sha256: sha256Of, log, localUrls, mediation, recentBodies: this.#recentBodies },
+      { send, clock, rng, hasher, sha256: sha256Of, log, localUrls, mediation },
     );
     return {
       ...s3ClientOf(files, { clock, cache: this.#lookupCache }),
