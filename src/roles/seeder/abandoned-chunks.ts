@@ -42,10 +42,6 @@ export class AbandonedChunks {
     }
   }
 
-  isAbandoned(name: ChunkName): boolean {
-    return this.#marks.get(formatChunkName(name))?.rescues === 0;
-  }
-
   /** Clears the mark of each chunk that a file now references. */
   applyFeed({ events }: FeedPage): void {
     if (this.#marks.size === 0) return;

@@ -15,6 +15,7 @@ import type { Duty } from '../duties/duty.ts';
 import { ReplayChunks, type ReplayChunksDeps } from '../journal/replay-chunks.ts';
 import type { Proposer } from '../proposer.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
+import { MoveSchedule } from './move-schedule.ts';
 
 export type BodyMoverDeps = ReplayChunksDeps & { readonly proposer: Pick<Proposer, 'one'> };
 
@@ -29,10 +30,7 @@ export class BodyMover implements Duty {
   readonly restMs = limits.loggedMoveRestMs;
   readonly wokenBy = [loggedFact];
   readonly #deps: BodyMoverDeps;
-  /** When the waiting bodies are moved, however few they are. */
-  #dueMs: number | undefined;
-  #failedUntilMs = 0;
-  readonly #seen = { bytes: 0, grownMs: 0 };
+  readonly #schedule = new MoveSchedule();
   /** The content at which the next scan begins. It skips the bodies that cannot be moved, and LevelDB's tombstones. */
   #from = 0;
 
@@ -43,18 +41,11 @@ export class BodyMover implements Duty {
   async round(_leadership: Leadership, signal: AbortSignal): Promise<number | undefined> {
     const { raft, clock } = this.#deps;
     for (;;) {
-      const [{ bytes }, nowMs] = [loggedOf(metaMachine(raft).rows), clock.monotonicMs()];
-      this.#dueMs = bytes === 0 ? undefined : (this.#dueMs ?? nowMs + limits.loggedBodyMs);
-      if (this.#dueMs === undefined) return undefined;
-      if (bytes > this.#seen.bytes) this.#seen.grownMs = nowMs;
-      this.#seen.bytes = bytes;
-      const lullMs = bytes < limits.loggedLullBytesMin ? Infinity : this.#seen.grownMs + limits.loggedMoveRestMs;
-      const dueMs = bytes < limits.loggedMoveBytesMin ? Math.min(this.#dueMs, lullMs) : 0;
-      const waitMs = Math.max(this.#failedUntilMs, dueMs) - nowMs;
-      if (waitMs > 0) return waitMs;
+      const waitMs = this.#schedule.waitMs(loggedOf(metaMachine(raft).rows).bytes, clock.monotonicMs());
+      if (waitMs !== 0) return waitMs;
       const bodies = await readLocal(raft, (queries) => queries.pinned((view) => readBodies(view, this.#from)));
       this.#from = (bodies.at(-1)?.content ?? -1) + 1;
-      if (bodies.length > 0) this.#dueMs = undefined;
+      if (bodies.length > 0) this.#schedule.noteMove();
       const classes = [...new Set(bodies.map(({ classCode }) => classCode))];
       const moves = classes.map((code) =>
         this.#move(
@@ -65,7 +56,7 @@ export class BodyMover implements Duty {
       );
       for (const move of await Promise.allSettled(moves)) {
         if (move.status === 'fulfilled') continue;
-        this.#failedUntilMs = clock.monotonicMs() + limits.loggedBodyMs;
+        this.#schedule.noteFailure(clock.monotonicMs());
         throw move.reason;
       }
     }
