@@ -16,6 +16,7 @@ import { writeEncryptedFixture } from './encrypted-fixture.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
 import { journaled, leaveJournal, leaveWitnessedJournal } from './journal.ts';
 import { FixtureLeaseHolder } from './fixture-lease-holder.ts';
+import { writeLoggedFixture } from './logged-fixture.ts';
 import { fillBucket, fillDenyingBucket } from './bucket.ts';
 
 const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { version: string };
@@ -192,6 +193,7 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);
   await writeFile(parts.journaled, `${JSON.stringify(journaled, undefined, 2)}\n`);
 });
+await writeLoggedFixture(fixture);
 // Pins close a level.
 if (!version.endsWith('-dev')) await writePins(fixture);
 process.stdout.write(`${fixture}: review printed.txt, then commit the fixture\n`);
