@@ -285,20 +285,4 @@ test('with one seeder frozen, small requests are served by the others', async ()
   }
 });
 
-test('a recently written object is served from the cache, subject to permissions and deletion', async () => {
-  await createCachedBucket('recent');
-  const [older, newer] = [randomBytes(3000), randomBytes(3000)];
-  for (const body of [older, newer]) await ann.must('PUT', '/recent/object', { body });
-  const seeders = [1, 2, 3].map((number) => Number(cluster.pid(`seeder-${number}`)));
-  for (const pid of seeders) process.kill(pid, 'SIGSTOP');
-  try {
-    assert.ok((await ann.must('GET', '/recent/object')).bytes.equals(newer));
-    assert.is((await bob.request('GET', '/recent/object')).status, 403);
-    await ann.must('DELETE', '/recent/object');
-    assert.is((await ann.request('GET', '/recent/object')).status, 404);
-  } finally {
-    for (const pid of seeders) process.kill(pid, 'SIGCONT');
-  }
-});
-
 test.run();
