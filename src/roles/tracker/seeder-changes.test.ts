@@ -115,6 +115,25 @@ test('a lost seeder is given up only when others have proved that they hold ever
   assert.is(await world.stateOf(1), 'removed');
 });
 
+test('a change waits for seeders that have just started, for a limited time', async () => {
+  const { world, ask, refused, beat } = await deskOf();
+  const lose: SeederChange = { kind: 'remove', seeder: id(1), data: 'lost' };
+  /** Seeder 3 sends heartbeats without reports. */
+  const pass = async (seconds: number): Promise<void> => {
+    for (let at = 0; at < seconds; at += 1) {
+      world.beat(3, { inventory: [] });
+      await world.clock.advance(1000);
+    }
+  };
+  await world.clock.advance(10_000);
+  world.roster.forgetReports(id(3));
+  await pass(1);
+  const [refusal] = await Promise.all([refused(lose), pass(15)]);
+  assert.match(refusal, 'unsafe-change: No other seeder is known');
+  const [answer] = await Promise.all([ask(lose), pass(2).then(() => beat(3)).then(() => pass(2))]);
+  assert.is(answer.state, 'done');
+});
+
 test('a label says what moves for it', async () => {
   const { ask, world } = await deskOf();
   await world.state.registerSeeder('s4');

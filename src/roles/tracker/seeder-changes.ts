@@ -2,7 +2,10 @@
 // loses a copy that others count on. One at a time; each may be repeated.
 
 import { Mutex } from '../../async/mutex.ts';
+import { sleep } from '../../async/sleep.ts';
 import { mustExist, unreachable } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError } from '../../base/errors.ts';
 import type { SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Layout, SeederInfo } from '../../model/layout.ts';
@@ -24,6 +27,7 @@ export interface SeederChangesDeps {
   readonly proposer: Pick<Proposer, 'one'>;
   readonly roster: Roster;
   readonly layouts: LayoutMemo;
+  readonly clock: Clock;
 }
 
 interface Plan {
@@ -58,9 +62,7 @@ export class SeederChanges {
   }
 
   async #run({ change, mode, danger }: Request, user: string, signal: AbortSignal): Promise<SeederChangeAnswer> {
-    this.#deps.roster.enter(mustLead(this.#deps.raft));
-    const { value: facts } = await readState(this.#deps.raft, signal, (queries) => readSeederFacts(change.seeder, queries, this.#deps));
-    const { command, moves, arriving, risk } = this.#plan(change, facts, danger);
+    const { facts, plan: { command, moves, arriving, risk } } = await this.#planOnceReported(change, danger, signal);
     const bytes = Math.round([...arriving.values()].reduce((sum, each) => sum + each, 0));
     const known = change.kind === 'drain' && facts.drain !== undefined ? { job: facts.drain.id } : {};
     const answer = { moves, bytes, ms: movingMs(arriving, facts.restFactor), risk: risk.rows, pillars: risk.pillars.map((id) => nameOf(facts.layout, id)), ...known };
@@ -68,6 +70,22 @@ export class SeederChanges {
     if (mode === 'plan') return { ...answer, state: 'planned' };
     const { results } = await this.#deps.proposer.one(command.kind === 'start-job' ? { ...command, user } : command, signal, 'frees');
     return { ...answer, state: 'done', ...(results.kind === 'job' ? { job: results.job } : {}) };
+  }
+
+  /** After a restart or an election, a change looks unsafe until the other seeders have reported their copies. */
+  async #planOnceReported(change: SeederChange, danger: Danger, signal: AbortSignal): Promise<{ readonly facts: SeederFacts; readonly plan: Plan }> {
+    const { raft, roster, clock } = this.#deps;
+    const endMs = clock.monotonicMs() + limits.reportWaitMsMax;
+    for (;;) {
+      roster.enter(mustLead(raft));
+      const { value: facts } = await readState(raft, signal, (queries) => readSeederFacts(change.seeder, queries, this.#deps));
+      try {
+        return { facts, plan: this.#plan(change, facts, danger) };
+      } catch (error) {
+        if (!isOffshoreError(error, 'unsafe-change') || !facts.awaitsReports || clock.monotonicMs() >= endMs) throw error;
+      }
+      await sleep(limits.heartbeatMs, clock, signal);
+    }
   }
 
   #plan(change: SeederChange, facts: SeederFacts, danger: Danger): Plan {

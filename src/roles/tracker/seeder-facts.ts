@@ -22,6 +22,8 @@ export interface SeederFacts {
   /** Partitions with data that name the seeder: by who answers, and by who has proved that it holds everything. */
   readonly answering: readonly HeldClass[];
   readonly proved: readonly HeldClass[];
+  /** Another seeder of those partitions may be running, but has not reported them to this leader yet. */
+  readonly awaitsReports: boolean;
 }
 
 /** Throws `not-found` for a seeder that was removed or never there. */
@@ -34,16 +36,18 @@ export async function readSeederFacts(id: SeederId, queries: MetaQueries, deps: 
   const bytesOf: SeederFacts['bytesOf'] = (classCode, partition) => sizes.get(classCode)?.[partition] ?? 0;
   const answering: HeldClass[] = [];
   const proved: HeldClass[] = [];
+  let awaitsReports = false;
   for (const each of layout.classes) {
     const { classCode } = each;
     const own = each.partitions.flatMap((lists, partition) => (namesSeeder(lists, id) && bytesOf(classCode, partition) > 0 ? [partition] : []));
     const compared = await compareInventory(queries, deps.roster, each, own);
+    awaitsReports ||= compared.some(({ seeders }) => seeders.some((other) => other.seeder !== id && other.comparison.kind === 'unknown'));
     answering.push({ classCode, partitions: compared.map(({ lists }) => ({ lists, holders: new Set([...lists.now, ...lists.before].filter((holder) => deps.roster.isAlive(holder))) })) });
     proved.push({ classCode, partitions: compared.map(({ lists, seeders }) => ({ lists, holders: new Set(seeders.filter(({ comparison }) => comparison.kind === 'equal').map((holder) => holder.seeder)) })) });
   }
   const drain = (await queries.jobs()).find((job) => !isOver(job.state) && job.spec.kind === 'drain' && job.spec.seeder === id);
   const { restFactor } = (await queries.facts())?.settings ?? defaultSettings;
-  return { layout, seeder, drain, restFactor, bytesOf, answering, proved };
+  return { layout, seeder, drain, restFactor, bytesOf, answering, proved, awaitsReports };
 }
 
 async function bytesByPartition(queries: MetaQueries, { classCode, partitions }: ClassLayout): Promise<readonly number[]> {

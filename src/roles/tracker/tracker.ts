@@ -237,8 +237,8 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountDeletionApi(app, { raft, proposer, strays });
   mountCollectionApi(app, { ...deps, raft, proposer, roster, bundler, eraser });
   mountSettingsApi(app, { raft, proposer, send: deps.send, clock });
-  const seederChanges = new SeederChanges({ raft, proposer, roster, layouts });
-  mountSeederAdminApi(app, { raft, proposer, roster, layouts }, seederChanges);
+  const seederChanges = new SeederChanges({ raft, proposer, roster, layouts, clock });
+  mountSeederAdminApi(app, { raft, proposer, roster, layouts, clock }, seederChanges);
   const machineDeps = { ...deps, raft, proposer, roster, layouts, secretManager, seederChanges };
   for (const mountApi of [mountMachineInvitations, mountSeatApi, mountMachineChanges, mountClockApi]) mountApi(app, machineDeps);
   mountInventoryApi(app, { raft, roster, layouts });
