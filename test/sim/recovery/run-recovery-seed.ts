@@ -1,6 +1,7 @@
 // One seed with wrong clocks. In three of four, the cluster is also recovered from one of its three machines, and the
 // other two return, alone or as a majority.
 
+import { hash } from 'node:crypto';
 import { assert, mustExist } from '../../../src/base/assert.ts';
 import { equalBytes } from '../../../src/base/bytes.ts';
 import { isOffshoreError, ignoreOffshoreError } from '../../../src/base/errors.ts';
@@ -126,6 +127,7 @@ class RecoveryRun {
     writer.isStopped = true;
     const kept = writer.acknowledged.filter(({ index, term }) => term !== undefined && survivor.log.holds(index, term));
     const chunks = disk.held.keys().filter((key) => (disk.held.stampOf(key) ?? 0) > survivor.log.last.index);
+    const forkIndex = Math.max(...world.trackers.map(({ log }) => log.last.index));
     world.hasForked = true;
     await world.run(4000);
     this.#separate([...newNames, 'early'], oldNames);
@@ -146,8 +148,12 @@ class RecoveryRun {
     }
     await this.#strike(4000);
     late.isStopped = true;
-    this.kept = [...kept, ...late.acknowledged];
-    const lost = chunks.find((key) => !disk.held.holds(key));
+    // The recovered cluster knows the chunk of an upload that it has completed, and may move the file into a bundle.
+    const resumed = writer.acknowledged.filter(({ index }) => index > forkIndex);
+    assert(resumed.length <= 1, 'only the upload in progress is completed after the recovery');
+    const known = resumed.map(({ body }) => hash('sha256', body));
+    this.kept = [...kept, ...resumed, ...late.acknowledged];
+    const lost = chunks.find((key) => !disk.held.holds(key) && !known.includes(key.chunk));
     assert(lost === undefined, `a recovery keeps the chunks that it does not know: ${lost?.chunk} is gone`);
   }
 
