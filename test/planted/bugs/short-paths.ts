@@ -26,6 +26,6 @@ export const shortPathBugs: readonly PlantedBug[] = [
     find: 'await this.#trySeeders(chunk, signal, (seeder) => sendToSeeder(seeder, request, this.#deps, signal));',
     replace:
       'this.#trySeeders(chunk, signal, (seeder) => sendToSeeder(seeder, request, this.#deps, signal)).catch(() => {});',
-    detectors: ['test/s3/logged-bodies.test.ts'],
+    detectors: ['src/roles/tracker/logged/body-mover.test.ts'],
   },
 ];
