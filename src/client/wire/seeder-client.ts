@@ -237,7 +237,7 @@ export class SeederClient {
       const tookMs = this.#clock.monotonicMs() - startedMs;
       exchange.latency?.add(tookMs);
       const health = this.#health.get(seeder.id) ?? unknownHealth;
-      // The time of a write is mostly that of the other copies.
+      // A write waits for the other copies, so its duration is not this seeder's latency.
       this.#health.set(seeder.id, headerNames.stamp in exchange.message.headers ? { ...health, failures: 0 } : afterSuccess(health, tookMs, startedMs + tookMs));
       return answer;
     } catch (error) {

@@ -5,7 +5,7 @@ import { MoveSchedule } from './move-schedule.ts';
 
 const { loggedBodyMs, loggedLullBytesMin, loggedMoveBytesMin, loggedMoveRestMs } = limits;
 
-test('a few bodies wait from the first of them, and those left by a move wait anew', () => {
+test('a few bodies wait from the first of them, and those left by a move wait again', () => {
   const schedule = new MoveSchedule();
   assert.is(schedule.waitMs(0, 0), undefined);
   assert.is(schedule.waitMs(5000, 1000), loggedBodyMs);
