@@ -1,5 +1,6 @@
 // A user's text cannot add a line to the records that another user reads from a pipe or file.
 
+import { setTimeout } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
@@ -32,7 +33,10 @@ test('history, watch, trash, locks and rules print one line per record, and ls p
     assertOneLineEach(await must(...line.split(' ')), line);
   let watched: string | undefined;
   const watching = must('watch', '--count', '1', '--after', before).then((text) => (watched = text));
-  for (let ms = 0; watched === undefined && ms < 10_000; ms += 10) await world.clock.advance(10);
+  for (let ms = 0; watched === undefined && ms < 10_000; ms += 10) {
+    // The watch also waits for real I/O, which the manual clock must not outrun.
+    await Promise.all([world.clock.advance(10), setTimeout(10)]);
+  }
   assertOneLineEach(await watching, 'watch');
   assertOneLineEach(await must('snapshot', 'diff', 'empty'), 'snapshot diff');
   assertOneLineEach(await must('undo', '--dry-run'), 'undo');
