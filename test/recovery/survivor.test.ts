@@ -107,8 +107,13 @@ test('a recovery that is killed at each of its stages can be repeated, and keeps
   assert.is(await (await fetch(link.replace('127.0.0.1', '127.0.0.2'))).text(), content);
   await cluster.must(['put', '-', '/after'], { stdin: `${content}!` });
   assert.match((await cluster.run(['status'])).stdout, 'ONE COPY: new files are stored only on pc2-disk1');
-  const alarm = observe(JSON.parse((await cluster.run(['status', '--json'])).stdout));
-  assert.match(`${alarm?.message.severity}: ${alarm?.message.text}`, /^warning: .*with one copy, on pc2-disk1/);
+  // The alarm is only a warning until the restarted seeder has reported its chunks.
+  const readStatus = async () => (await cluster.run(['status', '--json'])).stdout;
+  let status = await readStatus();
+  for (; !/"state": ?"readable"/.test(status); status = await readStatus()) await pause(500);
+  const alarm = observe(JSON.parse(status));
+  const text = `${alarm?.message.severity}: ${alarm?.message.text}`;
+  assert.match(text, /^critical: .*with one copy, on pc2-disk1/, text);
 });
 
 test('the first machine stops when it returns, its late file can be read, and it rejoins with its chunks', async () => {
