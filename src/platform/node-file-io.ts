@@ -2,7 +2,6 @@
 // It must never retry a failed sync: after one the kernel may have dropped the pages ("fsyncgate"), so success would be a lie.
 
 import { chunkBuffers } from '../async/chunk-buffers.ts';
-import { execFile } from 'node:child_process';
 import { constants } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -11,6 +10,7 @@ import { totalBytes } from '../base/bytes.ts';
 import { limits } from '../base/limits.ts';
 import type { Caching, DiskSpace, FileHandle, FileIo } from '../storage/file-io.ts';
 import { DirectFile, pageEnd, pageStart } from './files/direct-file.ts';
+import { reserveBlocks } from './files/reserve-blocks.ts';
 import { SyncedFile } from './files/synced-file.ts';
 
 const openFlags = {
@@ -200,13 +200,6 @@ class NodeFileHandle implements FileHandle {
       await this.write(at, [zeros.subarray(0, Math.min(zeros.length, bytes - at))]);
     }
   }
-}
-
-/** Node has no fallocate(2), but util-linux and BusyBox have a command for it. False when there is none, the file system cannot, or the disk is full. */
-function reserveBlocks(path: string, bytes: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    execFile('fallocate', ['-l', String(bytes), path], (error) => resolve(error === null));
-  });
 }
 
 function firstOf(parts: readonly Uint8Array[], bytes: number): Uint8Array[] {
