@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { limits } from '../../base/limits.ts';
 import { loadFfi } from '../bundled-file.ts';
 import { type HashPool, hashPool, hashThreads } from '../hash-pool.ts';
+import { fingerprintHasher } from './fingerprint-hasher.ts';
 import { type LaneOptions, laneHasher } from './lane-hasher.ts';
 import { Sha256Lanes } from './sha256-lanes.ts';
 
@@ -11,6 +12,11 @@ import { Sha256Lanes } from './sha256-lanes.ts';
 export function nodeHasher({ reservedCores = 0 }: { readonly reservedCores?: number } = {}): HashPool {
   const threads = hashThreads(reservedCores);
   return maybeInLanes(hashPool({ threads }), { threads });
+}
+
+/** For a gateway or an S3 role. With a seeder in the process, chunks arrive verified and need no fingerprints. */
+export function servingHasher(localUrls: ReadonlySet<string> | undefined): HashPool {
+  return localUrls?.size ? nodeHasher() : fingerprintHasher(nodeHasher());
 }
 
 export function mountHasher(): HashPool {

@@ -4,8 +4,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
-import { fingerprintHasher } from '../../platform/hashing/fingerprint-hasher.ts';
-import { nodeHasher } from '../../platform/hashing/node-hasher.ts';
+import { servingHasher } from '../../platform/hashing/node-hasher.ts';
 import { httpSend } from '../../platform/http-send.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
@@ -40,7 +39,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const lifecycle = new Lifecycle({ clock });
   const identity = openIdentity(options, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
-  const hasher = lifecycle.own('hash pool', deps.localUrls?.size ? nodeHasher() : fingerprintHasher(nodeHasher()), (each) => each.close());
+  const hasher = lifecycle.own('hash pool', servingHasher(deps.localUrls), (each) => each.close());
   const cluster = new ClusterIdentity();
   const serving = { clock, rng, hasher, sha256: sha256Of, log, localUrls: deps.localUrls };
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });

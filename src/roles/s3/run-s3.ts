@@ -5,8 +5,7 @@ import type { IncomingMessage } from 'node:http';
 import { OffshoreError } from '../../base/errors.ts';
 import type { S3Options } from '../../config/core/role-options.ts';
 import { healthy, unhealthy } from '../../observe/health.ts';
-import { fingerprintHasher } from '../../platform/hashing/fingerprint-hasher.ts';
-import { nodeHasher } from '../../platform/hashing/node-hasher.ts';
+import { servingHasher } from '../../platform/hashing/node-hasher.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { type Route, routes } from '../../protocol/routes.ts';
 import { splitAt } from '../../s3/core/request.ts';
@@ -34,11 +33,7 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   }
   const lifecycle = new Lifecycle({ clock });
   const access = lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
-  const hasher = lifecycle.own(
-    'hash pool',
-    deps.localUrls?.size ? nodeHasher() : fingerprintHasher(nodeHasher()),
-    (each) => each.close(),
-  );
+  const hasher = lifecycle.own('hash pool', servingHasher(deps.localUrls), (each) => each.close());
   const cluster = lifecycle.own('clients', new ClusterForS3(options, { ...deps, access, hasher }), (each) =>
     each.close(),
   );
