@@ -17,6 +17,7 @@ export interface Entrant {
 export interface Opponent extends Entrant {
   /** The target ratio of our result to the opponent's: a minimum, or a maximum if less is better. */
   readonly aim?: number | undefined;
+  readonly note?: string;
 }
 
 export interface Entrants {
@@ -72,6 +73,7 @@ export class Tournament {
         ...common,
         reference: contender.side(),
         ratio,
+        ...(entrant.note === undefined ? {} : { note: entrant.note }),
         ...(entrant.aim === undefined ? {} : { aim: entrant.aim }),
       };
     });

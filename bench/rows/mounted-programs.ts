@@ -174,6 +174,7 @@ async function benchmarkProgram(bench: Bench, { script, syncs }: Program): Promi
         ...(bench.earlier === undefined ? peers : []).map((peer) => ({
           name: peer.name,
           aim: peer.aim,
+          ...(syncs === 'each step' ? { note: `${peer.name} ${peer.durability}` } : {}),
           run: runOn((use) => onPeer(bench, { peer, closedFiles }, use)),
         })),
       ],

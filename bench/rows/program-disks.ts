@@ -25,14 +25,34 @@ export interface Peer {
   readonly name: string;
   /** The target: the maximum ratio of our time to this peer's time. */
   readonly aim: number;
+  /** Whether it waits for the disk when a program syncs. */
+  readonly durability: string;
   readonly packages: readonly string[];
   start(bench: Bench, options: ReferenceOptions): Promise<MountedReference>;
 }
 
 export const peers: readonly Peer[] = [
-  { name: 'bindfs', aim: 1.5, packages: bindfsPackages, start: (...args) => Bindfs.start(...args) },
-  { name: 'MooseFS', aim: 1, packages: moosefsPackages, start: (...args) => Moosefs.start(...args) },
-  { name: 'GlusterFS', aim: 1, packages: glusterfsPackages, start: (...args) => Glusterfs.start(...args) },
+  {
+    name: 'bindfs',
+    aim: 1.5,
+    durability: 'passes each sync on to the disk',
+    packages: bindfsPackages,
+    start: (...args) => Bindfs.start(...args),
+  },
+  {
+    name: 'MooseFS',
+    aim: 1,
+    durability: 'does not wait for the disk when SQLite commits',
+    packages: moosefsPackages,
+    start: (...args) => Moosefs.start(...args),
+  },
+  {
+    name: 'GlusterFS',
+    aim: 1,
+    durability: 'passes each sync on to its disks',
+    packages: glusterfsPackages,
+    start: (...args) => Glusterfs.start(...args),
+  },
 ];
 
 export async function onOwnCluster(bench: Bench, use: DiskCallback, options: ClusterOptions = {}): Promise<void> {
