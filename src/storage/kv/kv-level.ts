@@ -116,6 +116,10 @@ export class LevelKv implements Kv {
     await this.flush();
   }
 
+  compact(): Promise<void> {
+    return this.#database.compactRange(probeKey, emptyRangeKey);
+  }
+
   /** Waits for the writes under way; a write called later is refused. */
   async close(): Promise<void> {
     await this.#queue.end();
