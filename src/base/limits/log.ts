@@ -5,8 +5,9 @@ import { KiB, MiB, second } from './measures.ts';
 export const logLimits = {
   /** A tracker's log and witness store each write to LevelDB when their prewritten file is full. */
   prewrittenBytes: 4 * MiB,
-  /** They compact their tables after it has been full this many times. */
-  prewrittenCompactionGenerations: 64,
+  /** They are compacted when their tables exceed twice their live size by this much. They check after so many bytes. */
+  queueSlackBytes: 128 * MiB,
+  queueCheckBytes: 4 * MiB,
   /** A seeder writes zeros ahead of a run of groups up to this size: eight times the run's bytes, up to a maximum. */
   prewrittenGroupBytesMax: 128 * KiB,
   prewrittenAheadBytesMax: 2 * MiB,

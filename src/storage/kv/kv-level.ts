@@ -6,6 +6,7 @@ import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 import type { Kv, KvDurability, KvEntry, KvPageLimit, KvPin, KvRange, KvWrite } from './kv.ts';
 import { toReadError, toOpenError } from './level-errors.ts';
+import { QueueCompactor } from './queue-compactor.ts';
 import { WriteQueue, type WriteGroup } from './write-queue.ts';
 
 export interface LevelKvOptions {
@@ -18,6 +19,7 @@ export interface LevelKvOptions {
 /** The type of `level` leaves out what only LevelDB can do, and what it offers to those who build on it. */
 interface Database extends Level<Uint8Array, Uint8Array> {
   compactRange(start: Uint8Array, end: Uint8Array): Promise<void>;
+  approximateSize(start: Uint8Array, end: Uint8Array): Promise<number>;
   _chainedBatch(): RowBatch;
 }
 
@@ -59,6 +61,7 @@ export class LevelKv implements Kv {
   readonly #rows: RowBatch;
   /** Each resolves when its pin is released. */
   readonly #pins = new Set<Promise<void>>();
+  #compactor: QueueCompactor | undefined;
 
   constructor(folder: string, database: Database) {
     this.#folder = folder;
@@ -116,13 +119,15 @@ export class LevelKv implements Kv {
     await this.flush();
   }
 
-  compact(): Promise<void> {
-    return this.#database.compactRange(probeKey, emptyRangeKey);
+  useAsQueue(slackBytes: number): void {
+    const bytes = () => this.#database.approximateSize(probeKey, emptyRangeKey);
+    this.#compactor = new QueueCompactor({ bytes, compact: () => this.#database.compactRange(probeKey, emptyRangeKey) }, slackBytes);
   }
 
   /** Waits for the writes under way; a write called later is refused. */
   async close(): Promise<void> {
     await this.#queue.end();
+    await this.#compactor?.whenIdle();
     await this.#database.close();
   }
 
@@ -139,6 +144,7 @@ export class LevelKv implements Kv {
       else this.#rows._del(write.key);
     }
     await this.#rows._write({ sync: group.durability === 'synced' });
+    this.#compactor?.noteWritten(group.writes.reduce((sum, write) => sum + (write.kind === 'put' ? write.value.length : 0), 0));
   }
 }
 

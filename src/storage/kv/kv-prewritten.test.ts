@@ -1,13 +1,12 @@
 // The prewritten file must give back exactly the acknowledged batches: none of an earlier generation, and no fewer.
 
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryKvDisk } from '../../../test/doubles/storage/kv-memory.ts';
 import { MemoryFileIo } from '../../../test/support/memory-file-io.ts';
 import { withTempFolder } from '../../../test/support/temp-folder.ts';
-import { KiB, limits, MiB } from '../../base/limits.ts';
 import { randomInt, seededRng } from '../../base/rng.ts';
 import { nodeFileIo } from '../../platform/node-file-io.ts';
 import type { Kv, KvWrite } from './kv.ts';
@@ -138,31 +137,6 @@ test('erasing removes deleted values from every file, once older pins are releas
     await erased;
     assert.equal([isStored(secret), isStored(kept)], [false, true]);
     await kv.close();
-  }));
-
-test('deleted rows leave the tables while the file is reused', () =>
-  withTempFolder(async (folder) => {
-    const inner = await openLevelKv(folder, { writeBufferSize: MiB });
-    const compact = inner.compact.bind(inner);
-    let compacted = Promise.resolve();
-    inner.compact = () => (compacted = compact());
-    const kv = await prewrittenOpen(async () => inner, nodeFileIo(), use)(folder);
-    const names = Array.from({ length: 64 }, (_, at) => `row ${at}`);
-    const fill = (name: string, bytes: number) =>
-      kv.write([{ kind: 'put', key: keyOf(name), value: randomBytes(bytes) }], 'synced');
-
-    for (const name of names) await fill(name, 256 * KiB);
-    await kv.write(
-      names.map((name) => ({ kind: 'delete', key: keyOf(name) })),
-      'synced',
-    );
-    for (let count = 0; count < limits.prewrittenCompactionGenerations; count += 1) await fill('last', use.bytes);
-    await compacted;
-
-    assert.equal(Object.keys(await rowsOf(kv)), ['last']);
-    await kv.close();
-    const bytes = readdirSync(folder).reduce((sum, name) => sum + statSync(`${folder}/${name}`).size, 0);
-    assert.ok(bytes < 2 * MiB, `${bytes} bytes`);
   }));
 
 test.run();

@@ -6,7 +6,6 @@ import { assert } from '../../base/assert.ts';
 import { equalBytes } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import { limits } from '../../base/limits.ts';
 import type { FileHandle, FileIo } from '../file-io.ts';
 import type { Kv, KvDurability, KvEntry, KvPageLimit, KvPin, KvRange, KvWrite, OpenKv } from './kv.ts';
 import {
@@ -158,7 +157,7 @@ class PrewrittenKv implements Kv {
     if (file === undefined || this.#generation === undefined) return this.#inner.write(writes, durability);
     if (writes.length === 0) return;
     const record = encodeRecord(this.#generation, writes);
-    if (this.#end + record.length > this.#fileBytes) return this.#checkpoint(writes).then(() => this.#maybeCompact());
+    if (this.#end + record.length > this.#fileBytes) return this.#checkpoint(writes);
     await file.write(this.#end, [record], 'write-through');
     await file.sync();
     this.#end += record.length;
@@ -171,13 +170,6 @@ class PrewrittenKv implements Kv {
       ...this.#recent.values(),
       ...further,
     ]);
-  }
-
-  /** These stores are queues, and LevelDB would never take their deletions down to the oldest tables. */
-  #maybeCompact(): void {
-    if ((this.#generation?.number ?? 0) % limits.prewrittenCompactionGenerations !== 0) return;
-    // After a failed compaction LevelDB fails the next write, which reports the cause.
-    this.#inner.compact?.().catch(() => undefined);
   }
 
   async #begin(generation: Generation, writes: readonly KvWrite[]): Promise<void> {

@@ -49,8 +49,8 @@ export interface Kv extends KvReader {
   flush(): Promise<void>;
   /** Removes the deleted and overwritten values of a range from the files. Waits for older pins. Neither bound may be a key. */
   erase?(range: Required<Pick<KvRange, 'from' | 'to'>>): Promise<void>;
-  /** Frees the space of deleted keys. Reads and writes continue meanwhile, but `flush` waits. */
-  compact?(): Promise<void>;
+  /** From now on, frees the space of deleted keys in the background, once the files exceed twice the live size by `slackBytes`. */
+  useAsQueue?(slackBytes: number): void;
   /** After it nothing else may be called. */
   close(): Promise<void>;
 }

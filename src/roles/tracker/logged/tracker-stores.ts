@@ -2,6 +2,7 @@
 // cluster is at format level 6, since earlier releases would not read those. It also erases what the stores have deleted.
 
 import { fromHex } from '../../../base/bytes.ts';
+import { limits } from '../../../base/limits.ts';
 import { blockRange } from '../../../raft/driver/log/log-records.ts';
 import type { FileIo } from '../../../storage/file-io.ts';
 import type { Kv, OpenKv } from '../../../storage/kv/kv.ts';
@@ -35,9 +36,14 @@ export class TrackerStores {
       bytes: prewrittenBytes,
       drawSalt: () => fromHex(drawSecret()),
     };
+    const openQueue: OpenKv = async (folder) => {
+      const kv = await openKv(folder);
+      kv.useAsQueue?.(limits.queueSlackBytes);
+      return kv;
+    };
     this.open = async (folder) => {
       const kind = folder.startsWith(`${data}/states/`) ? 'state' : 'log';
-      const kv = await (kind === 'state' ? openKv : prewrittenOpen(openKv, files, use))(folder);
+      const kv = await (kind === 'state' ? openKv : prewrittenOpen(openQueue, files, use))(folder);
       const close = kv.close.bind(kv);
       kv.close = () => {
         this.#open.delete(kv);
