@@ -2,6 +2,7 @@
 // secrets.
 
 import { toHex } from './bytes.ts';
+import type { Clock } from './clock.ts';
 import { randomInt, type Rng } from './rng.ts';
 
 /** 32 lower-case hex digits. */
@@ -13,4 +14,12 @@ export function randomId(rng: Rng): string {
     bytes[at + 1] = value;
   }
   return toHex(bytes);
+}
+
+/**
+ * The same, but its first 8 digits are the time in seconds. For an id that becomes a key of the state: among random
+ * keys, LevelDB would rewrite their whole table after each flush. A wrong clock only costs that locality.
+ */
+export function orderedId(rng: Rng, clock: Pick<Clock, 'wallMs'>): string {
+  return ((clock.wallMs() / 1000) >>> 0).toString(16).padStart(8, '0') + randomId(rng).slice(8);
 }

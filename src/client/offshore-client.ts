@@ -61,7 +61,7 @@ import { ClusterNodes, type NodeSurvey } from './admin/node-survey.ts';
 import { uploadTree } from './write/pack-upload.ts';
 import { UploadBufferPool } from './write/upload-buffer-pool.ts';
 import { pagesAhead } from './read/pages-ahead.ts';
-import { randomId } from '../base/random-id.ts';
+import { orderedId } from '../base/random-id.ts';
 import { Inodes } from './read/inodes.ts';
 import { readMany } from './read/read-many.ts';
 import { readStatus } from './health/read-status.ts';
@@ -227,7 +227,7 @@ class OffshoreClient implements ServingFiles {
   }
 
   run(operations: readonly Operation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<readonly Outcome[]> {
-    const operationId = (options.operationId ?? randomId(this.#deps.rng)) as OperationId;
+    const operationId = (options.operationId ?? orderedId(this.#deps.rng, this.#deps.clock)) as OperationId;
     return this.#while(options.signal, async (signal) => {
       await this.#uploads.level.mustSupport(operations, signal);
       return await this.#session.run(operations, { operationId, signal });

@@ -7,7 +7,7 @@
 import type { Clock } from '../base/clock.ts';
 import { baseName } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
-import { randomId } from '../base/random-id.ts';
+import { orderedId } from '../base/random-id.ts';
 import type { Rng } from '../base/rng.ts';
 import { isOsMetadataFile } from '../model/console.ts';
 import type { OwnedNode } from '../model/permission.ts';
@@ -69,15 +69,15 @@ export class RecentChanges {
   }
 
   #operationId(activity: ClientActivity, kind: RequestGroupKind, path: string): string {
-    const { rng } = this.#deps;
-    if (isOsMetadataFile(baseName(path))) return randomId(rng);
+    const { rng, clock } = this.#deps;
+    if (isOsMetadataFile(baseName(path))) return orderedId(rng, clock);
     const { group: last, usedMs: nowMs } = activity;
     const continues =
       kind !== 'separate' &&
       last?.kind === kind &&
       nowMs - last.lastMs < limits.davOperationGapMs &&
       nowMs - last.startedMs < limits.davOperationMsMax;
-    activity.group = { ...(continues ? last : { kind, id: randomId(rng), startedMs: nowMs }), lastMs: nowMs };
+    activity.group = { ...(continues ? last : { kind, id: orderedId(rng, clock), startedMs: nowMs }), lastMs: nowMs };
     return activity.group.id;
   }
 

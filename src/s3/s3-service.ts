@@ -3,7 +3,7 @@
 import { AssertionError } from '../base/assert.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
-import { randomId } from '../base/random-id.ts';
+import { orderedId } from '../base/random-id.ts';
 import { FairPool } from '../async/fair-pool.ts';
 import type { HttpReply } from '../http/reply.ts';
 import type { HttpExchange, HttpService } from '../http/service.ts';
@@ -60,7 +60,7 @@ export class S3Service implements HttpService {
   async handle(exchange: HttpExchange): Promise<HttpReply> {
     const { request: http, record } = exchange;
     const { method, target, headers, signal } = http;
-    const id = randomId(this.#shared.rng);
+    const id = orderedId(this.#shared.rng, this.#shared.clock);
     exchange.headers = { 'x-amz-request-id': id };
     const parsed = readRequest({ method, target, headers, nowMs: http.atMs }, this.#domain);
     if (parsed.style === 'host') record.path = `/${parsed.bucket}${parsed.path}`;

@@ -11,7 +11,7 @@ import { closeUpload } from '../write/close-upload.ts';
 import type { Reach } from '../core/reach.ts';
 import type { EditedChunks } from './edited-chunks.ts';
 import { type EditContext, FileBase } from './file-base.ts';
-import { randomId } from '../../base/random-id.ts';
+import { orderedId, randomId } from '../../base/random-id.ts';
 import type { Receipt, UploadOptions } from '../remote-files.ts';
 import { mustBeDone } from '../wire/session.ts';
 import { publishFiles } from '../write/publish-file.ts';
@@ -46,7 +46,7 @@ export class EditPublisher {
     this.#path = path;
     this.#options = options;
     this.#context = context;
-    this.#operationId = (options.operationId ?? randomId(context.rng)) as OperationId;
+    this.#operationId = (options.operationId ?? orderedId(context.rng, context.clock)) as OperationId;
   }
 
   async publishInline(base: FileBase, bytes: Uint8Array): Promise<PublishedEdit | 'overtaken'> {

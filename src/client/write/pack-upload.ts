@@ -9,7 +9,7 @@ import { unreachable } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 import { BudgetShare } from './budget-share.ts';
 import { toFileFailure } from '../file-failure.ts';
-import { randomId } from '../../base/random-id.ts';
+import { orderedId } from '../../base/random-id.ts';
 import type { TreeFile, TreeOutcome, UploadOptions } from '../remote-files.ts';
 import { uploadSmallFiles } from './small-files.ts';
 import { upload } from './upload.ts';
@@ -29,7 +29,7 @@ interface Waiting {
 export async function* uploadTree(files: AsyncIterable<TreeFile>, options: TreeOptions, context: UploadContext): AsyncGenerator<TreeOutcome, void, undefined> {
   const controller = new AbortController();
   const off = onAbort(options.signal, () => controller.abort(options.signal.reason));
-  const tree = new TreeUpload({ ...options, signal: controller.signal, operationId: options.operationId ?? randomId(context.rng) }, context);
+  const tree = new TreeUpload({ ...options, signal: controller.signal, operationId: options.operationId ?? orderedId(context.rng, context.clock) }, context);
   const ended = tree.run(files);
   try {
     yield* tree.outcomes();

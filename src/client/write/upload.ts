@@ -18,7 +18,7 @@ import { weakest } from '../core/reach.ts';
 import { heldChunks } from './known-chunks.ts';
 import { measureNewBytes } from './new-bytes.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
-import { randomId } from '../../base/random-id.ts';
+import { orderedId, randomId } from '../../base/random-id.ts';
 import type { Receipt, UploadOptions, UploadSource } from '../remote-files.ts';
 import { type PublishFileOperation, publishFiles } from './publish-file.ts';
 import { mustBeDone } from '../wire/session.ts';
@@ -77,7 +77,7 @@ async function uploadShared(source: UploadSource, path: string, options: UploadO
 async function publishOnce(content: FileContent, path: string, options: UploadOptions, context: UploadContext): Promise<Outcome | undefined> {
   if (options.publish !== undefined) return options.publish(content);
   const operation = publishOperation(path, content, { ...options, extended: await options.extended });
-  const operationId = (options.operationId ?? randomId(context.rng)) as OperationId;
+  const operationId = (options.operationId ?? orderedId(context.rng, context.clock)) as OperationId;
   return (await publishFiles([operation], { operationId, signal: options.signal }, context))[0];
 }
 
@@ -144,7 +144,7 @@ class Upload {
     this.#path = path;
     this.#options = options;
     this.#context = context;
-    this.#operationId = (options.operationId ?? randomId(context.rng)) as OperationId;
+    this.#operationId = (options.operationId ?? orderedId(context.rng, context.clock)) as OperationId;
     this.#touches = new TouchQueue({ writer: context.writer, grant: () => this.#granted() });
   }
 

@@ -15,7 +15,7 @@ export const versionNamePattern = /^[0-9a-f]{20}(?:\.null)?(?:\.deleted)?$/;
  * needed.
  */
 export function newVersionName(index: number, random: string, status: 'Enabled' | 'Suspended'): string {
-  return versionStamp(2 * index + 1) + random.slice(0, 8) + (status === 'Suspended' ? nullSuffix : '');
+  return versionStamp(2 * index + 1) + random.slice(-8) + (status === 'Suspended' ? nullSuffix : '');
 }
 
 /** The smallest `index` whose new versions sort before this one. */

@@ -247,7 +247,7 @@ function withRuleIds(xml: Xml, random: string): Xml {
     childrenOf(xml).map(
       (rule, at): Xml =>
         childOf(rule, 'ID') === undefined
-          ? ['Rule', [['ID', `${random.slice(0, 16)}-${at}`], ...childrenOf(rule)]]
+          ? ['Rule', [['ID', `${random.slice(-16)}-${at}`], ...childrenOf(rule)]]
           : rule,
     ),
   ];

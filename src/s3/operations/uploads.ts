@@ -52,7 +52,7 @@ export async function createUpload(call: S3Call): Promise<HttpReply> {
     ? lockForNewObject(headers, authorized.state, nowMs)
     : undefined;
   // Ids sort by creation time, which is the order of upload listings.
-  const id = Math.floor(nowMs).toString(16).padStart(12, '0') + call.id.slice(0, 20);
+  const id = Math.floor(nowMs).toString(16).padStart(12, '0') + call.id.slice(-20);
   const path = pathIn(bucket, [reserved.uploads, id]);
   await authorized.commit(async () => {
     const uploadsDirectory = await statIfThere(
