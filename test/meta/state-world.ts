@@ -37,6 +37,8 @@ export class StateWorld {
   readonly disk: MemoryKvDisk;
   machine: MetaMachine;
   age = 0;
+  /** `later`: batches stay in memory until the next flush, as on a running tracker. */
+  write: 'now' | 'later' = 'now';
   wallMs = 1_700_000_000_000;
 
   constructor(disk: MemoryKvDisk, machine: MetaMachine) {
@@ -66,7 +68,7 @@ export class StateWorld {
 
   async entry(commands: readonly Command[]): Promise<readonly CommandResult[]> {
     const committed = this.committed(commands);
-    const [results] = await this.machine.apply([committed]);
+    const [results] = await this.machine.apply([committed], this.write);
     return mustExist(results, 'one result an entry');
   }
 

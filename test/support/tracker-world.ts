@@ -60,7 +60,7 @@ export class TrackerWorld {
     this.raft = this.#raft() as unknown as TrackerRaft;
     this.proposer = new Proposer({ raft: this.raft, clock: this.clock });
     this.strays = new StrayWatch({ proposer: this.proposer });
-    this.wakeUps = new WakeUps({ clock: this.clock, state: () => ({ changeCounts: state.machine.changeCounts, index: state.index }) });
+    this.wakeUps = new WakeUps({ clock: this.clock, state: () => ({ changeCounts: state.machine.changeCounts, index: state.index, storedIndex: state.machine.storedIndex() }) });
     this.recalls = new TreeRecalls(this);
   }
 

@@ -33,3 +33,11 @@ export function readLocal<T>(raft: Pick<TrackerRaft, 'useMachine'>, query: (quer
     return query(machine.queries);
   });
 }
+
+/** For background reads that recur every second: with `readLocal`, each query would cost a sync that writers wait behind. */
+export function readStored<T>(raft: Pick<TrackerRaft, 'useMachine'>, query: (queries: MetaQueries) => Promise<T>): Promise<T> {
+  return raft.useMachine((machine) => {
+    assert(machine instanceof MetaMachine, 'a tracker carries the metadata machine');
+    return query(machine.storedQueries);
+  });
+}

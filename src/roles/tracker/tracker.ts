@@ -279,7 +279,7 @@ export function peerUrlsOf({ peers, found = [], advertise }: Pick<TrackerOptions
 
 function stateOf(raft: TrackerRaft): ReturnType<WakeUpsDeps['state']> {
   const machine = metaMachine(raft);
-  return { changeCounts: machine.changeCounts, index: machine.progress().index };
+  return { changeCounts: machine.changeCounts, index: machine.progress().index, storedIndex: machine.storedIndex() };
 }
 
 function raftHealth(raft: TrackerRaft): Health {

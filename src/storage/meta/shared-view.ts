@@ -41,6 +41,11 @@ export class SharedViews {
   async read<Result>(query: (view: PinnedView, pin: KvPin) => Promise<Result>): Promise<Result> {
     const flushed = this.#deps.flush();
     if (flushed !== undefined) await flushed;
+    return await this.readStored(query);
+  }
+
+  /** Without the batches that have not been written yet. */
+  async readStored<Result>(query: (view: PinnedView, pin: KvPin) => Promise<Result>): Promise<Result> {
     this.#newest ??= this.#pin();
     const shared = this.#newest;
     shared.references += 1;

@@ -64,6 +64,20 @@ test('a long poll returns on a chunk event, but not on an unrelated entry', asyn
   assert.equal([events.length, index], [1, world.state.index]);
 });
 
+test('a long poll waits for the flush of an event instead of forcing it', async () => {
+  const { world, wait } = await setUp();
+  const { response, hasResponded } = await wait();
+  world.state.write = 'later';
+  await world.state.must(chunkedFile('/a', entriesOf('a'), world.state.index));
+  await world.clock.advance(3 * limits.watchCollectMs);
+  assert.is(hasResponded(), false);
+
+  await world.state.machine.flush();
+  await world.clock.advance(limits.watchCollectMs);
+
+  assert.is((await response).events.length, 1);
+});
+
 test('a long poll returns when the layout changes', async () => {
   const { world, wait } = await setUp();
   const { response } = await wait();

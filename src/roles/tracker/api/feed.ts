@@ -10,7 +10,7 @@ import { limits } from '../../../base/limits.ts';
 import { type FeedAnswer, feedQuery } from '../../../protocol/inventory-api.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { waitForEntry } from '../wait-for-entry.ts';
-import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
+import { readLocal, readState, readStored, type TrackerRaft } from '../tracker-raft.ts';
 
 export interface FeedApiDeps {
   readonly raft: TrackerRaft;
@@ -47,13 +47,13 @@ async function longPollFeed(
 ): Promise<FeedAnswer> {
   const deadlineMs = clock.monotonicMs() + limits.watchMs;
   let from = after;
-  const readPage = (): Promise<FeedAnswer> =>
-    readLocal(raft, async (queries) => {
+  const readPage = (read: typeof readLocal): Promise<FeedAnswer> =>
+    read(raft, async (queries) => {
       const layout = await queries.layoutVersion();
       return { ...(await queries.feed(from, limits.feedPageMax, seeder)), after, layout };
     });
   do {
-    const page = await readPage();
+    const page = await readPage(readStored);
     if (page.events.length > 0 || (page.layout ?? 0) > known) return page;
     from = page.index;
     // Most entries concern no chunk, so entries in quick succession are checked together.
@@ -61,5 +61,5 @@ async function longPollFeed(
   } while (await waitForEntry(deadlineMs, from, { raft, clock }, signal));
   // A partitioned tracker receives no entries: only a majority can confirm that there is nothing new.
   await raft.readBarrier(signal);
-  return readPage();
+  return readPage(readLocal);
 }

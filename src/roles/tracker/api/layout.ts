@@ -36,7 +36,7 @@ async function layout(c: Context, deps: LayoutApiDeps, signal: AbortSignal): Pro
   // A page can have a browser send any GET, but not this header: a link or an image must not change the layout.
   const isClient = c.req.header(headerNames.protocol) !== undefined;
   if (asked.class !== undefined && isClient) await layOut(asked.class, deps, signal);
-  const { value } = await readState(deps.raft, signal, (queries) => read(queries, deps.layouts, asked.known));
+  const { value } = await readState(deps.raft, signal, (queries) => queries.pointReads((rows) => read(rows, deps.layouts, asked.known)));
   const cluster = mustExist(deps.raft.status().cluster, 'a running tracker knows its cluster');
   return answerJson(c, { ...value, cluster, logsBodies: offersLog(deps.raft) } satisfies LayoutAnswer);
 }

@@ -36,6 +36,17 @@ async function deskOf() {
   };
 }
 
+test('a heartbeat does not flush the state', async () => {
+  const { world, beat } = await deskOf();
+  await beat(1000);
+  world.state.write = 'later';
+  await world.state.put('/a', 'x');
+
+  assert.match(await beat(1000), /^200 /);
+
+  assert.is(world.state.machine.storedIndex(), world.state.index - 1);
+});
+
 test('a new disk stops being shown as wiped as soon as it is admitted', async () => {
   const { world, register } = await deskOf();
   await register('0b'.repeat(16));

@@ -16,7 +16,7 @@ import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { refuseEmptied, refuseSecond } from '../seeder-refusals.ts';
 import type { StrayWatch } from '../stray-watch.ts';
-import { metaMachine, readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
+import { metaMachine, readLocal, readState, readStored, type TrackerRaft } from '../tracker-raft.ts';
 import { mustMatchSeeder } from '../access/route-helpers.ts';
 
 export interface SeederApiDeps {
@@ -64,7 +64,7 @@ async function heartbeat(c: Context, deps: SeederApiDeps, signal: AbortSignal): 
   if (resend === 'changes' && beat.holdMs !== undefined) await maybeHold(beat.seeder, beat.holdMs, deps, signal);
   const doubts = deps.roster.takeDoubts(beat.seeder);
   const reportSum = beat.reportSum === undefined ? undefined : deps.roster.reportSum(beat.seeder);
-  const answer = await readLocal(deps.raft, async (queries): Promise<HeartbeatAnswer> => {
+  const answer = await readStored(deps.raft, async (queries): Promise<HeartbeatAnswer> => {
     const { aged, hurried, kept } = await deps.strays.bounds(queries);
     const orders = { ...await queries.upkeepOrders(), straysBefore: Math.max(aged, hurried) as LogIndex, ...(kept > 0 && { keptBefore: kept }) };
     return { index: await queries.index(), layout: await queries.layoutVersion(), resend, orders, ...(deps.raft.isQuiet ? { quiet: true } : {}), ...(doubts.length === 0 ? {} : { doubts }), ...(reportSum === undefined ? {} : { reportSum }) };
@@ -74,7 +74,7 @@ async function heartbeat(c: Context, deps: SeederApiDeps, signal: AbortSignal): 
 
 /** With a short grace, the orders change too quickly for a long hold. */
 async function maybeHold(seeder: SeederId, askedMs: number, { raft, roster, strays }: SeederApiDeps, signal: AbortSignal): Promise<void> {
-  const { graceMs } = await readLocal(raft, (queries) => strays.bounds(queries));
+  const { graceMs } = await readStored(raft, (queries) => strays.bounds(queries));
   const holdMs = Math.min(askedMs, limits.heartbeatHoldMs, graceMs * limits.heartbeatHoldGraceShare);
   if (raft.isQuiet && !roster.hasDoubts(seeder)) await roster.holds.hold(seeder, holdMs, signal);
 }
@@ -110,7 +110,7 @@ async function signOut(c: Context, deps: SeederApiDeps, signal: AbortSignal): Pr
 
 /** The seeder as the state has it, if it is the one that has the id now. */
 export async function mustBeKnown(c: Context, raft: TrackerRaft, id: SeederId, incarnation: string): Promise<SeederInfo> {
-  const known = await readLocal(raft, (queries) => queries.seeder(id));
+  const known = await readStored(raft, (queries) => queries.seeder(id));
   if (known === undefined) throw new OffshoreError('not-found', { seeder: id });
   if (known.incarnation !== incarnation) throw new OffshoreError('wiped-seeder', { name: known.name });
   if (mustMatchSeeder(c, known) !== known.name) throw new OffshoreError('permission-denied', { name: known.name });

@@ -15,7 +15,7 @@ import { filesToMerge, type SmallFile } from '../../../storage/meta/query-bundle
 import { BundleBuilder, type BundleBuilderDeps } from '../bundle-builder.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
-import { readLocal } from '../tracker-raft.ts';
+import { readStored } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 import type { SpaceReclaimer } from './reclaim-space.ts';
 
@@ -71,7 +71,7 @@ export class Bundler implements Duty {
     const { raft, clock, log } = this.#deps;
     for (let iteration = 0; iteration < limits.collectTurnsMax; iteration += 1) {
       const startMs = clock.monotonicMs();
-      const { level, candidates, restFactor } = await readLocal(raft, async (queries) => {
+      const { level, candidates, restFactor } = await readStored(raft, async (queries) => {
         const facts = await queries.facts();
         const level = facts?.level ?? 1;
         return {

@@ -13,7 +13,7 @@ import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { OutOfTurn, OutOfTurnPlaces } from '../../../storage/meta/query-retention.ts';
 import type { Proposer } from '../proposer.ts';
 import type { StrayWatch } from '../stray-watch.ts';
-import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+import { readStored, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 import { ScanBackoff } from './scan-backoff.ts';
 
@@ -40,10 +40,10 @@ export class Collector implements Duty {
   /** Goes on until nothing is due; after each entry it rests in proportion to the work, because clients wait for the same log. */
   async round(leadership: Leadership, signal: AbortSignal): Promise<number> {
     const { raft, proposer, strays, clock, log } = this.#deps;
-    await readLocal(raft, (queries) => strays.look(queries, leadership));
+    await readStored(raft, (queries) => strays.look(queries, leadership));
     for (let turn = 0; turn < limits.collectTurnsMax; turn += 1) {
       const startMs = clock.monotonicMs();
-      const { commands, restFactor } = await readLocal(raft, async (queries) => {
+      const { commands, restFactor } = await readStored(raft, async (queries) => {
         const now = proposer.clusterAge();
         return findDue(queries, await this.#outOfTurn(queries, now), now);
       });
@@ -62,7 +62,7 @@ export class Collector implements Duty {
   async #nextMs(): Promise<number> {
     const { raft, proposer, clock } = this.#deps;
     const soon = (proposer.clusterAge() + limits.dutySafetyMs) as ClusterAge;
-    const isDueSoon = await readLocal(raft, async (queries) => {
+    const isDueSoon = await readStored(raft, async (queries) => {
       const due = [await queries.uploadsDue(1, soon), (await queries.prunable(1, soon)).changes, await queries.condemnable(1, 'kept', soon)];
       return due.some((found) => found.length > 0);
     });

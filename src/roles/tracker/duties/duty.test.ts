@@ -3,10 +3,16 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../base/limits.ts';
-import { openLog } from '../../../observe/log.ts';
+import { openLog, silentLog } from '../../../observe/log.ts';
 import { layoutFact } from '../../../storage/meta/core/records/records-facts.ts';
+import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
+import { Bundler } from './bundle.ts';
+import { Collector } from './collect.ts';
 import { type Duty, runDuty } from './duty.ts';
+import { Liveness } from './liveness.ts';
+import { Settler } from './settle.ts';
+import { Thinner } from './thin.ts';
 import { type WakeUpCause, WakeUps } from './wake-ups.ts';
 
 interface Fixture {
@@ -26,7 +32,11 @@ async function setUp(wokenBy: readonly WakeUpCause[]): Promise<Fixture> {
   const { machine } = world.state;
   const wakeUps = new WakeUps({
     clock,
-    state: () => ({ changeCounts: machine.changeCounts, index: machine.progress().index }),
+    state: () => ({
+      changeCounts: machine.changeCounts,
+      index: machine.progress().index,
+      storedIndex: machine.storedIndex(),
+    }),
     isMissed: () => fixture.lost === 'yes',
   });
   const stopping = new AbortController();
@@ -71,6 +81,38 @@ test('a duty sleeps until one of its tables changes, and then runs immediately',
   assert.equal(rounds, [0, 4000]);
   await stop();
   assert.is(world.clock.pending, 0);
+});
+
+test('a round that may have missed an unwritten entry is followed by another', async () => {
+  const { world, rounds, wakeUps, stop } = await setUp(['any-entry']);
+  await world.clock.advance(1000);
+  world.state.write = 'later';
+  await world.state.put('/a', 'x');
+  wakeUps.recheck();
+  await world.clock.advance(200);
+
+  await world.state.machine.flush();
+  await world.clock.advance(5000);
+
+  assert.equal(rounds, [0, 1000, 1500]);
+  await stop();
+});
+
+test('the duties that run every second do not flush the state', async () => {
+  const world = await TrackerWorld.ready();
+  const deps = {
+    ...world,
+    log: silentLog,
+    send: new InProcessNetwork().send,
+    reclaimer: { pressure: 'ample' },
+  } as const;
+  world.state.write = 'later';
+  await world.state.put('/a', 'x');
+
+  for (const Kind of [Bundler, Collector, Liveness, Settler, Thinner]) {
+    await new Kind(deps).round(world.mustLead(), new AbortController().signal);
+    assert.is(world.state.machine.storedIndex(), world.state.index - 1, Kind.name);
+  }
 });
 
 test('a wake-up right after a round triggers another round after the minimum interval', async () => {

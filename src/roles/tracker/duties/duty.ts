@@ -36,8 +36,8 @@ export async function runDuty(duty: Duty, deps: DutyDeps, signal: AbortSignal): 
   const { wakeUps, clock } = deps;
   while (!signal.aborted) {
     const leadership = deps.leadership();
-    // Counted before the round: what happens during it may have come too late for it.
-    const count = leadership === undefined ? 0 : wakeUps.countOf(duty.wokenBy);
+    // Counted before the round: what happens during it may have come too late for it, and so may an entry that is not stored yet.
+    const count = leadership === undefined ? 0 : wakeUps.countOf(duty.wokenBy, 'stored');
     const safetyMs = duty.safetyMs ?? limits.dutySafetyMs;
     let nextMs = safetyMs;
     if (leadership !== undefined) {

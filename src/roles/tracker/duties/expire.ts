@@ -9,7 +9,7 @@ import { findAbandoned } from '../../../storage/meta/claims/abandoned.ts';
 import { clockOf } from '../../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { Proposer } from '../proposer.ts';
-import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+import { readStored, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
 export interface ExpiryDeps {
@@ -30,7 +30,7 @@ export class Expiry implements Duty {
 
   async round(_: Leadership, signal: AbortSignal): Promise<number | undefined> {
     for (let turn = 0; turn < limits.expireTurnsMax; turn += 1) {
-      const { commands, rest } = await readLocal(this.#deps.raft, findDue);
+      const { commands, rest } = await readStored(this.#deps.raft, findDue);
       for (const command of commands) await this.#deps.proposer.one(command, signal, 'frees');
       if (rest === 'none') return undefined;
     }

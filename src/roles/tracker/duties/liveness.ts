@@ -13,7 +13,7 @@ import { layoutFact, settingsFact } from '../../../storage/meta/core/records/rec
 import type { Settings } from '../../../storage/meta/core/settings.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
-import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+import { readStored, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
 export interface LivenessDeps {
@@ -52,7 +52,7 @@ export class Liveness implements Duty {
   async round(leadership: Leadership, signal: AbortSignal): Promise<number | undefined> {
     const { raft, roster } = this.#deps;
     roster.enter(leadership);
-    const { seeders, facts } = await readLocal(raft, async (queries) => ({ seeders: await queries.seeders(), facts: await queries.facts() }));
+    const { seeders, facts } = await readStored(raft, async (queries) => ({ seeders: await queries.seeders(), facts: await queries.facts() }));
     const { settings } = mustExist(facts, 'a state with seeders was founded');
     this.#noteUp(seeders, leadership);
     const hold = this.#holdsBack(seeders);

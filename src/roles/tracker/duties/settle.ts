@@ -13,7 +13,7 @@ import { compareInventory } from '../inventory-view.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
-import { readLocal, type TrackerRaft, metaMachine } from '../tracker-raft.ts';
+import { readLocal, readStored, type TrackerRaft, metaMachine } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
 export class Settler implements Duty {
@@ -37,7 +37,7 @@ export class Settler implements Duty {
 
   async #provable(queries: MetaQueries): Promise<SettleItem[]> {
     const items: SettleItem[] = [];
-    const { classes, seeders } = await this.#deps.layouts.read(queries);
+    const { classes, seeders } = await readStored(this.#deps.raft, (stored) => this.#deps.layouts.read(stored));
     const cluster = { seeders: () => seeders, level: metaMachine(this.#deps.raft).level() };
     for (const each of classes) {
       const storageClass = fromClassCode(each.classCode);

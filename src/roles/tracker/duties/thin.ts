@@ -10,7 +10,7 @@ import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import type { Command, CommandResult } from '../../../storage/meta/core/command.ts';
 import type { ThinningCursors } from '../../../storage/meta/query-thinning.ts';
 import type { Proposer } from '../proposer.ts';
-import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+import { readStored, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
 export interface ThinnerDeps {
@@ -38,7 +38,7 @@ export class Thinner implements Duty {
     for (let page = 0; page < limits.thinPagesMax; page += 1) {
       const startMs = clock.monotonicMs();
       const age = proposer.clusterAge();
-      const { due, restFactor } = await readLocal(raft, async (queries) => ({
+      const { due, restFactor } = await readStored(raft, async (queries) => ({
         due: await queries.thinnable(this.#cursors, age),
         restFactor: (await queries.facts())?.settings.restFactor ?? limits.restFactor,
       }));

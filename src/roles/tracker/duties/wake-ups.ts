@@ -17,8 +17,8 @@ export type WakeUpCause = 'any-entry' | CountedTable | SeederEvent;
 
 export interface WakeUpsDeps {
   readonly clock: Clock;
-  /** The change counters and the applied index of the current state. */
-  readonly state: () => { readonly changeCounts: ChangeCounts; readonly index: number };
+  /** The change counters, and the applied and the stored index of the current state. */
+  readonly state: () => { readonly changeCounts: ChangeCounts; readonly index: number; readonly storedIndex: number };
   /** Returns true to drop the current wake-up. */
   readonly isMissed?: () => boolean;
 }
@@ -33,13 +33,13 @@ export class WakeUps {
     this.#sleepers = new ConditionWaiters(deps);
   }
 
-  /** Grows whenever one of the causes occurs. */
-  countOf(causes: readonly WakeUpCause[]): number {
-    const { changeCounts, index } = this.#state();
+  /** Grows whenever one of the causes occurs. With `stored`, `any-entry` leaves out the entries that `readStored` misses. */
+  countOf(causes: readonly WakeUpCause[], entries: 'applied' | 'stored' = 'applied'): number {
+    const { changeCounts, index, storedIndex } = this.#state();
     let sum = 0;
     for (const cause of causes) {
       if (typeof cause === 'object') sum += changeCounts.of([cause]);
-      else if (cause === 'any-entry') sum += index;
+      else if (cause === 'any-entry') sum += entries === 'stored' ? storedIndex : index;
       else sum += this.#eventCounts[cause];
     }
     return sum;
