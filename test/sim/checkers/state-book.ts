@@ -37,7 +37,8 @@ export class StateBook {
 
   /** Chunks whose rows this batch brought up to date. */
   take(writes: readonly KvWrite[]): readonly KnownChunk[] {
-    const rows = writes.filter(({ key }) => hasTable(key));
+    // A batch can hold a buffered row and its successor. The last write of a key wins.
+    const rows = [...new Map(writes.filter(({ key }) => hasTable(key)).map((write) => [fromBytes(write.key), write])).values()];
     const progress = rows.find(({ key }) => key[tableAt] === progressTable.number);
     if (progress?.kind !== 'put') return [];
     const { index } = progressTable.decode(valueOf(progress));
