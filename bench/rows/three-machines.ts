@@ -27,6 +27,7 @@ interface Work {
 }
 
 const users = 32;
+const joinMsMax = 120_000;
 
 export const threeMachines: Row = {
   name: 'three-machines',
@@ -193,8 +194,8 @@ const offshore: ObjectStore<Place> = {
           }),
         );
       }
-      while (command(place, 'tracker', 'ls').match(/follower/g)?.length !== 2)
-        await pause(500, undefined, { signal: place.signal });
+      const signal = AbortSignal.any([place.signal, AbortSignal.timeout(joinMsMax)]);
+      while (command(place, 'tracker', 'ls').match(/ voter /g)?.length !== 2) await pause(500, undefined, { signal });
       await use(
         { ...endpointOn(machines, basePort + 100), id: '', secret: '' },
         () => new Map(services.map(({ name, group }) => [name, group])),
