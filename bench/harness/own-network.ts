@@ -58,6 +58,8 @@ export class OwnNetwork implements Disposable {
     ip('-n', this.#name, 'route', 'add', branch.host, 'dev', wire);
     ip('-n', branch.#name, 'route', 'add', 'default', 'via', this.host, 'dev', 'hub', 'onlink');
     ip('netns', 'exec', this.#name, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward');
+    // SeaweedFS also listens 10,000 above each of its ports, where an outgoing connection could be first.
+    ip('netns', 'exec', branch.#name, 'sh', '-c', 'echo 45000 60999 > /proc/sys/net/ipv4/ip_local_port_range');
     return branch;
   }
 
