@@ -9,7 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { randomId } from '../../base/random-id.ts';
+import { orderedId } from '../../base/random-id.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { GroupedOperation, Operation, OperationId, Outcome } from '../../model/operation.ts';
 import type { WriteBackInfo } from '../../model/tree-lease.ts';
@@ -302,10 +302,10 @@ export class ClusterTree implements TreeLeaseHandle {
 /** Runs one operation in this client's session, exactly once. */
 export async function runOne(
   operation: Operation,
-  { session, rng }: Pick<ClusterTreeDeps, 'session' | 'rng'>,
+  { session, rng, clock }: Pick<ClusterTreeDeps, 'session' | 'rng' | 'clock'>,
   signal: AbortSignal,
   options: { readonly until?: 'answered'; readonly operationId?: OperationId } = {},
 ): Promise<Outcome> {
-  const [outcome] = await session.run([operation], { operationId: randomId(rng) as OperationId, signal, ...options });
+  const [outcome] = await session.run([operation], { operationId: orderedId(rng, clock) as OperationId, signal, ...options });
   return mustExist(outcome, 'every operation has an outcome');
 }

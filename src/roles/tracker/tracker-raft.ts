@@ -14,7 +14,10 @@ export type StateReader = Pick<TrackerRaft, 'readBarrier' | 'useMachine'>;
 
 /** For what the machine has in memory. Its state is read by the functions below. */
 export function metaMachine(raft: Pick<TrackerRaft, 'machine'>): MetaMachine {
-  const machine = raft.machine();
+  return asMetaMachine(raft.machine());
+}
+
+function asMetaMachine(machine: unknown): MetaMachine {
   assert(machine instanceof MetaMachine, 'a tracker carries the metadata machine');
   return machine;
 }
@@ -28,16 +31,10 @@ export async function readState<T>(raft: StateReader, signal: AbortSignal, query
 
 /** A read of whatever this tracker has applied; for the duties of a leader and for status, never for clients. */
 export function readLocal<T>(raft: Pick<TrackerRaft, 'useMachine'>, query: (queries: MetaQueries) => Promise<T>): Promise<T> {
-  return raft.useMachine((machine) => {
-    assert(machine instanceof MetaMachine, 'a tracker carries the metadata machine');
-    return query(machine.queries);
-  });
+  return raft.useMachine((machine) => query(asMetaMachine(machine).queries));
 }
 
 /** For background reads that recur every second: with `readLocal`, each query would cost a sync that writers wait behind. */
 export function readStored<T>(raft: Pick<TrackerRaft, 'useMachine'>, query: (queries: MetaQueries) => Promise<T>): Promise<T> {
-  return raft.useMachine((machine) => {
-    assert(machine instanceof MetaMachine, 'a tracker carries the metadata machine');
-    return query(machine.storedQueries);
-  });
+  return raft.useMachine((machine) => query(asMetaMachine(machine).storedQueries));
 }
