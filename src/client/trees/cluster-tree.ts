@@ -306,6 +306,10 @@ export async function runOne(
   signal: AbortSignal,
   options: { readonly until?: 'answered'; readonly operationId?: OperationId } = {},
 ): Promise<Outcome> {
-  const [outcome] = await session.run([operation], { operationId: orderedId(rng, clock) as OperationId, signal, ...options });
+  const [outcome] = await session.run([operation], {
+    operationId: orderedId(rng, clock) as OperationId,
+    signal,
+    ...options,
+  });
   return mustExist(outcome, 'every operation has an outcome');
 }
