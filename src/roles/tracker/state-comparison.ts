@@ -2,7 +2,6 @@
 // with the others at equal index (docs/ARCHITECTURE.md, "State"). One that differs from a majority stops; one that only sees another differ says so.
 
 import { sleep } from '../../async/sleep.ts';
-import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
@@ -12,8 +11,7 @@ import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
 import { type StateHashAnswer, stateHashAnswer } from '../../protocol/status-api.ts';
 import { mustParse } from '../../protocol/schema/matches-schema.ts';
-import { MetaMachine } from '../../storage/meta/machine.ts';
-import type { TrackerRaft } from './tracker-raft.ts';
+import { metaMachine, type TrackerRaft } from './tracker-raft.ts';
 
 type Marks = StateHashAnswer['marks'];
 
@@ -59,9 +57,7 @@ export function compareAtNewest(own: Marks, peer: PeerMarks): { readonly name: s
 }
 
 export function ownMarks(raft: TrackerRaft): Marks {
-  const machine = raft.machine();
-  assert(machine instanceof MetaMachine, 'a tracker carries the metadata machine');
-  return machine.marks();
+  return metaMachine(raft).marks();
 }
 
 export interface StateComparisonDeps {
