@@ -5,6 +5,7 @@ import { Level } from 'level';
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 import type { Kv, KvDurability, KvEntry, KvPageLimit, KvPin, KvRange, KvWrite } from './kv.ts';
+import { reportErrorsAtLimit } from './iterator-limit.ts';
 import { toReadError, toOpenError } from './level-errors.ts';
 import { QueueCompactor } from './queue-compactor.ts';
 import { WriteQueue, type WriteGroup } from './write-queue.ts';
@@ -178,10 +179,12 @@ async function readPage(
     ...(range.to === undefined ? {} : { lt: range.to }),
     ...(snapshot === undefined ? {} : { snapshot }),
     reverse: range.order === 'descending',
+    limit: limit.entries,
     fillCache: limit.entries <= limits.kvCachedPageEntriesMax,
     // LevelDB goes on until this many bytes are exceeded, hence one less than wanted.
     highWaterMarkBytes: Math.min(bytesMax, limits.kvPageStepBytes) - 1,
   });
+  reportErrorsAtLimit(iterator);
   const entries: KvEntry[] = [];
   let bytes = 0;
   try {
@@ -194,6 +197,7 @@ async function readPage(
         bytes += key.length + value.length;
       }
     }
+    if (bytes < bytesMax) return entries;
     // An iterator steps over a block that it cannot read and tells only at its end: go there and hear it.
     iterator.seek(range.order === 'descending' ? new Uint8Array(0) : emptyRangeKey);
     while ((await iterator.nextv(1)).length > 0);
