@@ -143,6 +143,10 @@ export class RaftNode<Result> implements AsyncDisposable {
     return statusOf({ phase: this.#phase, identity: this.#identity, log: this.#seated?.log, loop: this.#seated?.loop, registered: this.#deps.registered });
   }
 
+  get isRunning(): boolean {
+    return this.#phase === 'running';
+  }
+
   isLeader(): boolean {
     return this.#phase === 'running' && this.#seated?.loop.leader.leads === true;
   }

@@ -160,7 +160,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data, isListed: identity?.node.hasListedName === true }, {
     ...deps, sha256: (bytes) => deps.sha256([bytes]), states,
     registered: (incarnation) => deps.identity?.node.list.trust.nodes.findLast((node) => node.role === 'tracker' && node.incarnation === incarnation),
-    mayBeQuiet: () => raft.status().phase === 'running' && metaMachine(raft).level() >= 5,
+    mayBeQuiet: () => raft.isRunning && metaMachine(raft).level() >= 5,
     repairLog: async () => ports.canSalvage === true && repairLog(options.data, { ...deps, states, diskKeys: lock?.keys === undefined ? [] : diskKeysOf(lock.keys) }),
     aroundChange: (propose, signal) => recovery.withAllInLog(propose, signal),
     observe: (event) => {
@@ -170,7 +170,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
         deps.onQuiet?.(event.isQuiet);
       }
       if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') {
-        if (stores.level < 6 && raft.status().phase === 'running') stores.level = metaMachine(raft).level();
+        if (stores.level < 6 && raft.isRunning) stores.level = metaMachine(raft).level();
         access.credentialManager.refresh();
         witness.dropEnded();
       }

@@ -36,8 +36,7 @@ export class BodyEraser {
 
   async run(signal: AbortSignal): Promise<void> {
     const { raft, wakeUps, files, clock, log } = this.#deps;
-    const wanted = (): number =>
-      raft.status().phase === 'running' ? loggedOf(metaMachine(raft).rows).eraseThrough : 0;
+    const wanted = (): number => (raft.isRunning ? loggedOf(metaMachine(raft).rows).eraseThrough : 0);
     const isDue = (): boolean => wanted() > this.erasedThrough;
     this.erasedThrough = Number(decodeUtf8((await files.readFile(this.#path)) ?? new Uint8Array())) || 0;
     while (!signal.aborted) {
