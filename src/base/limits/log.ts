@@ -17,10 +17,8 @@ export const logLimits = {
   /** With this much waiting to be moved, the trackers refuse more with `reupload`. Clients stop at half of it. */
   loggedBytesMax: 128 * MiB,
   /** The leader moves bodies to the seeders when they have waited this long, or when they fill a bundle. */
-  loggedBodyMs: 5 * second,
+  loggedBodyMs: 15 * second,
   loggedMoveBytesMin: 3 * MiB,
-  /** It also moves this much as soon as no more have come for `loggedMoveRestMs`. */
-  loggedLullBytesMin: 256 * KiB,
   loggedMoveRestMs: 100,
   /** With fewer voters, a majority may be a single disk. */
   loggedVotersMin: 3,

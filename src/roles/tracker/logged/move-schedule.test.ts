@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../base/limits.ts';
 import { MoveSchedule } from './move-schedule.ts';
 
-const { loggedBodyMs, loggedLullBytesMin, loggedMoveBytesMin, loggedMoveRestMs } = limits;
+const { loggedBodyMs, loggedMoveBytesMin } = limits;
 
 test('a few bodies wait from the first of them, and those left by a move wait again', () => {
   const schedule = new MoveSchedule();
@@ -13,13 +13,6 @@ test('a few bodies wait from the first of them, and those left by a move wait ag
   assert.is(schedule.waitMs(9000, 1000 + loggedBodyMs), 0);
   schedule.noteMove();
   assert.is(schedule.waitMs(4000, 2000 + loggedBodyMs), loggedBodyMs);
-});
-
-test('many bodies move as soon as no more arrive', () => {
-  const schedule = new MoveSchedule();
-  assert.is(schedule.waitMs(loggedLullBytesMin, 0), loggedMoveRestMs);
-  assert.is(schedule.waitMs(loggedLullBytesMin + 1, loggedMoveRestMs), loggedMoveRestMs);
-  assert.is(schedule.waitMs(loggedLullBytesMin + 1, 2 * loggedMoveRestMs), 0);
 });
 
 test('a full bundle moves at once, except after a failure', () => {

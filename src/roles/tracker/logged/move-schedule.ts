@@ -1,4 +1,4 @@
-// Decides when the leader moves logged bodies. Large bundles are cheaper, and a pause in the writes is the best time.
+// Decides when the leader moves logged bodies. Large bundles are cheaper, and a body that is deleted first costs nothing.
 
 import { limits } from '../../../base/limits.ts';
 
@@ -6,17 +6,12 @@ export class MoveSchedule {
   /** When the waiting bodies are moved, however few they are. */
   #dueMs: number | undefined;
   #failedUntilMs = 0;
-  #bytes = 0;
-  #grownMs = 0;
 
   /** The time until the next move, or undefined if no body waits. */
   waitMs(bytes: number, nowMs: number): number | undefined {
-    if (bytes > this.#bytes) this.#grownMs = nowMs;
-    this.#bytes = bytes;
     this.#dueMs = bytes === 0 ? undefined : (this.#dueMs ?? nowMs + limits.loggedBodyMs);
     if (this.#dueMs === undefined) return undefined;
-    const lullMs = bytes < limits.loggedLullBytesMin ? Infinity : this.#grownMs + limits.loggedMoveRestMs;
-    const dueMs = bytes < limits.loggedMoveBytesMin ? Math.min(this.#dueMs, lullMs) : 0;
+    const dueMs = bytes < limits.loggedMoveBytesMin ? this.#dueMs : 0;
     return Math.max(0, this.#failedUntilMs - nowMs, dueMs - nowMs);
   }
 
