@@ -45,7 +45,8 @@ export class BodyMover implements Duty {
       if (waitMs !== 0) return waitMs;
       const bodies = await readLocal(raft, (queries) => queries.pinned((view) => readBodies(view, this.#from)));
       this.#from = (bodies.at(-1)?.content ?? -1) + 1;
-      if (bodies.length > 0) this.#schedule.noteMove();
+      // Behind a full bundle there may be more that are due.
+      if (bodies.length > 0 && bodies.length < limits.bundleFilesMax) this.#schedule.noteMove();
       const classes = [...new Set(bodies.map(({ classCode }) => classCode))];
       const moves = classes.map((code) =>
         this.#move(
