@@ -19,7 +19,7 @@ export const recoveryLimits = {
   nameCopyMsPerMiB: 10 * second,
   nameCopyMsMin: 10 * second,
   nameCopyMsMax: 15 * minute,
-  /** The share of the time that writing these copies may take, whatever the bounds above say. */
+  /** The upper bound grows if writing these copies would take more than this share of the time. */
   nameCopyTimeShare: 0.01,
   /** The file that a tracker gives up piece by piece when another program fills its disk; at most 2 % of the disk. */
   trackerReserveBytes: 64 * MiB,

@@ -47,6 +47,12 @@ export async function readBackupHeader(
   return undefined;
 }
 
+/** The duration only counts for a large copy: a small one is slow because a disk was asleep or busy, and costs little. */
+export function nameCopyIntervalMs(bytes: number, durationMs: number): number {
+  const bySizeMs = Math.max(limits.nameCopyMsMin, (bytes / MiB) * limits.nameCopyMsPerMiB);
+  return Math.min(bySizeMs, Math.max(limits.nameCopyMsMax, durationMs / limits.nameCopyTimeShare));
+}
+
 export class NameCopies {
   readonly #paths: readonly string[];
   readonly #deps: NameCopiesDeps;
@@ -119,9 +125,8 @@ export class NameCopies {
       await pin.release();
     }
     const ms = clock.monotonicMs() - startMs;
-    const bySizeMs = Math.max(limits.nameCopyMsMin, (bytes / MiB) * limits.nameCopyMsPerMiB);
-    const pauseMs = Math.max(Math.min(bySizeMs, limits.nameCopyMsMax), ms / limits.nameCopyTimeShare);
-    this.#written = { index: disks === this.#paths.length ? index : 0, protection, nextMs: startMs + pauseMs };
+    const nextMs = startMs + nameCopyIntervalMs(bytes, ms);
+    this.#written = { index: disks === this.#paths.length ? index : 0, protection, nextMs };
     this.#count = disks;
     log.info('names.copied', { index, disks, bytes, ms: Math.round(ms) });
   }
