@@ -64,7 +64,7 @@ export class NameCopies {
     this.#deps = deps;
   }
 
-  /** The disks that have the latest copy. */
+  /** The disks that have the latest finished copy. */
   get count(): number {
     return this.#count;
   }
@@ -84,6 +84,7 @@ export class NameCopies {
     while (!signal.aborted) {
       await this.#step(signal).catch((error: unknown) => {
         if (error instanceof AssertionError) throw error;
+        this.#count = 0;
         if (!signal.aborted && !isOffshoreError(error, 'starting') && !isOffshoreError(error, 'stopping'))
           log.warn('duty.failed', { duty: 'copy-names', ...errorFields(error) });
       });
@@ -105,8 +106,10 @@ export class NameCopies {
     if (last?.protection === protection && (!isNeeded || last.index === index || nowMs < last.nextMs)) return;
     // If this attempt fails, the next one does not wait for another change.
     this.#written = { index: 0, protection, nextMs: nowMs + limits.nameCopyMsMin };
-    this.#count = 0;
-    if (!isNeeded) return void (await Promise.allSettled(this.#paths.map((path) => files.removeFile(path))));
+    if (!isNeeded) {
+      this.#count = 0;
+      return void (await Promise.allSettled(this.#paths.map((path) => files.removeFile(path))));
+    }
     const { pin, cluster, founding } = await raft.holdState();
     const startMs = clock.monotonicMs();
     const { term, confState: config } = pin.progress;
