@@ -92,6 +92,8 @@ export const trackerSelfAnswer = v.object({
   wallMs: v.exactOptional(finite),
   /** The disks of its machine that have a current copy of the names. */
   nameCopies: v.exactOptional(whole),
+  /** The disks of its machine that are still starting. */
+  startingSeeders: v.exactOptional(v.array(v.string())),
   /** It has erased the small bodies that left the log up to this entry. */
   erasedThrough: v.exactOptional(whole),
   id: v.exactOptional(nodeId),

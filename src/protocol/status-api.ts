@@ -57,6 +57,8 @@ const seederStatus = v.object({
   upkeep: v.exactOptional(upkeepReport),
   /** A seeder with an empty disk is trying to join under this name: the disk was replaced. */
   wiped: v.exactOptional(v.literal(true)),
+  /** Its machine is running, and is still opening this disk. */
+  starting: v.exactOptional(v.literal(true)),
   /** No partition lists it for writes, so files are stored without it. */
   unlisted: v.exactOptional(v.literal(true)),
   clockAheadMs: v.exactOptional(finite),

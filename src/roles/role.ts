@@ -21,6 +21,8 @@ export interface RoleDeps {
   readonly program: ProgramVersion;
   /** For a gateway or an S3 role: the URLs of the tracker and the seeders in its process. */
   readonly localUrls?: ReadonlySet<string> | undefined;
+  /** The names of the seeders in this process that have neither become ready nor failed. */
+  readonly startingSeeders?: ReadonlySet<string> | undefined;
   /** S3 requests and probes wait for this, so that none finds the first key or bucket missing. */
   readonly provisioned?: Promise<unknown> | undefined;
   /** Unlocks an encrypted tracker: after a recovery, or when `serve` restarts its roles. */

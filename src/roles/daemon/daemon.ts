@@ -95,14 +95,15 @@ export async function runDaemon(options: ProcessOptions, { machine, unlockSecret
   for (const { role, options: { advertise } } of options.roles) if (role === 'tracker' || role === 'seeder') localUrls.add(advertise);
   const send = lifecycle.own('send', httpSend({}, { clock }), (each) => each.close());
   void releaseMemoryWhenIdle(clock, lifecycle.own('memory', new AbortController(), (each) => each.abort()).signal);
+  const startingSeeders = new Set<string>();
   const depsOf = async (at: number): Promise<RoleDeps> => {
     const logs = mustExist(memories[at], 'a memory for each role');
     const { role, options: { id } } = mustExist(options.roles[at], 'one of the roles');
     const counted = withLastDay(await openMetrics(delays), clock);
     const metrics = role === 'tracker' ? withOnBusy(counted, clock, () => tuneCompiler('early')) : counted;
-    return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program, unlockSecret, localUrls: role === 'gateway' || role === 's3' ? localUrls : undefined };
+    return { log: openLog({ node: id, level }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program, unlockSecret, startingSeeders, localUrls: role === 'gateway' || role === 's3' ? localUrls : undefined };
   };
-  const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock, log, machine })]);
+  const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock, log, machine, startingSeeders })]);
   const code = await finish(end, { lifecycle, log, clock, startMs, machine });
   if (end.kind !== 'restart') return code;
   for (const off of listeners) off();
@@ -118,6 +119,7 @@ function hostNamesOf({ options }: RoleOptions): readonly string[] {
 interface Running {
   readonly log: Logger;
   readonly machine: MachineHooks | undefined;
+  readonly startingSeeders: Set<string>;
   /** For the role at this place of the list. */
   readonly depsOf: (at: number) => Promise<RoleDeps>;
   readonly lifecycle: Lifecycle;
@@ -125,7 +127,7 @@ interface Running {
 }
 
 /** Starts all roles, one after the other, and resolves only when one of them fails, at the start or later. */
-function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, log, machine }: Running): Promise<End> {
+function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, log, machine, startingSeeders }: Running): Promise<End> {
   return new Promise((fail) => {
     const ready: Promise<unknown>[] = [];
     let isStopping = false;
@@ -161,6 +163,10 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
         tracker ??= running.tracker;
         if (each.role === 'tracker') writeMarker(each.options);
         void running.failed.then((error) => (report(error) === 'started' ? stop().catch(() => undefined) : undefined));
+        if (role === 'seeder') {
+          startingSeeders.add(id);
+          void Promise.race([running.ready, running.failed]).then(() => startingSeeders.delete(id));
+        }
         // A new disk that replaces an old one waits for an administrator.
         ready.push(role === 'seeder' && machine !== undefined ? Promise.race([running.ready, sleep(limits.requestTimeoutMs, clock, new AbortController().signal)]) : running.ready);
         return 'started';

@@ -24,6 +24,7 @@ export interface TrackerViewDeps {
   readonly clock: Clock;
   readonly encryption?: { readonly report: TrackerKeyReport } | undefined;
   readonly nameCopies?: { readonly count: number } | undefined;
+  readonly startingSeeders?: ReadonlySet<string> | undefined;
   readonly eraser?: { readonly erasedThrough: number } | undefined;
 }
 
@@ -33,10 +34,11 @@ export interface SeenTracker {
   readonly self?: TrackerSelf;
 }
 
-export function trackerSelf({ raft, clock, encryption, nameCopies, eraser }: Omit<TrackerViewDeps, 'send'>): TrackerSelf {
+export function trackerSelf({ raft, clock, encryption, nameCopies, startingSeeders, eraser }: Omit<TrackerViewDeps, 'send'>): TrackerSelf {
   const { id, name, role, term, leader, commit, applied, disk, receiving } = raft.status();
   return {
     wallMs: clock.wallMs(), ...(nameCopies && { nameCopies: nameCopies.count }), ...(eraser && { erasedThrough: eraser.erasedThrough }),
+    ...(startingSeeders?.size && { startingSeeders: [...startingSeeders] }),
     name, role: role === 'pre-candidate' ? 'candidate' : role, term, commit, applied, disk, level: supportedLevel, marks: ownMarks(raft), ...(encryption && { diskKey: encryption.report }),
     ...(id === undefined ? {} : { id }), ...(leader === undefined ? {} : { leader: leader.id }), ...(receiving === undefined ? {} : { receiving }),
   };

@@ -242,8 +242,8 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const machineDeps = { ...deps, raft, proposer, roster, layouts, secretManager, seederChanges };
   for (const mountApi of [mountMachineInvitations, mountSeatApi, mountMachineChanges, mountClockApi]) mountApi(app, machineDeps);
   mountInventoryApi(app, { raft, roster, layouts });
-  mountStatusApi(app, { raft, proposer, nameCopies, roster, layouts, encryption, health: new HealthMemo({ clock }), send: deps.send, clock });
-  mountTrackerApi(app, { raft, proposer, nameCopies, eraser, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
+  mountStatusApi(app, { raft, proposer, nameCopies, startingSeeders: deps.startingSeeders, roster, layouts, encryption, health: new HealthMemo({ clock }), send: deps.send, clock });
+  mountTrackerApi(app, { raft, proposer, nameCopies, startingSeeders: deps.startingSeeders, eraser, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
   const backups = new Backups({ raft, recovery, secretManager, clock });
   mountBackupApi(app, backups, (by, signal) => credentialManager.auditBackup(by, signal));
 

@@ -83,8 +83,9 @@ function machineAdvice(status: ClusterStatus): readonly string[] {
         return `${name} is empty. If that is a new disk, run \`offshore seeder replace ${name}\`. Otherwise mount its disk, and restart OFFSHORE on ${machineNameOf(name)}.`;
       if (disk.condition === 'full')
         return `${name} is full. Free some space on it, also of other programs, or add a disk.`;
-      return isWorking({ name, ...disk })
-        ? []
+      if (isWorking({ name, ...disk })) return [];
+      return disk.starting
+        ? `${name} is still starting. Wait for it: a damaged index is rebuilt from the whole disk.`
         : `${name} is not working. Free some space if it is full, or mount its disk, and restart OFFSHORE on ${machineNameOf(name)}. If the disk has failed, mount an empty one and run the machine's setup command again, or run \`offshore seeder remove ${name} --lost\`.`;
     }),
     ...status.trackers.flatMap(({ name, disk, stalled, state, rolledBack }) => [

@@ -60,6 +60,7 @@ async function askLeader(url: string, deps: StatusDeps, signal: AbortSignal): Pr
 
 async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<ClusterStatus> {
   const seen = await seeTrackers(deps, signal);
+  const starting = new Set(seen.flatMap(({ self }) => self?.startingSeeders ?? []));
   const clock = deps.raft.leadership() && await deps.proposer?.time.status(signal).catch(ignoreOffshoreError);
   const raft = deps.raft.status();
   const leadership = deps.raft.leadership();
@@ -77,7 +78,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       index: await queries.index(),
       ...(raft.leader === undefined ? {} : { leader: raft.leader.name }),
       trackers: toTrackerStatuses(seen, raft, clock?.wallMs),
-      seeders: layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => ({ ...seederStatus(seeder, layout, deps), ...clockNote(deps.roster.wallMsOf(seeder.id), clock?.wallMs) })),
+      seeders: layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => ({ ...seederStatus(seeder, layout, deps), ...(starting.has(seeder.name) && { starting: true as const }), ...clockNote(deps.roster.wallMsOf(seeder.id), clock?.wallMs) })),
       ...(clock && { clock }),
       classes,
       repair: deps.roster.repairQueue(),
