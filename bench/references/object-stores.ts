@@ -230,7 +230,8 @@ async function startSeaweedfs({ folder, port, machines, hostOf, start, run }: Se
       'volume',
       ...at(machine, port + machine),
       `-dir=${folder}/${machine}`,
-      '-max=60',
+      // Each bucket takes volumes of its own.
+      '-max=600',
       `-mserver=${master}`,
     ]);
   const s3 = ['-s3', `-s3.ip.bind=${hostOf(1)}`, `-s3.port=${s3Port}`, '-s3.port.iceberg=0'];

@@ -54,8 +54,10 @@ export const threeMachines: Row = {
           using stack = new Clients(await usersOf(entrant.store, endpoint, place), bench);
           await stack.warmUp();
           for (const [at, { work, verb }] of turns.entries()) {
+            const isLogged = entrant.store === offshore && work.loads.some(fitsInLog);
             // By then small bodies have left our log.
-            if (verb === 'GET') await pause(2 * limits.loggedBodyMs).then(() => evictFiles(bench));
+            if (verb === 'GET' && isLogged) await pause(2 * limits.loggedBodyMs);
+            if (verb === 'GET') await evictFiles(bench);
             await entrant.contenders[at]?.measure({ groups, work: () => stack.run(verb, work) });
           }
         };
@@ -103,6 +105,10 @@ function worksOf({ sizes: { files } }: Bench): readonly Work[] {
     { name: '1 MiB, 8 at once', loads: [load(20, MiB, 8)] },
     { name: '16 MiB, 2 at once', loads: [load(200, 16 * MiB, 2)] },
   ];
+}
+
+function fitsInLog({ bytes }: Load): boolean {
+  return bytes <= limits.loggedBodyBytesMax;
 }
 
 class Clients implements Disposable {
