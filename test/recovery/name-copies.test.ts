@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { MiB, minute, second } from '../../src/base/limits/measures.ts';
 import { nodeFileIo } from '../../src/platform/node-file-io.ts';
 import { emptyClusterConfig, encodeClusterConfig } from '../../src/raft/driver/members/cluster-config.ts';
-import { NameCopies, nameCopyIntervalMs } from '../../src/roles/tracker/recovery/name-copies.ts';
+import { NameCopies, type NameCopiesDeps, nameCopyIntervalMs } from '../../src/roles/tracker/recovery/name-copies.ts';
 import { accessFact } from '../../src/storage/meta/core/access/records.ts';
 import { MetaMachine } from '../../src/storage/meta/machine.ts';
 import { ManualClock } from '../support/manual-clock.ts';
@@ -22,7 +22,7 @@ test('a large namespace is copied every 15 minutes, unless that takes over 1 % o
 test('the last copy counts while the next one is written, until that fails', async () => {
   const [folder, clock, stop] = [await makeTempFolder(), new ManualClock(), new AbortController()];
   const progress = { index: 1, term: 1, confState: encodeClusterConfig(emptyClusterConfig) };
-  const rows = { get: (fact) => (fact === accessFact ? { authority: { number: 1 } } : undefined) };
+  const rows = { get: (fact: unknown) => (fact === accessFact ? { authority: { number: 1 } } : undefined) };
   const machine = Object.setPrototypeOf({ rows, progress: () => progress, clusterAge: () => 0 }, MetaMachine.prototype);
   const pin = { progress, page: async () => [], release: async () => undefined };
   const raft = {
@@ -30,11 +30,12 @@ test('the last copy counts while the next one is written, until that fails', asy
     status: () => ({ voters: [1] }),
     holdState: async () => ({ pin, cluster: 'c', founding: new Uint8Array(1) }),
   };
-  const events = [];
-  const record = (event) => void events.push(event);
-  const copies = new NameCopies([folder], { raft, clock, files: nodeFileIo(), log: { info: record, warn: record } });
+  const events: string[] = [];
+  const record = (event: string) => void events.push(event);
+  const deps = { raft, clock, files: nodeFileIo(), log: { info: record, warn: record } };
+  const copies = new NameCopies([folder], deps as unknown as NameCopiesDeps);
   const running = copies.run(stop.signal);
-  const runUntil = async (isDone) => {
+  const runUntil = async (isDone: () => unknown) => {
     while (!isDone()) await Promise.all([clock.advance(second), new Promise((resolve) => setTimeout(resolve, 1))]);
   };
   await runUntil(() => events.includes('names.copied'));
