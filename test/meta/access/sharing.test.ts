@@ -52,6 +52,23 @@ test('the trash, the log and history show a grantee only what existed after the 
   assert.is(await world.read(ben, `${folder}/file`, before), 'permission-denied');
 });
 
+test('a grant on a directory that could only be searched, such as a bucket, reveals no name that was gone before', async () => {
+  const names = ['removed', 'moved', 'later', 'kept'];
+  await world.must(ann, mkdir('/team/d'), set('/team/d', { mode: 0o711 }));
+  const before = await world.must(ann, ...names.map((name) => put(`/team/d/${name}`)));
+  await world.must(ann, rm('/team/d/removed'), mv('/team/d/moved', '/home/ann/private/moved'));
+
+  await grant('cy', 'view', '/team/d');
+  await world.must(ann, rm('/team/d/later'));
+
+  const { entries } = await world.queries(cy).list('/team/d', { limit: 10 }, before);
+  const log = JSON.stringify(await world.queries(cy).log({ each: 'change', limit: 100 }));
+  assert.equal(
+    [await trashOf(cy), log.match(/team\/d\/\w+/g), entries.map(({ name }) => name)],
+    [['/team/d/later'], ['team/d/later'], ['kept', 'later']],
+  );
+});
+
 test('a grant on a directory that was already searchable does not open replaced or removed files', async () => {
   const before = await world.must(
     ann,

@@ -14,12 +14,20 @@ import { wasRemovedSince } from '../core/accounts/lookup.ts';
 import { isDeniedByPolicy } from '../core/bucket-policy/denials.ts';
 import { describeInode } from '../core/namespace/describe.ts';
 import type { ChangeRow } from '../core/records/records-change.ts';
-import { type DirentName, historyPrefix, historyTable, type Inode, inodeTable } from '../core/records/records-names.ts';
+import {
+  type DirentName,
+  historyPrefix,
+  historyTable,
+  type Inode,
+  inodeTable,
+  standingTable,
+} from '../core/records/records-names.ts';
 import { snapshotsFact } from '../core/records/records-snapshots.ts';
 import { rootIno } from '../core/namespace/resolve.ts';
 import { Passage } from '../core/sharing/passage.ts';
-import { below, describeAt, mustInodeAt, pastView, type PastView, resolveAt } from '../past-view.ts';
+import { below, describeAt, direntVersionAt, mustInodeAt, pastView, type PastView, resolveAt } from '../past-view.ts';
 import type { PinnedView } from '../pinned-view.ts';
+import type { Listing } from '../query-types.ts';
 import { memoizeRows } from '../memoize-rows.ts';
 import { withPassage } from './passages.ts';
 
@@ -105,10 +113,14 @@ export class ReadFilter {
   }
 
   /** Call after `resolveInHistory` of the directory. Omits the entries that were gone before it was shared. */
-  async filterOldEntries(entries: readonly DirectoryEntry[]): Promise<readonly DirectoryEntry[]> {
+  async filterOldEntries(history: PastView, { directory, entries }: Listing): Promise<readonly DirectoryEntry[]> {
     const visible: DirectoryEntry[] = [];
+    const wasListable = (index: LogIndex | undefined): boolean => this.#wasListable(directory.ino, index, directory);
+    const wasListed = async (name: string): Promise<boolean> =>
+      wasListable((await direntVersionAt(history, { parent: directory.ino, name }))?.until?.index);
+    const listsAll = wasListable(history.at);
     for (const { name, node } of entries)
-      if (this.#wasShared(node, this.#then.entries))
+      if (this.#wasShared(node, this.#then.entries) && (listsAll || (await wasListed(name))))
         visible.push({ name, node: await this.#redactVersion(node, this.#then.entries) });
     return visible;
   }
@@ -141,7 +153,9 @@ export class ReadFilter {
   canSeeChange({ user, records, paths }: ChangeRow, index: LogIndex): boolean {
     const { permissions } = this;
     const canList = (directory: Ino): boolean =>
-      this.#canList(directory) && permissions.grants?.inside(directory, index).reach !== 'none';
+      this.#canList(directory) &&
+      permissions.grants?.inside(directory, index).reach !== 'none' &&
+      this.#wasListable(directory, index);
     if (
       user === permissions.actor.name &&
       !wasRemovedSince(this.#view, user, index) &&
@@ -180,7 +194,10 @@ export class ReadFilter {
   /** Whether the user may see a removed file or tree. */
   canSeeRemoved(ino: Ino): boolean {
     const { permissions } = this;
-    const isListable = permissions.namesOf(ino).some(({ parent }) => this.#canList(parent));
+    const removedAt = permissions.isOwn(ino) ? undefined : this.#view.get(standingTable, ino)?.removed?.index;
+    const isListable = permissions
+      .namesOf(ino)
+      .some(({ parent }) => this.#canList(parent) && this.#wasListable(parent, removedAt));
     return isListable && (permissions.grants === undefined || permissions.canReach(ino));
   }
 
@@ -211,6 +228,14 @@ export class ReadFilter {
       directory.reach === 'modes' ||
       this.permissions.grants?.accessTo(version.ino, version, version.until?.index).reach !== 'none'
     );
+  }
+
+  /** Disregards the grants that were made after `index`: searching a directory, such as a bucket, reveals no names. */
+  #wasListable(ino: Ino, index: LogIndex | undefined, version?: NodeInfo): boolean {
+    const { permissions } = this;
+    if (permissions.grants === undefined || index === undefined) return true;
+    const directory = this.#view.get(inodeTable, ino) ?? version;
+    return directory !== undefined && permissions.has(permissions.withGrant(ino, directory, index), 'r');
   }
 
   async #tryResolve(at: LogIndex, path: string): Promise<Ino | undefined> {

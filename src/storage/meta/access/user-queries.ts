@@ -132,12 +132,12 @@ export class UserQueries {
       const listing = await past.list(pastView(view, at), path, page);
       const directory = permissions.withGrant(listing.directory.ino, listing.directory);
       if (!permissions.has(directory, 'x') || !(await filter.canReadVersion(listing.directory))) throw denied(path);
-      const entries = [...(await filter.filterOldEntries(listing.entries))];
+      const entries = [...(await filter.filterOldEntries(pastView(view, at), listing))];
       // The cursor is a name, so a page must not end at an omitted entry.
       let { next } = listing;
       while (next !== undefined && entries.length === 0 && listing.entries.length > 0) {
         const more: Listing = await past.list(pastView(view, at), path, { ...page, after: next });
-        entries.push(...(await filter.filterOldEntries(more.entries)));
+        entries.push(...(await filter.filterOldEntries(pastView(view, at), more)));
         next = more.next;
       }
       if (next !== undefined) next = entries.at(-1)?.name ?? next;
