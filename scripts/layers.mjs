@@ -66,7 +66,7 @@ export const packageHomes = {
   'prom-client': ['src/observe/metrics.ts'],
   'hash-wasm': ['src/s3/body/'],
   saxes: ['src/s3/read-xml.ts', 'src/dav/read-xml.ts'],
-  oauth4webapi: ['src/platform/outbound/openid-client.ts'],
+  oauth4webapi: ['src/platform/outbound/openid-client.ts', 'src/platform/outbound/openid-errors.ts'],
   'multicast-dns': ['src/platform/multicast.ts'],
   nodemailer: ['src/platform/outbound/mail.ts'],
   preact: ['src/console/page/'],

@@ -46,7 +46,7 @@ const schemaOverrides = {
   alarms: ['', 'alarmSettings'],
   setAlarms: ['alarmSettings', 'empty'],
   openId: ['', 'openIdConfiguration'],
-  setOpenId: ['openIdConfiguration', 'empty'],
+  setOpenId: ['openIdConfiguration', 'setOpenIdAnswer'],
   path: ['inoPathQuery', 'inoPathAnswer'],
   linkToken: ['removeLinkRequest', 'linkTokenAnswer'],
 };

@@ -11,6 +11,7 @@ const programs = {
   getfattr: ['attr'],
   litmus: ['litmus'],
   'mkfs.ext4': ['e2fsprogs'],
+  openssl: ['openssl'],
   rsync: ['rsync'],
   sqlite3: ['sqlite3'],
   strace: ['strace'],

@@ -68,8 +68,23 @@ export const openIdSettings = v.object({
 });
 export type OpenIdSettings = TypeOf<typeof openIdSettings>;
 
-/** Without `settings`, OpenID Connect is off. */
-export const openIdConfiguration = v.object({ settings: v.exactOptional(openIdSettings) });
+const formerIssuer = v.object({ issuer: text, users: v.array(text) });
+export type FormerIssuer = TypeOf<typeof formerIssuer>;
+
+/** `move`: the provider has a new address, and the same accounts. */
+const formerIssuerChoice = v.object({ issuer: text, action: v.picklist(['move', 'disconnect']) });
+export type FormerIssuerChoice = TypeOf<typeof formerIssuerChoice>;
+
+export const openIdConfiguration = v.object({
+  /** Without them, OpenID Connect is off. */
+  settings: v.exactOptional(openIdSettings),
+  /** In responses: the other issuers that users are connected to. */
+  formerIssuers: v.exactOptional(v.array(formerIssuer)),
+  /** In requests: what becomes of the users of one of those. */
+  settle: v.exactOptional(formerIssuerChoice),
+});
+export const setOpenIdAnswer = v.object({ warning: v.exactOptional(text) });
+export type SetOpenIdAnswer = TypeOf<typeof setOpenIdAnswer>;
 export type OpenIdConfiguration = TypeOf<typeof openIdConfiguration>;
 
 export const beginOpenIdRequest = v.object({ redirectUri: webUrl });

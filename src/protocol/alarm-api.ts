@@ -54,6 +54,14 @@ export type AlarmSettings = TypeOf<typeof alarmSettings>;
 
 export const noAlarms: AlarmSettings = { name: 'OFFSHORE', delayMs: limits.alarmDelayMsDefault };
 
+/** The stored password is kept for the same server and user, and is never sent to another. */
+export function withStoredPassword(settings: AlarmSettings, { mail: old }: AlarmSettings): AlarmSettings {
+  const { mail } = settings;
+  if (mail === undefined || old?.password === undefined || mail.host !== old.host || mail.user !== old.user)
+    return settings;
+  return { ...settings, mail: { password: old.password, ...mail } };
+}
+
 export const alarmChannels = ['webhook', 'mail'] as const;
 export type AlarmChannel = (typeof alarmChannels)[number];
 

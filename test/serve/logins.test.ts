@@ -2,6 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { FormerIssuerChoice } from '../../src/protocol/account-api.ts';
 import { rootOf, ShellUser } from '../access/shell-user.ts';
 import { BrowserTab, launch, missingBrowser } from '../console/browser.ts';
 import { DavUser } from '../dav/dav-user.ts';
@@ -16,15 +17,16 @@ let gateway: DavUser;
 let anna: ShellUser;
 let root: ConsoleClient;
 let issuer: string;
-const provider = new IdentityProvider();
+let provider = new IdentityProvider();
 
 const post = (name: string, body: object, cookie = '') =>
   gateway.request('POST', `/api/${name}`, { origin: gateway.url, cookie }, JSON.stringify(body));
 const firstLineOf = ({ text }: { readonly text: string }) => JSON.parse(text.split('\n')[0] ?? '');
 const setPassword = (user: string, password: string) =>
   root.call('changeAccount', { change: { kind: 'password', user, password } });
-const configure = (createsUsers: boolean) =>
+const configure = (createsUsers: boolean, settle?: FormerIssuerChoice) =>
   root.call('setOpenId', {
+    ...(settle && { settle }),
     settings: {
       label: 'Example',
       issuer,
@@ -200,7 +202,7 @@ test("a replayed login, a used code, a wrong code and another browser's code are
 test('an ID token is refused if it has expired, or has a wrong nonce, audience, issuer or signature', async () => {
   for (const [forgery, outcome] of [
     [{ claims: { extra: 1 } }, /^anna2$/],
-    [{ claims: { exp: Math.floor(Date.now() / 1000) - 120 } }, /expiration/],
+    [{ claims: { exp: Math.floor(Date.now() / 1000) - 400 } }, /expiration/],
     [{ claims: { nonce: 'of an earlier login' } }, /nonce/],
     [{ claims: { aud: 'another client' } }, /audience/],
     [{ claims: { iss: 'https://example.org' } }, /issuer/],
@@ -240,6 +242,33 @@ test('in Chromium, root renames the provider, and a user connects her account, l
   } finally {
     await browser.close();
   }
+});
+
+test('after the provider has moved, its users wait until root carries them over, and removed ones stay out', async () => {
+  const logInAs = (sub: string) => {
+    provider.account = { sub, preferred_username: sub };
+    return visitProvider().then((visit) => logIn('openid-finish', visit));
+  };
+  const move = async () => {
+    provider.close();
+    provider = new IdentityProvider();
+    const former = issuer;
+    issuer = await provider.listen(`${gateway.url}/openid`);
+    assert.match(JSON.stringify(await configure(true)), `connected to ${former} cannot log in`);
+    return former;
+  };
+  await configure(true);
+  assert.equal([await logInAs('greta'), await logInAs('gone')], ['greta', 'gone']);
+  await cluster.must(['user', 'remove', 'gone', '--files', 'keep', '--yes']);
+
+  const first = await move();
+  assert.match(await logInAs('greta'), 'Ask root to carry over');
+  assert.match(await logInAs('gone'), 'its user was removed');
+  await configure(true, { issuer: first, action: 'move' });
+  assert.is(await logInAs('greta'), 'greta');
+
+  await configure(true, { issuer: await move(), action: 'disconnect' });
+  assert.is(await logInAs('greta'), 'greta2');
 });
 
 test('user reset removes the password, and user remove hands over the files', async () => {

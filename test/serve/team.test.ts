@@ -109,17 +109,21 @@ function declareBrowserTests(): void {
         Password: mail.password,
       });
       await anna.page.getByLabel('Service').selectOption('json');
-      // The saved settings are reloaded only after the next selection, which they must not override.
+      // Every call reloads the saved settings, here only after the next selection, which they must not override.
       const reload = new Promise<Route>((resolve) => void anna.page.route('**/api/alarms*', resolve, { times: 1 }));
       await anna.button('Send a test').click();
       // This server offers no STARTTLS, so it must not get the password.
       await anna.waitForText(/Mail: the test failed.*STARTTLS/);
+      await anna.waitForText(/the settings were not saved/);
       await anna.page.getByLabel('Encryption').selectOption('none');
+      const reloaded = anna.page.waitForResponse('**/api/alarms*');
       await (await reload).continue();
-      await anna.page.getByPlaceholder('Unchanged').waitFor();
+      await reloaded;
+      assert.is(await anna.page.getByPlaceholder('Unchanged').count(), 0);
       assert.is(await anna.page.getByLabel('Encryption').inputValue(), 'none');
       await anna.button('Send a test').click();
       await receivers.waitFor(/root sent this test/);
+      await anna.page.getByPlaceholder('Unchanged').waitFor();
     } finally {
       receivers.close();
     }

@@ -44,8 +44,21 @@ export const accessLimits = {
   openIdLoginsMax: 4096,
   /** Concurrent requests to the provider, and as many waiting. Further logins fail with `overloaded`. */
   openIdRequestsMax: 16,
-  /** Limits on each request to a provider, a webhook or a mail server. Beyond them it fails. */
-  outboundMs: 15 * second,
+  /** A request to a provider or a webhook fails if no byte moves for this long. */
+  outboundIdleMs: 15 * second,
+  /** The longest that it may take with all its attempts. */
+  outboundMsMax: 1 * minute,
+  outboundAttemptsMax: 3,
+  /** The same for a mail. Servers delay their responses on purpose, to deter spammers. */
+  mailIdleMs: 1 * minute,
+  mailMsMax: 5 * minute,
+  /** A server's Retry-After is honoured up to this time. */
+  retryAfterMsMax: 5 * minute,
+  /** The sets of given certificate authorities that are kept parsed. */
+  outboundTrustsMax: 16,
+  /** How far the clock of an OpenID provider may differ. The nonce already ties its token to one login. */
+  openIdClockMsMax: 5 * minute,
+  /** A larger response of a provider or a webhook fails the request. */
   outboundResponseBytesMax: 1_048_576,
   /** How long a change of the cluster's health must last before an alarm is sent. */
   alarmDelayMsDefault: 3 * minute,

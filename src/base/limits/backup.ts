@@ -68,6 +68,8 @@ export const backupLimits = {
   /** A request to another S3 server fails if no byte moves for this long, and is attempted this often. */
   remoteIdleMsMax: 60 * second,
   remoteAttemptsMax: 6,
+  /** The redirects and corrections of the address that one attempt follows. */
+  remoteRedirectsMax: 3,
   /** The largest response that is held in memory. */
   remoteResponseBytesMax: 64 * MiB,
 } as const;

@@ -13,6 +13,8 @@ import {
   openIdConfiguration,
   type OpenIdConfiguration,
   type SetGrantRequest,
+  type SetOpenIdAnswer,
+  setOpenIdAnswer,
 } from '../../protocol/account-api.ts';
 import { alarmSettings, type AlarmSettings } from '../../protocol/alarm-api.ts';
 import {
@@ -46,7 +48,7 @@ export interface AccountAdmin {
   purge(ino: Ino, signal: AbortSignal): Promise<void>;
   linkToken(id: string, signal: AbortSignal): Promise<string | undefined>;
   openId(signal: AbortSignal): Promise<OpenIdConfiguration>;
-  setOpenId(configuration: OpenIdConfiguration, signal: AbortSignal): Promise<void>;
+  setOpenId(configuration: OpenIdConfiguration, signal: AbortSignal): Promise<SetOpenIdAnswer>;
   beginOpenId(redirectUri: string, signal: AbortSignal): Promise<BeginOpenIdAnswer>;
   alarms(signal: AbortSignal): Promise<AlarmSettings>;
   setAlarms(settings: AlarmSettings, signal: AbortSignal): Promise<void>;
@@ -88,10 +90,10 @@ export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
     purge: (ino, signal) => change('purge')({ ino }, signal),
     linkToken: async (id, signal) => (await trackers.ask('linkToken', { id }, linkTokenAnswer, signal)).token,
     openId: (signal) => trackers.read('openId', {}, openIdConfiguration, signal),
-    setOpenId: async (configuration, signal) =>
-      void (await trackers.ask('setOpenId', configuration, empty, signal, limits.outboundMs)),
+    setOpenId: (configuration, signal) =>
+      trackers.ask('setOpenId', configuration, setOpenIdAnswer, signal, limits.outboundMsMax),
     beginOpenId: (redirectUri, signal) =>
-      trackers.ask('beginOpenId', { redirectUri }, beginOpenIdAnswer, signal, limits.outboundMs),
+      trackers.ask('beginOpenId', { redirectUri }, beginOpenIdAnswer, signal, limits.outboundMsMax),
     alarms: (signal) => trackers.read('alarms', {}, alarmSettings, signal, 'lead'),
     setAlarms: change('setAlarms'),
     webhooks: async (signal) =>

@@ -10,7 +10,7 @@ import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import type { TargetAddress } from '../../model/backup.ts';
 import type { MinuteMetrics } from '../../observe/last-day.ts';
-import type { AlarmTestResult } from '../../protocol/alarm-api.ts';
+import type { AlarmSettings, AlarmTestResult } from '../../protocol/alarm-api.ts';
 
 export interface CurrentUser {
   readonly name: string;
@@ -40,7 +40,14 @@ export interface ConsoleCallContext {
   readonly s3Urls: () => readonly string[];
   /** This gateway's alarms. Absent in an open cluster. */
   readonly alarms:
-    | { wake(): void; sendTest(user: string, signal: AbortSignal): Promise<readonly AlarmTestResult[]> }
+    | {
+        wake(): void;
+        sendTest(
+          user: string,
+          draft: AlarmSettings | undefined,
+          signal: AbortSignal,
+        ): Promise<readonly AlarmTestResult[]>;
+      }
     | undefined;
   /** The public key that a copy of a cluster secret stands for. */
   readonly authorityOf: (secret: string) => string | undefined;

@@ -30,11 +30,15 @@ export const clusterCalls = {
     await files.accounts.setAlarms(settings, signal);
     alarms?.wake();
   }),
-  testAlarms: unaryCall('root', {}, async (_, { files, me, signal, alarms }) => {
-    // The gateway sends with its own key, so the trackers must confirm that the caller is still root.
-    await files.accounts.alarms(signal);
-    return (await alarms?.sendTest(me.name, signal)) ?? [];
-  }),
+  testAlarms: unaryCall(
+    'root',
+    { draft: v.optional(alarmSettings) },
+    async ({ draft }, { files, me, signal, alarms }) => {
+      // The gateway sends with its own key, so the trackers must confirm that the caller is still root.
+      await files.accounts.alarms(signal);
+      return (await alarms?.sendTest(me.name, draft, signal)) ?? [];
+    },
+  ),
 
   inviteMachine: unaryCall(
     'root',

@@ -1,16 +1,19 @@
 // The outbound HTTP port on Node's client. Unlike `fetch`, it leaves paths and content encodings alone, and does not
-// copy bodies.
+// copy bodies. Every HTTP request to a server outside the cluster passes here, and gets the same trust and proxy.
 
-import { type IncomingMessage, request as plainRequest } from 'node:http';
-import { request as tlsRequest } from 'node:https';
+import { type ClientRequest, type IncomingMessage, request as plainRequest } from 'node:http';
+import { Agent, type RequestOptions, request as tlsRequest } from 'node:https';
 import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { SecureContext } from 'node:tls';
 import { KiB } from '../../base/limits/measures.ts';
 import { mustNotBeAborted, onAbort, toAbortError } from '../../async/abort.ts';
 import { totalBytes } from '../../base/bytes.ts';
-import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { OutboundHttp } from '../../protocol/outbound.ts';
-import { reasonOf } from './bounded-fetch.ts';
+import { connectionError } from './connection-error.ts';
+import { openTunnel, proxyFor, proxyRefusal, requestToProxy } from './proxy.ts';
+import { trustedContext } from './trust.ts';
 
 /** By default a socket reads 64 KiB at a time into new memory. The HTTP parser copies bodies, so one buffer serves all sockets. */
 const onread = {
@@ -21,20 +24,32 @@ const onread = {
   },
 };
 
-export const outboundHttp: OutboundHttp = ({ origin, method, path, headers, body, ca }, signal) =>
+export const outboundHttp: OutboundHttp = ({ origin, method, path, headers, body, ca, idleMs }, signal) =>
   new Promise((resolve, reject) => {
     mustNotBeAborted(signal);
-    const toError = (cause: unknown): unknown =>
-      signal.aborted ? toAbortError(signal) : connectionError(origin, cause);
-    const length = body && { 'content-length': totalBytes(body) };
-    const options = { method, path, headers: { ...headers, ...length }, ca, timeout: limits.remoteIdleMsMax };
-    const outgoing = origin.startsWith('https:')
-      ? tlsRequest(origin, options)
-      : plainRequest(origin, { ...options, ...{ onread } });
-    outgoing.once(
-      'close',
-      onAbort(signal, () => outgoing.destroy(new Error('aborted'))),
+    const server = new URL(origin);
+    const proxy = proxyFor(server);
+    const name = proxy === undefined ? origin : `${origin} through the proxy ${proxy.host}`;
+    const toError = (cause: unknown): unknown => (signal.aborted ? toAbortError(signal) : connectionError(name, cause));
+    // Some firewalls refuse a request without a user agent.
+    const all = {
+      host: server.host,
+      'user-agent': 'offshore',
+      ...headers,
+      ...(body && { 'content-length': totalBytes(body) }),
+    };
+    const outgoing = startRequest(
+      server,
+      proxy,
+      { method, path, headers: all, timeout: idleMs ?? limits.remoteIdleMsMax },
+      ca,
     );
+    const abort = (): void => {
+      // A request that waits for its tunnel has no socket yet, and reports nothing.
+      reject(toAbortError(signal));
+      outgoing.destroy(new Error('aborted'));
+    };
+    outgoing.once('close', onAbort(signal, abort));
     outgoing.on('timeout', () => outgoing.destroy(new Error('it stopped responding')));
     outgoing.on('error', (error) => reject(toError(error)));
 
@@ -49,6 +64,8 @@ export const outboundHttp: OutboundHttp = ({ origin, method, path, headers, body
       }
     }
     outgoing.on('response', (incoming) => {
+      if (proxy !== undefined && incoming.statusCode === 407)
+        return void outgoing.destroy(proxyRefusal(proxy, server.host, 407));
       const pairs = Object.entries(incoming.headers).map(([name, value]) => [name, String(value)] as const);
       resolve({ status: incoming.statusCode ?? 0, headers: new Map(pairs), body: bodyOf(incoming) });
     });
@@ -56,17 +73,38 @@ export const outboundHttp: OutboundHttp = ({ origin, method, path, headers, body
     outgoing.end();
   });
 
-function connectionError(origin: string, cause: unknown): OffshoreError {
-  const code = (cause as NodeJS.ErrnoException | undefined)?.code ?? '';
-  if (/CERT|SIGNATURE/.test(code)) {
-    const hint = 'If the server has a private certificate authority, set AWS_CA_BUNDLE to its certificate file.';
-    const message = `The certificate of ${origin} is not trusted: ${reasonOf(cause)}`;
-    return new OffshoreError('remote-refused', { hint }, { cause, message });
+function startRequest(
+  server: URL,
+  proxy: URL | undefined,
+  options: RequestOptions,
+  ca: string | undefined,
+): ClientRequest {
+  if (server.protocol === 'https:') return tlsRequest(server, { ...options, agent: agentOf(trustedContext(ca)) });
+  if (proxy !== undefined) return requestToProxy(proxy, { ...options, path: server.origin + options.path });
+  return plainRequest(server, { ...options, ...{ onread } });
+}
+
+/** A connection is reused only under the trust that verified it. */
+const agents = new WeakMap<SecureContext, Agent>();
+
+function agentOf(secureContext: SecureContext): Agent {
+  const agent = agents.get(secureContext) ?? new TunnelAgent({ secureContext, keepAlive: true, timeout: 5000 });
+  agents.set(secureContext, agent);
+  return agent;
+}
+
+class TunnelAgent extends Agent {
+  override createConnection(
+    options: RequestOptions,
+    done?: (error: Error | null, socket: Duplex) => void,
+  ): Duplex | null | undefined {
+    const target = `${options.host?.includes(':') ? `[${options.host}]` : options.host}:${options.port}`;
+    const proxy = proxyFor(new URL(`https://${target}`));
+    if (proxy === undefined) return super.createConnection(options);
+    openTunnel(proxy, target).then(
+      (socket) => done?.(null, super.createConnection({ ...options, ...{ socket } }) as Duplex),
+      done as (error: Error) => void,
+    );
+    return undefined;
   }
-  const reason = code === 'EPROTO' ? 'it does not use HTTPS' : reasonOf(cause);
-  return new OffshoreError(
-    'remote-unavailable',
-    {},
-    { cause, message: `The connection to ${origin} failed: ${reason}` },
-  );
 }

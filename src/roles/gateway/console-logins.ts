@@ -101,7 +101,7 @@ export class ConsoleLogins {
           { ...newKey, ...parseParams(passwordForm, parseJson(body)), address: clientAddressOf(header, peer) },
           empty,
           signal,
-          limits.outboundMs,
+          limits.outboundMsMax,
         );
         return { key };
       case '/options': {
@@ -120,7 +120,7 @@ export class ConsoleLogins {
           { ...newKey, ...parseParams(openIdForm, parseJson(body)) },
           finishOpenIdAnswer,
           signal,
-          limits.outboundMs,
+          limits.outboundMsMax,
         );
         return { item: outcome, key: outcome === 'logged-in' ? key : undefined };
       }

@@ -1,9 +1,9 @@
-// A client for a bucket on another S3 server: path-style requests with signature version 4, retries, and error messages
-// that name the cause. Backups and `s3 import` use it.
+// A client for a bucket on another S3 server: requests with signature version 4, retries, and error messages that name
+// the cause. Backups and `s3 import` use it.
 
 import { joinSignals } from '../../async/join-signals.ts';
 import { retry, type RetryDeps } from '../../async/retry.ts';
-import { OffshoreError } from '../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { day } from '../../base/limits/measures.ts';
 import type { RemoteCredentials } from '../../model/backup.ts';
@@ -11,10 +11,11 @@ import type { Xml } from '../../model/s3.ts';
 import type { OutboundHttp, OutboundRequest, OutboundResponse } from '../../protocol/outbound.ts';
 import { hashSignedText, signingKeyOf, signV4 } from '../../security/s3-signature.ts';
 import { S3Error } from '../core/errors.ts';
-import { encode, encodePath } from '../core/request.ts';
-import { textOf } from '../core/xml.ts';
+import { encode } from '../core/request.ts';
 import { readXml } from '../read-xml.ts';
+import { type BucketRoute, correctedRoute, firstRoute, pathOn, toPathStyle } from './bucket-route.ts';
 import { remoteError } from './remote-error.ts';
+import { resumedBody } from './resumed-body.ts';
 
 export interface BucketAddress {
   readonly origin: string;
@@ -38,7 +39,7 @@ export interface RemoteBucketDeps extends RetryDeps {
 
 export function parseBucketUrl(text: string): BucketAddress {
   const [, origin = '', bucket = '', prefix = ''] =
-    /^(https?:\/\/[^/?#@\s]+)(?:\/([\w.-]+)(?:\/([^?#]*?))?)?\/*$/i.exec(text) ?? [];
+    /^(https?:\/\/[^/?#@\s]+)(?:\/([\w.-]+)(?:\/([^?#]*?))?)?\/*$/i.exec(toPathStyle(text)) ?? [];
   if (URL.canParse(origin)) return { origin: new URL(origin).origin, bucket, prefix: prefix && `${prefix}/` };
   const message = 'The URL must have the form https://HOST/BUCKET or https://HOST/BUCKET/PREFIX, without a key in it';
   throw new OffshoreError('bad-option', {}, { message });
@@ -48,16 +49,18 @@ export class RemoteBucket {
   readonly address: BucketAddress;
   readonly #credentials: RemoteCredentials;
   readonly #deps: RemoteBucketDeps;
-  #region: string;
+  readonly #firstRoute: BucketRoute;
+  #route: BucketRoute;
 
   constructor(address: BucketAddress, credentials: RemoteCredentials, deps: RemoteBucketDeps) {
     this.address = address;
     this.#credentials = credentials;
     this.#deps = deps;
-    this.#region = credentials.region ?? /\/\/s3\.([a-z]+-[\w-]+)\./.exec(address.origin)?.[1] ?? 'us-east-1';
+    this.#firstRoute = firstRoute(address.origin, { bucket: address.bucket, region: credentials.region });
+    this.#route = this.#firstRoute;
   }
 
-  /** Calls `use` with a successful response. If the connection fails, even while `use` reads the body, both are repeated. */
+  /** Calls `use` with a successful response. If the connection fails and the body cannot be resumed, both are repeated. */
   request<Result>(
     request: RemoteRequest,
     signal: AbortSignal,
@@ -67,7 +70,14 @@ export class RemoteBucket {
       const done = new AbortController();
       const joined = joinSignals(signal, done.signal);
       try {
-        return await use(await this.#send(request, joined.signal));
+        const response = await this.#send(request, joined.signal);
+        const sendRest = (headers: RemoteRequest['headers']): Promise<OutboundResponse> =>
+          this.#retry(
+            () => this.#send({ ...request, headers: { ...request.headers, ...headers } }, joined.signal),
+            joined.signal,
+          );
+        const isObject = request.method === 'GET' && request.key !== undefined && response.status === 200;
+        return await use(isObject ? { ...response, body: resumedBody(response, sendRest) } : response);
       } catch (error) {
         done.abort();
         throw error;
@@ -75,6 +85,10 @@ export class RemoteBucket {
         joined.off();
       }
     };
+    return this.#retry(attempt, signal);
+  }
+
+  #retry<Result>(attempt: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
     const options = {
       attemptsMax: limits.remoteAttemptsMax,
       deadlineMs: 20 * day,
@@ -96,7 +110,11 @@ export class RemoteBucket {
   ): Promise<Xml> {
     const { origin } = this.address;
     return this.request({ method: 'GET', ...request }, signal, async (response) => {
-      const xml = maybeXml(await readResponse(response), root);
+      const bytes = await readResponse(response);
+      const xml = maybeXml(bytes, root);
+      // A server that has sent its status before it fails reports the error in the body.
+      const error = xml === undefined ? maybeXml(bytes, 'Error') : undefined;
+      if (error !== undefined) throw remoteError(this.address, { method: 'GET', ...request }, response, error);
       const hint = 'Use the address of its S3 API, not of its web console.';
       if (xml === undefined)
         throw new OffshoreError('remote-refused', { hint }, { message: `${origin} does not respond as an S3 server` });
@@ -107,20 +125,28 @@ export class RemoteBucket {
   }
 
   async #send(request: RemoteRequest, signal: AbortSignal): Promise<OutboundResponse> {
-    const region = this.#region;
-    const response = await this.#deps.http(this.#sign(request), signal);
-    if (response.status < 300) return response;
-    const error = maybeXml(await readResponse(response), 'Error');
-    const expected = textOf(error, 'Region') ?? response.headers.get('x-amz-bucket-region') ?? '';
-    const isWrongRegion = response.status === 400 && expected !== region && /^[\w-]{1,64}$/.test(expected);
-    if (isWrongRegion) this.#region = expected;
-    const failure = remoteError(this.address, response.status, error);
-    throw isWrongRegion ? new OffshoreError('remote-unavailable', {}, { message: failure.message }) : failure;
+    for (let [route, redirects] = [this.#route, 0]; ; redirects += 1) {
+      const response = await this.#deps.http(this.#sign(request, route), signal).catch((cause: unknown) => {
+        // The host of a temporary redirect may be gone.
+        if (route.origin !== this.#firstRoute.origin) this.#route = this.#firstRoute;
+        if (!isOffshoreError(cause) || cause.details['failure'] !== 'unknown-authority') throw cause;
+        const hint = 'If the server has a private certificate authority, set AWS_CA_BUNDLE to its certificate file.';
+        throw new OffshoreError(cause.code, { hint }, { cause, message: cause.message });
+      });
+      if (response.status < 300) return response;
+      const error = maybeXml(await readResponse(response), 'Error');
+      const next = correctedRoute(route, { ...this.address, ...request }, response, error);
+      if (next === undefined || redirects === limits.remoteRedirectsMax) {
+        if (route.origin !== this.#firstRoute.origin && response.status !== 404) this.#route = this.#firstRoute;
+        throw remoteError(this.address, request, response, error);
+      }
+      [this.#route, route] = [next, next];
+    }
   }
 
-  #sign({ method, key, query = {}, headers: extra, body }: RemoteRequest): OutboundRequest {
-    const [{ origin, bucket }, { accessKey, secretKey, sessionToken, ca }] = [this.address, this.#credentials];
-    const path = encodePath(key === undefined ? `/${bucket}` : `/${bucket}/${key}`);
+  #sign({ method, key, query = {}, headers: extra, body }: RemoteRequest, route: BucketRoute): OutboundRequest {
+    const [{ origin, region }, { accessKey, secretKey, sessionToken, ca }] = [route, this.#credentials];
+    const path = pathOn(route, key);
     const parameters = sortedEntries(query)
       .map(([name, value]) => `${name}=${encode(value)}`)
       .join('&');
@@ -138,7 +164,7 @@ export class RemoteBucket {
     const canonical = [method, path, parameters, ...headers.map((pair) => pair.join(':')), '', names, payload].join(
       '\n',
     );
-    const signingDay = { date: time.slice(0, 8), region: this.#region };
+    const signingDay = { date: time.slice(0, 8), region };
     const scope = `${signingDay.date}/${signingDay.region}/s3/aws4_request`;
     const signature = signV4(
       signingKeyOf(secretKey, signingDay),

@@ -2,8 +2,9 @@
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Xml } from '../../model/s3.ts';
+import { type OutboundResponse, retryAfterMsOf } from '../../protocol/outbound.ts';
 import { textOf } from '../core/xml.ts';
-import type { BucketAddress } from './remote-bucket.ts';
+import type { BucketAddress, RemoteRequest } from './remote-bucket.ts';
 
 const hints: Readonly<Record<string, string>> = {
   '': 'Check that this is the address of the S3 API, not of a web console.',
@@ -12,12 +13,17 @@ const hints: Readonly<Record<string, string>> = {
   AccessDenied: 'Check the key and its permissions for this bucket.',
   NoSuchBucket: 'Check the name of the bucket, or create it first.',
   RequestTimeTooSkewed: 'Check the clock of this machine.',
+  ExpiredToken: 'Use a key that does not expire, or get a new one.',
+  InvalidObjectState: 'Restore the object from its archive class first.',
   PermanentRedirect: "Use the endpoint of the bucket's region.",
 };
 
+const transientCodes = ['RequestTimeout', 'InternalError', 'SlowDown', 'ServiceUnavailable', 'OperationAborted'];
+
 export function remoteError(
   { origin, bucket }: BucketAddress,
-  status: number,
+  { method, key }: RemoteRequest,
+  { status, headers }: Pick<OutboundResponse, 'status' | 'headers'>,
   document: Xml | undefined,
 ): OffshoreError {
   const [s3Code = '', reason] = ['Code', 'Message'].map((name) =>
@@ -26,12 +32,21 @@ export function remoteError(
       .slice(0, 300),
   );
   const cause = `${s3Code || `HTTP status ${status}`}${reason ? `: ${reason}` : ''}`;
-  if (status === 507 || (status !== 429 && /quota|StorageFull|cap exceeded/i.test(cause)))
+  // A message may quote the name of the bucket or of the object.
+  const words = cause.split(' ').filter((word) => !/\/|^\W*arn:/.test(word) && word !== bucket);
+  const isFull = method === 'PUT' && status !== 429 && /quota|StorageFull|cap exceeded/i.test(words.join(' '));
+  if (status === 507 || isFull)
     return new OffshoreError('target-full', {}, { message: `${origin}/${bucket} is full (${cause})` });
-  const isTransient = (status >= 500 && status !== 501) || status === 429 || s3Code === 'RequestTimeout';
+  const isTransient =
+    (status >= 500 && status !== 501) || [408, 429].includes(status) || transientCodes.includes(s3Code);
+  const location = headers.get('location')?.replace(/[?#].*|[^ -~]/g, '');
+  const hint =
+    (location && `It redirects to ${location.slice(0, 300)}. If that is the S3 API, use its address.`) ||
+    (key === undefined && s3Code === 'NoSuchKey' && 'Write https://HOST/BUCKET instead of https://BUCKET.HOST.') ||
+    (Object.hasOwn(hints, s3Code) ? hints[s3Code] : undefined);
   return new OffshoreError(
     isTransient ? 'remote-unavailable' : 'remote-refused',
-    { status, s3Code, hint: Object.hasOwn(hints, s3Code) ? hints[s3Code] : undefined },
+    { status, s3Code, hint, ...(isTransient && { retryAfterMs: retryAfterMsOf(headers) }) },
     { message: `${origin}/${bucket} ${isTransient ? 'is unavailable' : 'refused the request'} (${cause})` },
   );
 }

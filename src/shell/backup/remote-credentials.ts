@@ -1,6 +1,7 @@
 // Gets the key for another S3 server: from the variables that the AWS tools use, or else by asking for it.
 
 import { concatBytes, totalBytes } from '../../base/bytes.ts';
+import { certificatesOf, noCertificateReason } from '../../base/certificate-file.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { decodeTextFile } from '../../base/text-file.ts';
@@ -27,18 +28,30 @@ export async function askCredentials(
     const hint = 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or pass them as two lines on standard input.';
     throw new OffshoreError('bad-option', { hint }, { message: `The ${what.toLowerCase()} for ${url} is missing` });
   };
-  const [caFile, sessionToken, region] = ['AWS_CA_BUNDLE', 'AWS_SESSION_TOKEN', 'AWS_REGION'].map(variable);
+  const [caFile, sessionToken] = ['AWS_CA_BUNDLE', 'AWS_SESSION_TOKEN'].map(variable);
+  const region = variable('AWS_REGION') ?? variable('AWS_DEFAULT_REGION');
+  const ca = caFile && certificatesOf(await readNamedBytes(session, 'AWS_CA_BUNDLE', signal)).join('');
+  if (ca === '' && /^https:/i.test(url))
+    throw new OffshoreError(
+      'bad-option',
+      {},
+      { message: `AWS_CA_BUNDLE names ${caFile}, which ${noCertificateReason}` },
+    );
   return mustBeValid(remoteCredentials, {
     accessKey: await ask('AWS_ACCESS_KEY_ID', 'Access key', 'on'),
     secretKey: await ask('AWS_SECRET_ACCESS_KEY', 'Secret key', 'off'),
     ...(sessionToken && { sessionToken }),
     ...(region && { region }),
-    ...(caFile && { ca: await readNamedFile(session, 'AWS_CA_BUNDLE', signal) }),
+    ...(ca && { ca }),
   });
 }
 
 /** The text of the file that a variable names. */
 export async function readNamedFile(session: ShellSession, variable: string, signal: AbortSignal): Promise<string> {
+  return decodeTextFile(await readNamedBytes(session, variable, signal)) ?? '';
+}
+
+async function readNamedBytes(session: ShellSession, variable: string, signal: AbortSignal): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   try {
     for await (const part of readLocal(
@@ -56,5 +69,5 @@ export async function readNamedFile(session: ShellSession, variable: string, sig
       { cause, message: `The file that ${variable} names cannot be read: ${cause.message}` },
     );
   }
-  return decodeTextFile(concatBytes(parts)) ?? '';
+  return concatBytes(parts);
 }

@@ -20,12 +20,16 @@ export function Alarms() {
     const isTest = wantsTest.current;
     wantsTest.current = false;
     setResults([]);
-    await call('setAlarms', readSettings(field));
+    const draft = readSettings(field);
+    if (isTest) {
+      const sent = await call('testAlarms', { draft });
+      if (sent.length === 0) throw invalidInput('A test requires a webhook URL or a mail server');
+      setResults(sent);
+      if (sent.some((each) => each.failure !== undefined))
+        throw invalidInput('The test failed, so the settings were not saved');
+    }
+    await call('setAlarms', draft);
     notice.value = { text: 'Saved the alarm settings.' };
-    if (!isTest) return;
-    const sent = await call('testAlarms', {});
-    if (sent.length === 0) throw invalidInput('A test requires a webhook URL or a mail server');
-    setResults(sent);
   };
   const test = (
     <button type="submit" onClick={() => Object.assign(wantsTest, { current: true })}>
@@ -46,7 +50,7 @@ export function Alarms() {
       <div role="status">
         {results.map(({ channel, failure: reason }) => (
           <p key={channel} class={reason === undefined ? 'success' : 'error'}>
-            {channelNames[channel]}: {reason === undefined ? 'the test was delivered.' : `the test failed (${reason}).`}
+            {channelNames[channel]}: {reason === undefined ? 'the test was delivered.' : `the test failed. ${reason}.`}
           </p>
         ))}
       </div>
@@ -74,7 +78,7 @@ function AlarmFields({ settings: { name, delayMs, webhook, mail, ping } }: { rea
               ['ntfy', 'ntfy'],
               ['slack', 'Slack or Mattermost'],
               ['discord', 'Discord'],
-              ['json', 'Other (JSON)'],
+              ['json', 'Gotify, Telegram or other (JSON)'],
             ]}
           />
         </div>

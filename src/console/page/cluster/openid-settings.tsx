@@ -4,14 +4,38 @@ import { CopyText } from '../parts/copy-text.tsx';
 import { closeDialog, Form, showConfirmation, showDialog } from '../parts/dialog.tsx';
 import { Checkbox, Field, type FieldReader } from '../parts/fields.tsx';
 import { Button, Card } from '../parts/page.tsx';
-import { call, type Item } from '../state/api.ts';
+import { call, type CallParams, type Item } from '../state/api.ts';
 import { base } from '../state/base.ts';
+import { notice } from '../state/notice.ts';
 import { useQuery } from '../state/use-query.ts';
+
+const choices = {
+  move: {
+    title: 'Carry these users over?',
+    text: 'Do this only if the same provider has a new address. At another provider, strangers could get their files.',
+    label: 'Carry over',
+  },
+  disconnect: {
+    title: 'Disconnect these users?',
+    text: 'They keep their files. Give each a login link, with which they connect their new account.',
+    label: 'Disconnect',
+  },
+};
+
+async function configure(configuration: CallParams<'setOpenId'>): Promise<void> {
+  const { warning } = await call('setOpenId', configuration);
+  notice.value = warning === undefined ? undefined : { text: warning, isError: true };
+}
 
 export function OpenIdCard() {
   const { item } = useQuery('openId', {});
   if (item === undefined) return null;
-  const { settings } = item;
+  const { settings, formerIssuers = [] } = item;
+  const settle = (issuer: string, action: keyof typeof choices) =>
+    showConfirmation({
+      ...choices[action],
+      run: () => configure({ ...(settings && { settings }), settle: { issuer, action } }),
+    });
   const turnOff = () =>
     showConfirmation({
       title: 'Turn off single sign-on?',
@@ -33,7 +57,15 @@ export function OpenIdCard() {
           <Button onClick={() => showProviderDialog(item)}>{settings ? 'Change provider' : 'Set up a provider'}</Button>
         </>
       }
-    />
+    >
+      {formerIssuers.map(({ issuer, users }) => (
+        <p key={issuer}>
+          Still connected to {issuer}: {users.join(', ')}.{' '}
+          <Button onClick={() => settle(issuer, 'move')}>Carry over</Button>{' '}
+          <Button onClick={() => settle(issuer, 'disconnect')}>Disconnect</Button>
+        </p>
+      ))}
+    </Card>
   );
 }
 
@@ -46,7 +78,7 @@ function showProviderDialog({ settings }: Item<'openId'>): Promise<void> {
       'clientSecret',
       'groupsClaim',
     ].map((name) => field(name).trim());
-    await call('setOpenId', {
+    await configure({
       settings: {
         label,
         issuer,

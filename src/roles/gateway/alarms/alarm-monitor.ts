@@ -16,11 +16,13 @@ import {
   alarmChannels,
   alarmClaimAnswer,
   alarmSettings,
+  type AlarmSettings,
   type AlarmTestResult,
   newestSent,
   noAlarms,
   nothingSent,
   sentAlarms,
+  withStoredPassword,
 } from '../../../protocol/alarm-api.ts';
 import { headerNames, jsonType } from '../../../protocol/headers.ts';
 import { decodeJson, encodeJson } from '../../../protocol/json-body.ts';
@@ -29,7 +31,7 @@ import type { TypeOf } from '../../../protocol/schema/typed.ts';
 import type { Send } from '../../../protocol/send.ts';
 import type { RoleDeps } from '../../role.ts';
 import { ConditionTimer, type Observation, observe } from './condition.ts';
-import { deliver } from './deliver.ts';
+import { type AlarmMessage, deliver } from './deliver.ts';
 
 export interface AlarmMonitorDeps extends Pick<RoleDeps, 'clock' | 'log'> {
   /** Both act as the gateway itself. */
@@ -47,6 +49,15 @@ export class AlarmMonitor {
   #state: TypeOf<typeof savedState>;
   #nextPingMs = 0;
   #nextAttemptMs = 0;
+  /** The last mail, while the server defers some of its recipients. */
+  #deferred:
+    | {
+        readonly number: number;
+        readonly message: AlarmMessage;
+        readonly recipients: readonly string[];
+        readonly dueMs: number;
+      }
+    | undefined;
   #wake = new AbortController();
 
   constructor({ data }: { readonly data: string }, deps: AlarmMonitorDeps) {
@@ -72,8 +83,14 @@ export class AlarmMonitor {
     this.#wake.abort();
   }
 
-  async sendTest(user: string, signal: AbortSignal): Promise<readonly AlarmTestResult[]> {
-    const settings = await this.#deps.files.accounts.alarms(signal);
+  /** Tests `draft`, or else the stored settings. */
+  async sendTest(
+    user: string,
+    draft: AlarmSettings | undefined,
+    signal: AbortSignal,
+  ): Promise<readonly AlarmTestResult[]> {
+    const stored = await this.#deps.files.accounts.alarms(signal);
+    const settings = draft === undefined ? stored : withStoredPassword(draft, stored);
     const message = {
       severity: 'test',
       title: 'Test alarm',
@@ -81,7 +98,10 @@ export class AlarmMonitor {
     } as const;
     const channels = ([...alarmChannels, 'ping'] as const).filter((channel) => settings[channel] !== undefined);
     return Promise.all(
-      channels.map(async (channel) => ({ channel, failure: await deliver(channel, settings, message, signal) })),
+      channels.map(async (channel) => ({
+        channel,
+        failure: (await deliver(channel, settings, message, signal))?.reason,
+      })),
     );
   }
 
@@ -105,25 +125,53 @@ export class AlarmMonitor {
       await Promise.all(due().map((channel) => this.#send(channel, observation, signal)));
       await this.#exchange({ claims: false }, signal);
     }
+    await this.#sendDeferred(signal);
     if (observation?.condition !== 'NO LEADER' && nowMs >= this.#nextPingMs && settings.ping !== undefined) {
       this.#nextPingMs = nowMs + limits.alarmPingMs;
-      const reason = await deliver('ping', settings, { severity: 'test', title: '', text: '' }, signal);
-      if (reason !== undefined) this.#deps.log.warn('alarm.failed', { channel: 'ping', reason });
+      const failure = await deliver('ping', settings, { severity: 'test', title: '', text: '' }, signal);
+      if (failure !== undefined) this.#deps.log.warn('alarm.failed', { channel: 'ping', reason: failure.reason });
     }
   }
 
   async #send(channel: AlarmChannel, { condition, message }: Observation, signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#deps;
-    const reason = await deliver(channel, this.#state.settings, message, signal);
-    if (reason !== undefined) {
+    const { log } = this.#deps;
+    const failure = await deliver(channel, this.#state.settings, message, signal);
+    if (failure !== undefined) log.warn('alarm.failed', { channel, reason: failure.reason });
+    if (failure !== undefined && failure.deferred === undefined) {
       // The pause also gives the other gateways their turn, which may have a route to the receiver.
-      this.#nextAttemptMs = clock.monotonicMs() + Math.min(limits.alarmClaimMs, this.#state.settings.delayMs);
-      log.warn('alarm.failed', { channel, reason });
+      this.#nextAttemptMs = this.#retryAtMs();
       return;
     }
     const { sent } = this.#state;
     this.#update({ sent: { ...sent, [channel]: { number: sent[channel].number + 1, condition } } });
     log.info('alarm.sent', { channel, condition });
+    if (failure?.deferred !== undefined)
+      this.#deferred = {
+        number: sent.mail.number + 1,
+        message,
+        recipients: failure.deferred,
+        dueMs: this.#retryAtMs(),
+      };
+  }
+
+  /** Repeats the mail only for the recipients who lack it, until a newer one replaces it. */
+  async #sendDeferred(signal: AbortSignal): Promise<void> {
+    const [deferred, { settings, sent }] = [this.#deferred, this.#state];
+    if (deferred?.number !== sent.mail.number || this.#deps.clock.monotonicMs() < deferred.dueMs) return;
+    const recipients = deferred.recipients.filter((each) => settings.mail?.recipients.includes(each));
+    if (settings.mail === undefined || recipients.length === 0) return;
+    const failure = await deliver(
+      'mail',
+      { ...settings, mail: { ...settings.mail, recipients } },
+      deferred.message,
+      signal,
+    );
+    if (failure !== undefined) this.#deps.log.warn('alarm.failed', { channel: 'mail', reason: failure.reason });
+    this.#deferred = failure && { ...deferred, recipients: failure.deferred ?? recipients, dueMs: this.#retryAtMs() };
+  }
+
+  #retryAtMs(): number {
+    return this.#deps.clock.monotonicMs() + Math.min(limits.alarmClaimMs, this.#state.settings.delayMs);
   }
 
   /**

@@ -38,17 +38,18 @@ test('trouble that keeps changing is reported once', () => {
 });
 
 test('a name cannot become a mention, a link or a header', () => {
+  const url = 'https://chat.test/';
   const message = { severity: 'warning', title: 'a\r\nClick: b', text: '<!channel> @everyone [a](b)' } as const;
 
-  assert.equal(JSON.parse(webhookRequest('slack', message).body), {
+  assert.equal(JSON.parse(webhookRequest({ url, format: 'slack' }, message).body), {
     text: 'a\r\nClick: b\n&lt;!channel&gt; @everyone [a](b)',
     mrkdwn: false,
   });
-  assert.equal(JSON.parse(webhookRequest('discord', message).body), {
+  assert.equal(JSON.parse(webhookRequest({ url, format: 'discord' }, message).body), {
     content: 'a\r\nClick: b\n\\<!channel\\> \\@everyone \\[a\\](b)',
     allowed_mentions: { parse: [] },
   });
-  assert.is(webhookRequest('ntfy', message).headers['title'], '=?UTF-8?B?YQ0KQ2xpY2s6IGI=?=');
+  assert.is(webhookRequest({ url, format: 'ntfy' }, message).headers['title'], '=?UTF-8?B?YQ0KQ2xpY2s6IGI=?=');
 });
 
 test.run();

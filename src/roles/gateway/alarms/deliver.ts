@@ -1,8 +1,12 @@
 // Formats an alarm for each kind of receiver, and sends it. Names in a message are chosen by users, so no format may
 // let them become markup, a mention or a header.
 
+import { within } from '../../../async/deadline.ts';
 import { unreachable } from '../../../base/assert.ts';
-import { boundedFetch, reasonOf } from '../../../platform/outbound/bounded-fetch.ts';
+import { limits } from '../../../base/limits.ts';
+import { nodeClock } from '../../../platform/node-clock.ts';
+import { boundedFetch, refusalOf, type SmallRequest } from '../../../platform/outbound/bounded-fetch.ts';
+import { reasonOf } from '../../../platform/outbound/connection-error.ts';
 import type { AlarmChannel, AlarmSettings, WebhookSettings } from '../../../protocol/alarm-api.ts';
 
 export interface AlarmMessage {
@@ -11,33 +15,46 @@ export interface AlarmMessage {
   readonly text: string;
 }
 
-/** Returns the reason if it failed. The reason never contains the webhook's URL, which is a credential. */
+export interface DeliveryFailure {
+  /** Never contains the webhook's URL, which is a credential. */
+  readonly reason: string;
+  /** Set if some recipients have the mail: those whom the server asks to try again later. */
+  readonly deferred?: readonly string[];
+}
+
 export async function deliver(
   channel: AlarmChannel | 'ping',
   settings: AlarmSettings,
   message: AlarmMessage,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<DeliveryFailure | undefined> {
   const { name, webhook, mail, ping } = settings;
   const title = `${name}: ${message.title}`;
-  const request = async (url: string, init: RequestInit): Promise<void> => {
-    const { ok, status } = await boundedFetch(url, init, signal);
-    if (!ok) throw new Error(`the server responded with status ${status}`);
+  const request = async (url: string, init: SmallRequest): Promise<DeliveryFailure | undefined> => {
+    const response = await boundedFetch(url, init, signal);
+    return response.ok ? undefined : { reason: await refusalOf(url, response) };
   };
   try {
-    if (channel === 'ping' && ping !== undefined) await request(ping, {});
+    if (channel === 'ping' && ping !== undefined) return await request(ping, {});
     if (channel === 'webhook' && webhook !== undefined)
-      await request(webhook.url, { method: 'POST', ...webhookRequest(webhook.format, { ...message, title }) });
-    if (channel === 'mail' && mail !== undefined)
-      await (await import('../../../platform/outbound/mail.ts')).sendMail(mail, { subject: title, text: message.text });
-    return undefined;
+      return await request(webhook.url, { method: 'POST', ...webhookRequest(webhook, { ...message, title }) });
+    if (channel !== 'mail' || mail === undefined) return undefined;
+    const { sendMail } = await import('../../../platform/outbound/mail.ts');
+    const rejected = await within(signal, limits.mailMsMax, nodeClock, (limited) =>
+      sendMail(mail, { subject: title, text: message.text }, limited),
+    );
+    if (rejected.length === 0) return undefined;
+    return {
+      reason: `${mail.host} refused ${rejected.map(({ address, response }) => `${address} (${response})`).join(', ')}`,
+      deferred: rejected.filter(({ isTemporary }) => isTemporary).map(({ address }) => address),
+    };
   } catch (error) {
-    return reasonOf(error);
+    return { reason: reasonOf(error) };
   }
 }
 
 export function webhookRequest(
-  format: WebhookSettings['format'],
+  { url, format }: WebhookSettings,
   message: AlarmMessage,
 ): { readonly headers: Record<string, string>; readonly body: string } {
   const { severity, title } = message;
@@ -65,7 +82,9 @@ export function webhookRequest(
         allowed_mentions: { parse: [] },
       });
     case 'json':
-      return json(message);
+      // Telegram shows only `text`, and takes the chat from the URL. Gotify reads `message`, and is silent below priority 4.
+      if (/\/bot[^/]+\/sendMessage$/i.test(new URL(url).pathname)) return json({ text: `${title}\n${text}` });
+      return json({ ...message, message: message.text, priority: severity === 'critical' ? 8 : 5 });
     default:
       return unreachable(format);
   }

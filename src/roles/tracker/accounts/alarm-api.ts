@@ -2,7 +2,7 @@
 
 import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';
-import { alarmSettings, type AlarmSettings, noAlarms } from '../../../protocol/alarm-api.ts';
+import { alarmSettings, type AlarmSettings, noAlarms, withStoredPassword } from '../../../protocol/alarm-api.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
 import { proposeAccessChange, readRows } from '../access/route-helpers.ts';
@@ -25,9 +25,7 @@ export function mountAlarmApi(app: Hono, deps: AccountApiDeps): void {
   mount(app, 'setAlarms', async (c, signal) => {
     const settings = await readJson(c, alarmSettings, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    const [{ mail }, { mail: old }] = [settings, await readRows(deps, signal, stored)];
-    const isSameAccount = mail?.host === old?.host && mail?.user === old?.user;
-    const complete = { ...settings, mail: mail && { password: isSameAccount ? old?.password : undefined, ...mail } };
+    const complete = withStoredPassword(settings, await readRows(deps, signal, stored));
     await proposeAccessChange(c, deps, await deps.secretManager.secretChange('alarms', complete, signal), signal);
     return answerJson(c, {});
   });

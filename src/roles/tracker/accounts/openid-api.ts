@@ -6,6 +6,7 @@ import { Lanes } from '../../../async/lanes.ts';
 import { Mutex } from '../../../async/mutex.ts';
 import { Semaphore } from '../../../async/semaphore.ts';
 import { OffshoreError } from '../../../base/errors.ts';
+import { countText } from '../../../base/human-format.ts';
 import { limits } from '../../../base/limits.ts';
 import { LruCache } from '../../../base/lru-cache.ts';
 import { hasExpired, type LeaderTime, timeAfter } from '../../../model/access.ts';
@@ -21,7 +22,8 @@ import { mustHaveFullKey, nowOf, proposeAccessChange, readRows } from '../access
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import type { AccountApiDeps } from './account-api.ts';
-import { provisionUser } from './provision-user.ts';
+import { formerIssuers, settleFormerIssuer } from './former-issuers.ts';
+import { hasNeededClaims, provisionUser } from './provision-user.ts';
 
 /** `connects`: the key of the user who is connecting the provider's account to their own. */
 type PendingLogin = OpenIdFlow & { readonly ends: LeaderTime; readonly connects: string | undefined };
@@ -34,7 +36,11 @@ export function mountOpenIdApi(app: Hono, deps: AccountApiDeps): void {
   const logins = new OpenIdLogins(deps);
   mount(app, 'openId', async (c, signal) => {
     const settings = await logins.settings(signal);
-    return answerJson(c, { settings: settings && { ...settings, clientSecret: undefined } });
+    const former = settings && (await readRows(deps, signal, (view) => formerIssuers(view, settings.issuer)));
+    return answerJson(c, {
+      settings: settings && { ...settings, clientSecret: undefined },
+      ...(former?.[0] && { formerIssuers: former }),
+    });
   });
   mount(app, 'setOpenId', (c, signal) => logins.configure(c, signal));
   mount(app, 'beginOpenId', (c, signal) => logins.begin(c, signal));
@@ -59,11 +65,13 @@ class OpenIdLogins {
   }
 
   async configure(c: Context, signal: AbortSignal): Promise<Response> {
-    const { settings } = await readJson(c, openIdConfiguration, limits.jsonBodyBytesMax, signal);
+    const { settings: typed, settle } = await readJson(c, openIdConfiguration, limits.jsonBodyBytesMax, signal);
     mustLead(this.#deps.raft);
     const old = await this.settings(signal);
-    if (settings !== undefined) await this.#withProvider(signal, (client) => client.discover(settings, signal));
-    const isSameClient = settings?.issuer === old?.issuer && settings?.clientId === old?.clientId;
+    const provider = typed && (await this.#withProvider(signal, (client) => client.discover(typed, signal)));
+    const settings = typed && provider && { ...typed, issuer: provider.issuer };
+    const isSameIssuer = old?.issuer === typed?.issuer || old?.issuer === settings?.issuer;
+    const isSameClient = isSameIssuer && settings?.clientId === old?.clientId;
     const complete = settings && { clientSecret: isSameClient ? old?.clientSecret : undefined, ...settings };
     await proposeAccessChange(
       c,
@@ -71,7 +79,17 @@ class OpenIdLogins {
       await this.#deps.secretManager.secretChange('openid', complete, signal),
       signal,
     );
-    return answerJson(c, {});
+    if (complete === undefined) return answerJson(c, {});
+    const current = complete.issuer;
+    if (settle !== undefined)
+      await settleFormerIssuer(settle, { current, by: frameOf(c).caller.by }, this.#deps, signal);
+    const warnings = (await readRows(this.#deps, signal, (view) => formerIssuers(view, current))).map(
+      ({ issuer, users }) =>
+        `${countText(users.length, 'user')} connected to ${issuer} cannot log in here until you carry them over or disconnect them.`,
+    );
+    if (old?.clientSecret !== undefined && complete.clientSecret === undefined)
+      warnings.push('The client secret was not kept, because the issuer or client has changed. Enter it again.');
+    return answerJson(c, warnings.length === 0 ? {} : { warning: warnings.join(' ') });
   }
 
   async begin(c: Context, signal: AbortSignal): Promise<Response> {
@@ -106,7 +124,7 @@ class OpenIdLogins {
       });
     this.#usedStates.set(flow.state, true);
     const claims = await this.#withProvider(signal, (client) =>
-      client.redeemCode(settings, { ...flow, query }, signal),
+      client.redeemCode(settings, { ...flow, query, isComplete: (some) => hasNeededClaims(some, settings) }, signal),
     ).catch((error: unknown) => {
       // Otherwise a stranger's failed logins would evict the states of completed ones.
       this.#usedStates.delete(flow.state);
@@ -136,8 +154,9 @@ class OpenIdLogins {
   #withProvider<Result>(signal: AbortSignal, request: (client: OpenIdClient) => Promise<Result>): Promise<Result> {
     return this.#requests.run(signal, async () => {
       const client = await import('../../../platform/outbound/openid-client.ts');
+      const { describeFailure } = await import('../../../platform/outbound/openid-errors.ts');
       return request(client).catch((cause: unknown) => {
-        throw new OffshoreError('openid-failed', { hint: `Reason: ${client.describeFailure(cause)}.` }, { cause });
+        throw new OffshoreError('openid-failed', { hint: `Reason: ${describeFailure(cause)}.` }, { cause });
       });
     });
   }

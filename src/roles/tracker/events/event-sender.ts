@@ -7,12 +7,11 @@ import { mustNotBeAborted } from '../../../async/abort.ts';
 import { backoffMs } from '../../../async/backoff.ts';
 import { within } from '../../../async/deadline.ts';
 import { forEachLimit } from '../../../async/for-each-limit.ts';
-import { ignoreOffshoreError } from '../../../base/errors.ts';
+import { ignoreOffshoreError, messageOf } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { second } from '../../../base/limits/measures.ts';
-import { reasonOf } from '../../../platform/outbound/bounded-fetch.ts';
 import { jsonType } from '../../../protocol/headers.ts';
-import { encodeJson } from '../../../protocol/json-body.ts';
+import { retryAfterMsOf, transientStatuses } from '../../../protocol/outbound.ts';
 import { bucketRecordOf } from '../../../protocol/s3-api.ts';
 import type { WebhookEndpoint } from '../../../protocol/webhook-api.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
@@ -37,6 +36,7 @@ interface Failure {
   readonly reason: string;
   /** The receiver may be working, and reject only this event. */
   readonly isRefusal?: boolean;
+  readonly retryAfterMs?: number;
 }
 
 /** The deliveries to one webhook. */
@@ -157,15 +157,17 @@ export class EventSender implements Duty {
     const dropsRefused = retry !== undefined && traffic.accepted > retry.accepted && !this.#isSubscribed(waiting, name);
     const laneCount = Math.ceil(limits.webhookLanes / traffic.running.size);
     let reason: string | undefined;
+    let retryAfterMs = 0;
     const sendLane = async (lane: number, inner: AbortSignal): Promise<void> => {
       for (const [at, event] of events.entries()) {
         if (done.has(at) || crc32(event.key) % laneCount !== lane || !isCurrent()) continue;
-        const failure = await within(inner, limits.outboundMs, clock, (limited) =>
+        const failure = await within(inner, limits.outboundMsMax, clock, (limited) =>
           this.#post(name, event, limited),
-        ).catch((error: unknown): Failure => ({ reason: reasonOf(error) }));
+        ).catch((error: unknown): Failure => ({ reason: messageOf(error) }));
         mustNotBeAborted(inner);
         if (failure !== undefined && !(dropsRefused && failure.isRefusal)) {
           reason = failure.reason;
+          retryAfterMs = Math.max(retryAfterMs, failure.retryAfterMs ?? 0);
           return;
         }
         traffic[failure === undefined ? 'accepted' : 'dropped'] += 1;
@@ -178,7 +180,8 @@ export class EventSender implements Duty {
     if (reason === undefined) return void traffic.retries.delete(waiting);
     if (traffic.retries.size === 0) log.warn('webhook.failed', { webhook: name, reason });
     const { failures = 0, accepted = traffic.accepted } = retry ?? {};
-    const dueMs = clock.monotonicMs() + backoffMs({ baseMs: 200, capMs: limits.webhookRetryMsMax }, failures, rng);
+    const pauseMs = backoffMs({ baseMs: 200, capMs: limits.webhookRetryMsMax }, failures, rng);
+    const dueMs = clock.monotonicMs() + Math.max(pauseMs, retryAfterMs);
     traffic.retries.set(waiting, { done, accepted, failures: failures + 1, reason, dueMs });
   }
 
@@ -186,8 +189,9 @@ export class EventSender implements Duty {
     const endpoint = this.#deps.vault.read<WebhookEndpoint>(this.#rows(), `webhook ${name}`);
     if (endpoint === undefined)
       return { reason: 'Its URL was discarded by `secret rotate --stolen`. Add the webhook again' };
-    const { outboundHttp } = await import('../../../platform/outbound/http-client.ts');
-    const [{ origin, pathname, search }, { token }] = [new URL(endpoint.url), endpoint];
+    const { fetchOnce } = await import('../../../platform/outbound/bounded-fetch.ts');
+    const { reasonOf } = await import('../../../platform/outbound/connection-error.ts');
+    const { url, token } = endpoint;
     const headers = {
       'content-type': jsonType,
       ...(token && { authorization: token.includes(' ') ? token : `Bearer ${token}` }),
@@ -197,14 +201,18 @@ export class EventSender implements Duty {
       Key: `${event.bucket}/${event.key}`,
       Records: [toEventRecord(event, event.ruleId, 'encoded')],
     };
-    const { status, body } = await outboundHttp(
-      { origin, method: 'POST', path: pathname + search, headers, body: [encodeJson(message)] },
-      signal,
+    const response = await fetchOnce(url, { method: 'POST', headers, body: JSON.stringify(message) }, signal).catch(
+      reasonOf,
     );
-    for await (const _ of body);
-    if (status >= 200 && status < 300) return undefined;
-    const reason = `${origin} responded with HTTP status ${status} to an event of the bucket ${event.bucket}`;
-    return { reason, isRefusal: ![408, 429, 502, 503, 504].includes(status) };
+    if (typeof response === 'string') return { reason: response };
+    const { ok, status } = response;
+    if (ok) return undefined;
+    const reason = `${new URL(url).origin} responded with HTTP status ${status} to an event of the bucket ${event.bucket}`;
+    return {
+      reason,
+      isRefusal: !transientStatuses.includes(status),
+      retryAfterMs: retryAfterMsOf(new Map(response.headers)),
+    };
   }
 
   #isSubscribed({ bucket }: BucketBacklog, webhook: string): boolean {
