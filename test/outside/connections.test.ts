@@ -1,8 +1,11 @@
 // What all clients of outside services share: trust, proxies, retries and the wording of failures.
 
 import { X509Certificate } from 'node:crypto';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { writeFileSync } from 'node:fs';
+import type { ClientRequest } from 'node:http';
 import { createServer } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { certificatesOf } from '../../src/base/certificate-file.ts';
@@ -136,6 +139,19 @@ test('a silent server, a closed port and a port without TLS are told apart', asy
 
   await closeServers();
   assert.match(await failureOf(get(silent)), 'nothing listens on this port');
+});
+
+test('a server that falls silent within its body is not said to have closed the connection', async () => {
+  const origin = await serveHttp((_, response) => response.write('start'));
+  const started: { request: ClientRequest }[] = [];
+  const remember = (message: unknown) => void started.push(message as { request: ClientRequest });
+  subscribe('http.client.request.start', remember);
+  const { body } = await outboundHttp({ origin, method: 'GET', path: '/', headers: {} }, signal);
+  unsubscribe('http.client.request.start', remember);
+
+  started[0]?.request.setTimeout(1);
+
+  assert.match(await failureOf(text(body)), 'it stopped responding');
 });
 
 test.run();

@@ -53,6 +53,21 @@ async function visitProvider(): Promise<{ readonly flow: string; readonly query:
   return { flow, query: await provider.authorize(url) };
 }
 
+async function logInAs(sub: string): Promise<string> {
+  provider.account = { sub, preferred_username: sub };
+  return logIn('openid-finish', await visitProvider());
+}
+
+/** Returns the former issuer. */
+async function moveProvider(): Promise<string> {
+  const [former, old] = [issuer, provider];
+  provider = new IdentityProvider();
+  issuer = await provider.listen(`${gateway.url}/openid`);
+  old.close();
+  assert.match(JSON.stringify(await configure(true)), `connected to ${former} cannot log in`);
+  return former;
+}
+
 test.before(async () => {
   cluster = await ServedCluster.up();
   gateway = new DavUser(cluster.gatewayUrl());
@@ -152,10 +167,6 @@ test('the subject identifies the user, and each login updates the groups', async
 
 test('an account whose user was removed, reset or disconnected does not get a new user, until it is connected again', async () => {
   const before = provider.account;
-  const logInAs = async (sub: string) => {
-    provider.account = { sub, preferred_username: sub };
-    return logIn('openid-finish', await visitProvider());
-  };
   const consoleOf = async (name: string) =>
     ConsoleClient.logIn(`${gateway.url}/#${(await root.call('invite', { role: 'user', name }))[0]?.['code']}`);
   const connect = async (own: ConsoleClient, sub: string) => {
@@ -245,29 +256,35 @@ test('in Chromium, root renames the provider, and a user connects her account, l
 });
 
 test('after the provider has moved, its users wait until root carries them over, and removed ones stay out', async () => {
-  const logInAs = (sub: string) => {
-    provider.account = { sub, preferred_username: sub };
-    return visitProvider().then((visit) => logIn('openid-finish', visit));
-  };
-  const move = async () => {
-    provider.close();
-    provider = new IdentityProvider();
-    const former = issuer;
-    issuer = await provider.listen(`${gateway.url}/openid`);
-    assert.match(JSON.stringify(await configure(true)), `connected to ${former} cannot log in`);
-    return former;
-  };
   await configure(true);
   assert.equal([await logInAs('greta'), await logInAs('gone')], ['greta', 'gone']);
   await cluster.must(['user', 'remove', 'gone', '--files', 'keep', '--yes']);
 
-  const first = await move();
+  const first = await moveProvider();
   assert.match(await logInAs('greta'), 'Ask root to carry over');
   assert.match(await logInAs('gone'), 'its user was removed');
   await configure(true, { issuer: first, action: 'move' });
   assert.is(await logInAs('greta'), 'greta');
 
-  await configure(true, { issuer: await move(), action: 'disconnect' });
+  await configure(true, { issuer: await moveProvider(), action: 'disconnect' });
+  assert.is(await logInAs('greta'), 'greta2');
+});
+
+test('in Chromium, root carries users over to the new address of the provider', async () => {
+  skipIf(missingBrowser);
+  await moveProvider();
+  const browser = await launch();
+  try {
+    const tab = await (await BrowserTab.open(browser, gateway.url)).logIn(rootOf(cluster));
+    await tab.navigate('/cluster/settings');
+    await tab.waitForText(/Still connected to .*greta2/);
+    await tab.button('Carry over').click();
+    await tab.page.getByRole('dialog').getByRole('button', { name: 'Carry over' }).click();
+    await tab.page.getByText(/Still connected/).waitFor({ state: 'detached' });
+    await tab.close();
+  } finally {
+    await browser.close();
+  }
   assert.is(await logInAs('greta'), 'greta2');
 });
 

@@ -30,7 +30,10 @@ export const outboundHttp: OutboundHttp = ({ origin, method, path, headers, body
     const server = new URL(origin);
     const proxy = proxyFor(server);
     const name = proxy === undefined ? origin : `${origin} through the proxy ${proxy.host}`;
-    const toError = (cause: unknown): unknown => (signal.aborted ? toAbortError(signal) : connectionError(name, cause));
+    // The body of a destroyed request reports only that its connection was closed.
+    let stall: Error | undefined;
+    const toError = (cause: unknown): unknown =>
+      signal.aborted ? toAbortError(signal) : connectionError(name, stall ?? cause);
     // Some firewalls refuse a request without a user agent.
     const all = {
       host: server.host,
@@ -50,7 +53,10 @@ export const outboundHttp: OutboundHttp = ({ origin, method, path, headers, body
       outgoing.destroy(new Error('aborted'));
     };
     outgoing.once('close', onAbort(signal, abort));
-    outgoing.on('timeout', () => outgoing.destroy(new Error('it stopped responding')));
+    outgoing.on('timeout', () => {
+      stall = new Error('it stopped responding');
+      outgoing.destroy(stall);
+    });
     outgoing.on('error', (error) => reject(toError(error)));
 
     async function* bodyOf(incoming: IncomingMessage): AsyncGenerator<Uint8Array, void, undefined> {

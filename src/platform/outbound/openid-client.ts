@@ -43,8 +43,10 @@ export async function authorizationUrl(
   return url.href;
 }
 
-/** Returns the claims of the ID token, and those that the provider reveals only at its UserInfo endpoint.
- * `isComplete`: whether the claims suffice if that endpoint is unavailable. */
+/**
+ * Returns the claims of the ID token, and those that the provider reveals only at its UserInfo endpoint.
+ * `isComplete`: whether the claims suffice if that endpoint is unavailable.
+ */
 export async function redeemCode(
   settings: OpenIdSettings,
   flow: OpenIdFlow & { readonly query: string; readonly isComplete: (claims: OpenIdClaims) => boolean },
