@@ -118,8 +118,13 @@ test('groups: those of an OpenID provider leave room for users, and a login beyo
     claims: { iss: identity.issuer, sub: '1', groups: ['new', 'staff'] },
     settings: { groupsClaim: 'groups' },
   };
-  await provisionUser(login as never, new TrackerWorld(world.state) as never, new AbortController().signal);
+  const warnings: unknown[] = [];
+  const deps = Object.assign(new TrackerWorld(world.state), {
+    log: { warn: (...line: unknown[]) => warnings.push(line) },
+  });
+  await provisionUser(login as never, deps as never, new AbortController().signal);
   assert.equal(world.actor(cy).groups.slice(1), [world.staff]);
+  assert.equal(warnings, [['openid.groups-ignored', { user: 'cy', groups: 'new' }]]);
 });
 
 test("last-use updates: one user's links can fill only their share of the queue", async () => {
