@@ -11,11 +11,15 @@ export const noCertificateReason = 'contains no certificate in PEM or DER';
 export function certificatesOf(bytes: Uint8Array): readonly string[] {
   // A sequence that begins with a sequence. PKCS #7 and #12 begin with other types.
   const isDer = bytes[0] === 0x30 && bytes[1] === 0x82 && bytes[4] === 0x30;
+  if (isDer) return [toPem(bytes)];
   const blocks = decodeTextFile(bytes)?.matchAll(/-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----([\w+/=\s]+)-----END/g);
-  if (isDer) return [toPem('CERTIFICATE', toBase64(bytes))];
-  return [...(blocks ?? [])].map(([, label = '', body = '']) => toPem(label, body));
+  return [...(blocks ?? [])].map(([, label = '', body = '']) => pemBlock(label, body));
 }
 
-function toPem(label: string, base64: string): string {
+export function toPem(certificate: Uint8Array): string {
+  return pemBlock('CERTIFICATE', toBase64(certificate));
+}
+
+function pemBlock(label: string, base64: string): string {
   return `-----BEGIN ${label}-----\n${base64.replace(/\s/g, '').replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
 }

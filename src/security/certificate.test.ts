@@ -2,7 +2,8 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { initialTrust } from '../roles/access/peer-list.ts';
-import { curve, hasKeyIds, pointOf, toPem } from './certificate.ts';
+import { toPem } from '../base/certificate-file.ts';
+import { curve, hasKeyIds, pointOf } from './certificate.ts';
 import { ClusterSecret } from './cluster-secret.ts';
 import { Peers } from './peers.ts';
 

@@ -122,13 +122,6 @@ export function lacksAddress(pem: string, address: string | undefined): boolean 
   return address !== undefined && new X509Certificate(pem).checkIP(address) === undefined;
 }
 
-export function toPem(certificate: Uint8Array): string {
-  const lines = Buffer.from(certificate)
-    .toString('base64')
-    .replace(/.{1,64}/g, '$&\n');
-  return `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
-}
-
 /** The name of a key in the node list: the SHA-256 of its uncompressed point. */
 export function keyFingerprint(point: Uint8Array): string {
   return createHash('sha256').update(point).digest('hex');

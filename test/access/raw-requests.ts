@@ -12,7 +12,8 @@ import type { OwnCertificate } from '../../src/platform/tls/settings.ts';
 import type { PassAnswer } from '../../src/protocol/access-api.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
 import { pathTo } from '../../src/protocol/routes.ts';
-import { curve, issueCertificate, serverName, toPem } from '../../src/security/certificate.ts';
+import { toPem } from '../../src/base/certificate-file.ts';
+import { curve, issueCertificate, serverName } from '../../src/security/certificate.ts';
 import { toBearer } from '../../src/security/key-pair.ts';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
 

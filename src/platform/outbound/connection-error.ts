@@ -1,6 +1,6 @@
 // Says why a connection to a server outside the cluster failed, and what to do about it.
 
-import { isOffshoreError, messageOf, OffshoreError } from '../../base/errors.ts';
+import { hintOf, isOffshoreError, messageOf, OffshoreError } from '../../base/errors.ts';
 import { trustAdvice } from './trust.ts';
 
 const reasons: readonly (readonly [RegExp, string])[] = [
@@ -36,6 +36,6 @@ export function connectionError(server: string, cause: unknown): OffshoreError {
 
 /** The message and its remedy in one line, without a final period. */
 export function reasonOf(error: unknown): string {
-  const hint = isOffshoreError(error) ? error.details['hint'] : undefined;
-  return `${messageOf(error)}${typeof hint === 'string' ? `. ${hint}` : ''}`.replace(/\.$/, '');
+  const hint = hintOf(error);
+  return `${messageOf(error)}${hint === undefined ? '' : `. ${hint}`}`.replace(/\.$/, '');
 }

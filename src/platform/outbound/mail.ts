@@ -64,7 +64,7 @@ export async function sendMail(
       isTemporary: responseCode < 500,
     }));
   } catch (error) {
-    throw mailError(server, error as SmtpFailure);
+    throw mailError(server, error as SmtpConnection.SMTPError);
   } finally {
     off();
     connection.close();
@@ -77,8 +77,6 @@ export function greetingName(machine: string, sender: string): string {
   return isQualified ? machine : domainToASCII(sender.slice(sender.indexOf('@') + 1)) || machine;
 }
 
-type SmtpFailure = SmtpConnection.SMTPError;
-
 const hints: Readonly<Record<string, string>> = {
   AUTH: 'Check the username and password. Gmail requires an app password, and Microsoft 365 that SMTP AUTH is allowed.',
   STARTTLS: 'This port does not offer STARTTLS. Choose another port or encryption.',
@@ -86,7 +84,7 @@ const hints: Readonly<Record<string, string>> = {
   RCPT: 'Check the recipients, and whether the server requires a username.',
 };
 
-function mailError(server: string, cause: SmtpFailure): OffshoreError {
+function mailError(server: string, cause: SmtpConnection.SMTPError): OffshoreError {
   const { response, command = '', code } = cause;
   const step = command.split(' ')[0] ?? '';
   if (response !== undefined) {

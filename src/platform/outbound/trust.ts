@@ -23,7 +23,9 @@ const contexts = new LruCache<string, { readonly version: string; readonly conte
 /** `given`: further certificates, in PEM. Returns the same object until a file changes. */
 export function trustedContext(given = ''): tls.SecureContext {
   const paths = [...new Set([...systemBundles, ...variables.flatMap((name) => process.env[name] || [])])];
-  const version = paths.map((path) => `${path} ${ifReadable(() => statSync(path).ctimeMs)}`).join();
+  const version = paths
+    .map((path) => `${path} ${ifReadable(() => statSync(path, { throwIfNoEntry: false })?.ctimeMs)}`)
+    .join();
   const known = contexts.get(given);
   if (known?.version === version) return known.context;
   // Node.js 22.15 and later also read the stores of macOS and Windows.

@@ -18,6 +18,7 @@ import type { ServerTls } from '../../platform/tls/shared-port.ts';
 import { contextOptions, type OwnCertificate, tlsContext } from '../../platform/tls/settings.ts';
 import { trust as trustSchema } from '../../protocol/access-api.ts';
 import { whole } from '../../protocol/schema/values.ts';
+import { toPem } from '../../base/certificate-file.ts';
 import {
   certifiedAddressOf,
   curve,
@@ -26,7 +27,6 @@ import {
   keyFingerprint,
   lacksAddress,
   pointOf,
-  toPem,
 } from '../../security/certificate.ts';
 import { processRun } from '../http/process-run.ts';
 import { initialTrust, PeerList } from './peer-list.ts';

@@ -8,7 +8,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { textEncodings } from '../../../test/support/text-encodings.ts';
 import { makeTempFolder, removeTempFolder } from '../../../test/support/temp-folder.ts';
-import { curve, issueCertificate, toPem } from '../../security/certificate.ts';
+import { toPem } from '../../base/certificate-file.ts';
+import { curve, issueCertificate } from '../../security/certificate.ts';
 import { readCertificateFiles } from './certificate-files.ts';
 
 const [server, authority] = [

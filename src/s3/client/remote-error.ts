@@ -2,7 +2,7 @@
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Xml } from '../../model/s3.ts';
-import { type OutboundResponse, retryAfterMsOf } from '../../protocol/outbound.ts';
+import { type OutboundResponse, retryAfterMsOf, transientStatuses } from '../../protocol/outbound.ts';
 import { textOf } from '../core/xml.ts';
 import type { BucketAddress, RemoteRequest } from './remote-bucket.ts';
 
@@ -38,7 +38,7 @@ export function remoteError(
   if (status === 507 || isFull)
     return new OffshoreError('target-full', {}, { message: `${origin}/${bucket} is full (${cause})` });
   const isTransient =
-    (status >= 500 && status !== 501) || [408, 429].includes(status) || transientCodes.includes(s3Code);
+    (status >= 500 && status !== 501) || transientStatuses.includes(status) || transientCodes.includes(s3Code);
   const location = headers.get('location')?.replace(/[?#].*|[^ -~]/g, '');
   const hint =
     (location && `It redirects to ${location.slice(0, 300)}. If that is the S3 API, use its address.`) ||

@@ -20,7 +20,8 @@ import {
   withdrawRequest,
   type InviteRequest,
 } from '../../../protocol/access-api.ts';
-import { certifiedAddressOf, keyFingerprint, toPem } from '../../../security/certificate.ts';
+import { toPem } from '../../../base/certificate-file.ts';
+import { certifiedAddressOf, keyFingerprint } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import { dayOf, formatTicket, proofOf, type Ticket } from '../../../security/ticket.ts';

@@ -13,7 +13,7 @@ import {
   setAccessRequest,
 } from '../../../protocol/access-api.ts';
 import type { TrackerClient } from '../../../rpc/tracker-client.ts';
-import { toPem } from '../../../security/certificate.ts';
+import { toPem } from '../../../base/certificate-file.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
 import { seeders } from '../../../storage/meta/query-cluster.ts';

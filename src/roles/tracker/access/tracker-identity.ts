@@ -8,7 +8,7 @@ import type { Logger } from '../../../observe/log.ts';
 import { hasClosedMarker, NodeIdentity, writeClosedMarker } from '../../access/node-identity.ts';
 import { initialTrust } from '../../access/peer-list.ts';
 import { SecretStore } from '../../access/secret-store.ts';
-import { toPem } from '../../../security/certificate.ts';
+import { toPem } from '../../../base/certificate-file.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 
 export interface TrackerIdentity {

@@ -11,7 +11,6 @@ import type { OpenIdSettings } from '../../../protocol/account-api.ts';
 import { printable } from '../../../protocol/schema/values.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
-import { rowsOf } from '../../../storage/meta/claims/rows-of.ts';
 import { utf8 } from '../../../storage/meta/core/records/key.ts';
 import { below } from '../../../storage/meta/past-view.ts';
 import { accountsFact, userTable } from '../../../storage/meta/core/access/records.ts';
@@ -52,7 +51,8 @@ export async function provisionUser(
         hint: 'The address of the provider has changed. Ask root to carry over its users under Settings.',
       });
     // At any issuer, so that a removed person does not return when the provider moves.
-    for await (const _ of rowsOf(view, vaultTable, below(utf8(formerAccountName({ ...identity, issuer: '' })))))
+    const [mark] = await view.scan(vaultTable, below(utf8(formerAccountName({ ...identity, issuer: '' }))), 1);
+    if (mark !== undefined)
       throw new OffshoreError('openid-failed', {
         hint: `This ${settings.label} account was disconnected, or its user was removed. Ask root for a login link, and connect it again under Account.`,
       });
