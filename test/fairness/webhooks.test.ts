@@ -38,6 +38,7 @@ class Site {
   readonly sender: EventSender;
   /** Undefined: no response. */
   statusFor: (key: string) => number | undefined = () => 200;
+  responseBytes = 0;
   term = 1;
   readonly #queuer: EventQueuer;
   readonly #stop = new AbortController();
@@ -45,7 +46,7 @@ class Site {
     const { Key } = JSON.parse(await text(request));
     const status = this.statusFor(Key);
     if (status === 200) this.accepted.push(Key);
-    if (status !== undefined) response.writeHead(status).end();
+    if (status !== undefined) response.writeHead(status).end(Buffer.alloc(this.responseBytes));
   });
   #applied: Promise<unknown> = Promise.resolve();
 
@@ -169,6 +170,14 @@ for (const level of [5, 6]) {
     assert.equal([site.accepted, site.queue.dropped], [['orders/a'], level < 6 ? 0 : 3]);
   });
 }
+
+test('an event that was accepted with a large response is not sent again', async () => {
+  using site = await Site.create(6);
+  site.responseBytes = 2 * limits.outboundResponseBytesMax;
+  await site.enqueue(['orders/a'], 'ann');
+  await site.runUntil(() => site.queue.queued === 0 || site.accepted.length > 1);
+  assert.equal(site.accepted, ['orders/a']);
+});
 
 test("one owner's many buckets whose requests hang leave room for another owner", async () => {
   using site = await Site.create(6);

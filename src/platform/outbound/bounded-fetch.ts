@@ -41,7 +41,7 @@ export function boundedFetch(address: string, request: SmallRequest, signal: Abo
   );
 }
 
-export async function fetchOnce(address: string, request: SmallRequest, signal: AbortSignal): Promise<Response> {
+async function fetchOnce(address: string, request: SmallRequest, signal: AbortSignal): Promise<Response> {
   const [url, parts] = [new URL(address), [] as Uint8Array[]];
   const authorization = basicAuthorization(url);
   const { status, headers, body } = await outboundHttp(

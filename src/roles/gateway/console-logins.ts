@@ -101,7 +101,7 @@ export class ConsoleLogins {
           { ...newKey, ...parseParams(passwordForm, parseJson(body)), address: clientAddressOf(header, peer) },
           empty,
           signal,
-          limits.outboundMsMax,
+          limits.outboundIdleMs,
         );
         return { key };
       case '/options': {

@@ -7,10 +7,12 @@ import { mustNotBeAborted } from '../../../async/abort.ts';
 import { backoffMs } from '../../../async/backoff.ts';
 import { within } from '../../../async/deadline.ts';
 import { forEachLimit } from '../../../async/for-each-limit.ts';
-import { ignoreOffshoreError, messageOf } from '../../../base/errors.ts';
+import { ignoreOffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { second } from '../../../base/limits/measures.ts';
+import { reasonOf } from '../../../platform/outbound/connection-error.ts';
 import { jsonType } from '../../../protocol/headers.ts';
+import { encodeJson } from '../../../protocol/json-body.ts';
 import { retryAfterMsOf, transientStatuses } from '../../../protocol/outbound.ts';
 import { bucketRecordOf } from '../../../protocol/s3-api.ts';
 import type { WebhookEndpoint } from '../../../protocol/webhook-api.ts';
@@ -163,7 +165,7 @@ export class EventSender implements Duty {
         if (done.has(at) || crc32(event.key) % laneCount !== lane || !isCurrent()) continue;
         const failure = await within(inner, limits.outboundMsMax, clock, (limited) =>
           this.#post(name, event, limited),
-        ).catch((error: unknown): Failure => ({ reason: messageOf(error) }));
+        ).catch((error: unknown): Failure => ({ reason: reasonOf(error) }));
         mustNotBeAborted(inner);
         if (failure !== undefined && !(dropsRefused && failure.isRefusal)) {
           reason = failure.reason;
@@ -189,9 +191,8 @@ export class EventSender implements Duty {
     const endpoint = this.#deps.vault.read<WebhookEndpoint>(this.#rows(), `webhook ${name}`);
     if (endpoint === undefined)
       return { reason: 'Its URL was discarded by `secret rotate --stolen`. Add the webhook again' };
-    const { fetchOnce } = await import('../../../platform/outbound/bounded-fetch.ts');
-    const { reasonOf } = await import('../../../platform/outbound/connection-error.ts');
-    const { url, token } = endpoint;
+    const { outboundHttp } = await import('../../../platform/outbound/http-client.ts');
+    const [{ origin, pathname, search }, { token }] = [new URL(endpoint.url), endpoint];
     const headers = {
       'content-type': jsonType,
       ...(token && { authorization: token.includes(' ') ? token : `Bearer ${token}` }),
@@ -201,18 +202,25 @@ export class EventSender implements Duty {
       Key: `${event.bucket}/${event.key}`,
       Records: [toEventRecord(event, event.ruleId, 'encoded')],
     };
-    const response = await fetchOnce(url, { method: 'POST', headers, body: JSON.stringify(message) }, signal).catch(
-      reasonOf,
+    const {
+      status,
+      body,
+      headers: received,
+    } = await outboundHttp(
+      {
+        origin,
+        method: 'POST',
+        path: pathname + search,
+        headers,
+        body: [encodeJson(message)],
+        idleMs: limits.outboundIdleMs,
+      },
+      signal,
     );
-    if (typeof response === 'string') return { reason: response };
-    const { ok, status } = response;
-    if (ok) return undefined;
-    const reason = `${new URL(url).origin} responded with HTTP status ${status} to an event of the bucket ${event.bucket}`;
-    return {
-      reason,
-      isRefusal: !transientStatuses.includes(status),
-      retryAfterMs: retryAfterMsOf(new Map(response.headers)),
-    };
+    for await (const _ of body);
+    if (status >= 200 && status < 300) return undefined;
+    const reason = `${origin} responded with HTTP status ${status} to an event of the bucket ${event.bucket}`;
+    return { reason, isRefusal: !transientStatuses.includes(status), retryAfterMs: retryAfterMsOf(received) };
   }
 
   #isSubscribed({ bucket }: BucketBacklog, webhook: string): boolean {
