@@ -18,6 +18,17 @@ test('a buffer that is returned twice is reused only once', () => {
   assert.is(second.length, MiB - 1);
 });
 
+test('a buffer that was on another thread is released once, through either view', () => {
+  const pool = new ChunkBuffers();
+  const sent = take(pool, MiB);
+  const returned = structuredClone(sent, { transfer: [sent.buffer as ArrayBuffer] });
+  pool.adopt(returned, sent);
+  pool.release(sent);
+  assert.ok(take(pool, MiB).buffer === returned.buffer);
+  pool.release(sent);
+  assert.ok(take(pool, MiB).buffer !== returned.buffer);
+});
+
 test('a buffer that the pool did not allocate never enters it', () => {
   const pool = new ChunkBuffers();
   const foreign = new Uint8Array(MiB);

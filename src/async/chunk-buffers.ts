@@ -12,6 +12,8 @@ export class ChunkBuffers {
   /** Buffers beyond the pool's limit. They occupy memory until they are collected, so they are reused until then. */
   readonly #surplus = new Map<number, WeakRef<ArrayBufferLike>[]>();
   readonly #checkedOut = new WeakSet<ArrayBufferLike>();
+  /** What became of buffers that went to another thread and back. */
+  readonly #successors = new WeakMap<ArrayBufferLike, Uint8Array>();
   readonly #handedOver = new WeakSet<Uint8Array>();
   /**
    * With `NODE_DEBUG=offshore-buffers`, as in the tests, a node overwrites returned buffers to expose a use after
@@ -39,8 +41,12 @@ export class ChunkBuffers {
   /** Returns a buffer to the pool. No part of it may be used afterwards. Buffers from elsewhere are ignored. */
   release({ buffer }: Uint8Array): void {
     if (!this.#checkedOut.delete(buffer)) return;
-    this.onReturn?.(new Uint8Array(buffer));
+    const successor = this.#successors.get(buffer);
+    if (successor !== undefined) this.release(successor);
     const size = buffer.byteLength;
+    // It was transferred to a thread.
+    if (size === 0) return;
+    this.onReturn?.(new Uint8Array(buffer));
     if (this.#freeBytes + size > limits.pooledFreeBytesMax) {
       push(this.#surplus, size, new WeakRef(buffer));
     } else {
@@ -53,9 +59,10 @@ export class ChunkBuffers {
     return this.#checkedOut.has(buffer);
   }
 
-  /** For a checked-out buffer that comes back from another thread, as a new object. */
-  adopt({ buffer }: Uint8Array): void {
-    this.#checkedOut.add(buffer);
+  /** For a checked-out buffer that comes back from another thread, as a new object. Either view can release it. */
+  adopt(returned: Uint8Array, sent = returned): void {
+    this.#checkedOut.add(returned.buffer);
+    if (returned.buffer !== sent.buffer) this.#successors.set(sent.buffer, returned);
   }
 
   /** The caller keeps no reference to these bytes, so the socket or file that they are written to is their last user. */

@@ -108,7 +108,7 @@ class ThreadPool implements HashPool {
     // Other memory may be part of something larger.
     if (!chunkBuffers.isCheckedOut(owned)) return { chunk: await this.name(owned), bytes: owned };
     const { chunk, bytes = owned } = await this.#enqueue(owned, 'name', 'transferred');
-    chunkBuffers.adopt(bytes);
+    chunkBuffers.adopt(bytes, owned);
     return { chunk, bytes };
   }
 

@@ -13,7 +13,7 @@ import { pagesProtocol } from '../protocol/page-frame.ts';
 import { routes } from '../protocol/routes.ts';
 import { FrameResponseReader } from './calls/frame-response.ts';
 import { SocketPageConnection } from './calls/socket-page-connection.ts';
-import { writeParts } from './calls/write-parts.ts';
+import { writeParts, writeSliced } from './calls/write-parts.ts';
 import { AnswerReader, type WholeAnswer } from './http-answer.ts';
 import type { PeerCertificate } from '../security/peers.ts';
 import type { Dial } from './tls/dial.ts';
@@ -137,7 +137,7 @@ export class HttpConnection {
     // TLS reports a write only at the end of the turn, and a quick response can come before that.
     if (totalBytes(parts) <= limits.socketBufferBytes) return writeParts(this.#socket, parts);
     this.#unsent += 1;
-    writeParts(this.#socket, parts, () => { this.#unsent -= 1; });
+    writeSliced(this.#socket, parts, () => { this.#unsent -= 1; });
   }
 
   #take(length: number): boolean {

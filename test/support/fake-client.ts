@@ -24,7 +24,7 @@ export interface FakeWorld {
   drive<T>(promise: Promise<T>): Promise<T>;
 }
 
-export function fakeWorld(options: Partial<OffshoreClientOptions> & { readonly cluster?: FakeClusterOptions } = {}): FakeWorld {
+export function fakeWorld(options: Partial<OffshoreClientOptions> & { readonly cluster?: FakeClusterOptions; readonly localUrls?: ReadonlySet<string> } = {}): FakeWorld {
   const clock = new ManualClock();
   const cluster = new FakeCluster(options.cluster ?? {}, { clock });
   let seed = 1;
@@ -32,7 +32,7 @@ export function fakeWorld(options: Partial<OffshoreClientOptions> & { readonly c
     seed += 1;
     return createOffshoreClient(
       { trackers: cluster.trackerUrls, chunkBytes: 2048, ...options, ...more },
-      { send: cluster.send, clock, rng: seededRng(seed), hasher: immediateHasher, sha256: nodeSha256 },
+      { send: cluster.send, clock, rng: seededRng(seed), hasher: immediateHasher, sha256: nodeSha256, localUrls: options.localUrls },
     );
   };
   return { cluster, clock, files: another(), signal: new AbortController().signal, another, drive: (promise) => drive(promise, clock) };

@@ -15,13 +15,16 @@ export interface StoredEntry {
   readonly reach: Reach | undefined;
 }
 
-/** `bytesSent` is 0 when the cluster had the chunk. Without `touches` it is sent in any case. A chunk is added to `sent` before it is sent. */
+/**
+ * `bytesSent` is 0 when the cluster had the chunk. Without `touches` it is sent in any case. A chunk is added to `sent` before it is sent.
+ * With `isOwned`, the caller must not read the bytes again.
+ */
 export async function storeChunk(
-  bytes: Uint8Array, under: { readonly touches: TouchQueue | undefined; readonly grant: () => WriteGrant; readonly sent: NamedChunk[] }, context: UploadContext, signal: AbortSignal,
+  given: Uint8Array, under: { readonly isOwned?: boolean; readonly touches: TouchQueue | undefined; readonly grant: () => WriteGrant; readonly sent: NamedChunk[] }, context: UploadContext, signal: AbortSignal,
 ): Promise<StoredEntry & { readonly bytesSent: number }> {
-  if (isZero(bytes)) return { entry: { kind: 'hole', bytes: bytes.length }, reach: undefined, bytesSent: 0 };
+  if (isZero(given)) return { entry: { kind: 'hole', bytes: given.length }, reach: undefined, bytesSent: 0 };
   const { hasher, writer } = context;
-  const chunk = await hasher.name(bytes);
+  const { chunk, bytes } = (under.isOwned === true ? await hasher.nameOwned?.(given) : undefined) ?? { chunk: await hasher.name(given), bytes: given };
   const entry = { kind: 'chunk', chunk, bytes: bytes.length } as const;
   const held: Holders = await under.touches?.touch(entry, signal) ?? new Set();
   const grant = under.grant();

@@ -38,7 +38,7 @@ export class TouchQueue {
     const batch = this.#waiting;
     this.#waiting = [];
     try {
-      const held = await this.#writer.touch(batch.map((each) => each.chunk), this.#grant(), signal, 'anyone');
+      const held = await this.#writer.touch(batch.map((each) => each.chunk), this.#grant(), signal, { sentBy: 'anyone', until: 'missing-here' });
       for (const each of batch) each.result = { kind: 'held', holders: held.get(each.chunk.chunk) ?? new Set() };
     } catch (error) {
       for (const each of batch) each.result = { kind: 'failed', error };

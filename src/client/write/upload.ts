@@ -183,11 +183,11 @@ class Upload {
     const { bytes, number } = piece;
     let stored: Awaited<ReturnType<typeof storeChunk>>;
     try {
-      stored = await storeChunk(bytes, { touches: this.#touches, grant: () => this.#granted(), sent: this.#sent }, this.#context, signal);
+      stored = await storeChunk(bytes, { isOwned: this.#source.kind === 'stream', touches: this.#touches, grant: () => this.#granted(), sent: this.#sent }, this.#context, signal);
     } finally {
       piece.release();
     }
-    if (stored.entry.kind === 'chunk' && stored.bytesSent === 0) this.#bytesShared += bytes.length;
+    if (stored.entry.kind === 'chunk' && stored.bytesSent === 0) this.#bytesShared += stored.entry.bytes;
     if (this.#source.kind === 'file') this.#source.memory?.note(number, stored.entry);
     await this.#add(number, stored, budget, signal);
   }

@@ -10,7 +10,8 @@ import { encodeResponse, framePrefixBytes, parseRequestHead, type RequestHead } 
 import type { Answer } from '../../protocol/send.ts';
 import { countSocketBuffer } from '../memory/garbage.ts';
 import { readAvailable } from './read-available.ts';
-import { writeParts } from './write-parts.ts';
+import { maybeReadBorrowed } from './read-borrowed.ts';
+import { writeSliced } from './write-parts.ts';
 
 export interface FramedRequest extends RequestHead {
   readonly socket: Socket;
@@ -58,8 +59,11 @@ export class FramedConnection {
     this.#deps = deps;
     socket.on('data', (part: Buffer) => {
       countSocketBuffer(part);
-      this.#received = this.#received.length === 0 ? part : Buffer.concat([this.#received, part]);
-      this.#advance();
+      this.#receive(part);
+    });
+    maybeReadBorrowed(socket, (part) => {
+      this.#receive(part);
+      if (this.#received.buffer === part.buffer) this.#received = Buffer.from(this.#received);
     });
     const destroy = (): void => void socket.destroy();
     socket.on('error', destroy).on('end', destroy);
@@ -81,6 +85,11 @@ export class FramedConnection {
   close(): void {
     this.#isClosing = true;
     if (this.#current === undefined) this.#socket.destroy();
+  }
+
+  #receive(part: Buffer): void {
+    this.#received = this.#received.length === 0 ? part : Buffer.concat([this.#received, part]);
+    this.#advance();
   }
 
   #advance(): void {
@@ -163,7 +172,7 @@ export class FramedConnection {
     current.body = undefined;
     this.#advance();
     return new Promise((resolve) => {
-      writeParts(socket, encodeResponse(response), () => {
+      writeSliced(socket, encodeResponse(response), () => {
         resolve();
         current.response = 'sent';
         if (this.#isClosing) socket.end();

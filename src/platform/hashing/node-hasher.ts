@@ -10,6 +10,9 @@ import { Sha256Lanes } from './sha256-lanes.ts';
 
 /** `reservedCores` are left to the rest of the process. */
 export function nodeHasher({ reservedCores = 0 }: { readonly reservedCores?: number } = {}): HashPool {
+  // The first transfer of a buffer makes V8 discard all optimized code that uses typed arrays. Now there is none yet.
+  const buffer = new ArrayBuffer(1);
+  structuredClone(buffer, { transfer: [buffer] });
   const threads = hashThreads(reservedCores);
   return maybeInLanes(hashPool({ threads }), { threads });
 }
