@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { stop } from 'esbuild';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,6 +19,10 @@ for (const bug of bugs) {
 test('every row of the register of pitfalls has a planted bug', () => {
   const rows = Array.from({ length: 30 }, (_, at) => `P${at + 1}`);
   assert.equal(rows.filter((row) => !bugs.some((bug) => bug.pitfall === row)), []);
+});
+
+test('every test file that should detect a planted bug exists', () => {
+  assert.equal(bugs.flatMap(({ detectors }) => detectors).filter((name) => name.endsWith('.test.ts') && !existsSync(name)), []);
 });
 
 test('names tell planted bugs apart', () => {
