@@ -2,7 +2,8 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fakeWorld, fileOf, patternBytes } from '../support/fake-client.ts';
+import { limits } from '../../src/base/limits.ts';
+import { fakeWorld, fileOf, patternBytes, readAll } from '../support/fake-client.ts';
 import { routeOf, urlOf } from '../support/fake-cluster.ts';
 
 const chunkBytes = 2048;
@@ -24,6 +25,20 @@ test('a chunk that the local seeder lacks is sent without waiting for the other 
   assert.is(unansweredAtPut, 2);
   const again = await drive(files.upload(fileOf(bytes), '/g', { signal }));
   assert.equal([again.bytesShared, again.copies, cluster.count(put)], [chunkBytes, 3, 1]);
+});
+
+test('one slow read, as on a new connection, does not move reads off the local seeder, but several do', async () => {
+  const { files, cluster, drive, signal } = fakeWorld({ localUrls: new Set([urlOf('seeder-1')]) });
+  await drive(files.upload(fileOf(patternBytes(chunkBytes)), '/f', { signal }));
+  cluster.slow('seeder-1', 2 * limits.localReadMsMax);
+  const asked: string[] = [];
+  cluster.intercept((message) => void (routeOf(message) === 'GET /v1/chunks' && asked.push(message.to)));
+  const firstAsked: boolean[] = [];
+  for (let reads = 0; reads < 5; reads += 1) {
+    await drive(readAll(files, '/f'));
+    firstAsked.push(asked.splice(0)[0] === urlOf('seeder-1'));
+  }
+  assert.equal([firstAsked[1], firstAsked.at(-1)], [true, false]);
 });
 
 test.run();

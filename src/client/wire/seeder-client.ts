@@ -237,8 +237,10 @@ export class SeederClient {
       const tookMs = this.#clock.monotonicMs() - startedMs;
       exchange.latency?.add(tookMs);
       const health = this.#health.get(seeder.id) ?? unknownHealth;
+      // The first request also opens the connection, which must not make a local disk count as slow.
+      const assumedMs = this.localUrls?.has(seeder.url) === true ? 0 : tookMs;
       // A write waits for the other copies, so its duration is not this seeder's latency.
-      this.#health.set(seeder.id, headerNames.stamp in exchange.message.headers ? { ...health, failures: 0 } : afterSuccess(health, tookMs, startedMs + tookMs));
+      this.#health.set(seeder.id, headerNames.stamp in exchange.message.headers ? { ...health, failures: 0 } : afterSuccess(health, tookMs, startedMs + tookMs, assumedMs));
       return answer;
     } catch (error) {
       // Being stopped by the caller says nothing about the seeder, nor do answers that are in order.
