@@ -88,7 +88,11 @@ export class BindMounts {
     const source = topMount(await canonical(this.#source));
     if (source?.type !== mountType) return;
     for (const [target, { type, device, flags }] of new Map(listMounts().map((row) => [row.path, row]))) {
-      const id = type === mountType && device !== source.device ? await publishedVolume(driver, target) : undefined;
+      if (type !== mountType || device === source.device) continue;
+      await releaseSubPath(driver, target).catch((error: unknown) =>
+        log(`Cannot unmount ${target}: ${messageOf(error)}`),
+      );
+      const id = await publishedVolume(driver, target);
       if (id === undefined) continue;
       const bindAgain = async (): Promise<void> => {
         if (topMount(target)?.device !== device) return;
@@ -138,6 +142,16 @@ async function bind(volume: string, target: string, flags: readonly string[]): P
     if (topMount(staging) !== undefined) await unmount(staging, 'detach');
     await rmdir(staging);
   }
+}
+
+/**
+ * The kubelet cannot start a container whose subPath mount is dead, and binds a missing one again. That is left to the
+ * kubelet, which guards against symbolic links in the volume.
+ */
+async function releaseSubPath(driver: string, target: string): Promise<void> {
+  const [, pod, volume] = /^(.*)\/volume-subpaths\/([^/]+)\/[^/]+\/\d+$/.exec(target) ?? [];
+  const id = pod && (await publishedVolume(driver, `${pod}/volumes/kubernetes.io~csi/${volume}/mount`));
+  if (id) await unmount(target, 'detach');
 }
 
 /** The kubelet records the driver and the volume beside each target. */

@@ -1,4 +1,5 @@
 import { readdirSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MiB } from '../../src/base/limits.ts';
@@ -146,6 +147,10 @@ skipGroupIf(missingForMount(), () => {
     await driver.createVolume('crash', MiB);
     for (const pod of ['stays', 'leaves']) await two.publish('crash', pod);
     await two.bash('echo synced > stays/mount/f; sync stays/mount/f');
+    const [subPath, volume] = ['pod/volume-subpaths/data/app/0', 'pod/volumes/kubernetes.io~csi/data'];
+    await two.publish('crash', volume);
+    await two.bash(`mkdir -p ${dirname(subPath)}; touch ${subPath}; mount --bind ${volume}/mount/f ${subPath}`);
+    assert.is(await two.bash(`cat ${subPath}`), 'synced');
     await cluster.must(['ls', '/volumes/crash']);
     await kill(two.mounter);
     assert.match(await two.bash('touch stays/mount/g'), 'Transport endpoint is not connected');
@@ -157,6 +162,7 @@ skipGroupIf(missingForMount(), () => {
     await two.bash('rmdir volumes/crash');
     await two.startMounter();
     assert.is(await two.bash(waitFor('cat stays/mount/f')), 'synced');
+    assert.is(await two.bash(waitFor(`stat -c %s ${subPath}`)), '0', 'the dead subPath mount is gone');
     await two.unpublish('crash', 'stays');
     assert.is(await two.bash('ls stays; ls volumes/crash'), 'vol_data.json\nf');
   });
