@@ -1,12 +1,14 @@
 // The tests of `find`, as they travel from the shell to a tracker: a tree of tests, and what one node is to it.
 
+import { foldAccents } from '../base/fold-accents.ts';
 import { matchesTokens, toNameTokens } from '../base/name-pattern.ts';
 import type { NodeInfo, NodeKind } from './node-info.ts';
 
 export type FindTest =
   | { readonly kind: 'and' | 'or'; readonly tests: readonly FindTest[] }
   | { readonly kind: 'not'; readonly test: FindTest }
-  | { readonly kind: 'name' | 'path'; readonly pattern: string; readonly letters: 'exact' | 'any-case' }
+  /** Trackers of earlier releases ignore `accents`. */
+  | { readonly kind: 'name' | 'path'; readonly pattern: string; readonly letters: 'exact' | 'any-case'; readonly accents?: 'ignored' }
   | { readonly kind: 'type'; readonly kinds: readonly NodeKind[] }
   | { readonly kind: 'size'; readonly compare: Compare; readonly units: number; readonly unitBytes: number }
   /** Age at `nowMs`, which is the clock of whoever asks. */
@@ -50,9 +52,10 @@ export function compileFind(test: FindTest): Match {
     }
     case 'name':
     case 'path': {
-      const { kind, letters } = test;
-      const tokens = toNameTokens(letters === 'exact' ? test.pattern : test.pattern.toLowerCase());
-      return (subject) => matchesTokens(tokens, letters === 'exact' ? subject[kind] : subject[kind].toLowerCase());
+      const { kind, letters, accents } = test;
+      const fold = accents === 'ignored' ? foldAccents : (text: string): string => (letters === 'exact' ? text : text.toLowerCase());
+      const tokens = toNameTokens(fold(test.pattern));
+      return (subject) => matchesTokens(tokens, fold(subject[kind]));
     }
     case 'type': return ({ kind }) => test.kinds.includes(kind);
     // GNU rounds a size up to whole units before it compares.

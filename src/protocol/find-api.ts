@@ -14,7 +14,7 @@ const positive = v.pipe(whole, v.minValue(1));
 const findTest: v.GenericSchema<FindTest> = v.lazy(() => v.variant('kind', [
   v.object({ kind: v.picklist(['and', 'or']), tests: v.array(findTest) }),
   v.object({ kind: v.literal('not'), test: findTest }),
-  v.object({ kind: v.picklist(['name', 'path']), pattern: v.string(), letters }),
+  v.object({ kind: v.picklist(['name', 'path']), pattern: v.string(), letters, accents: v.exactOptional(v.literal('ignored')) }),
   v.object({ kind: v.literal('type'), kinds: v.array(nodeKind) }),
   v.object({ kind: v.literal('size'), compare, units: whole, unitBytes: positive }),
   v.object({ kind: v.literal('age'), compare, units: whole, unitMs: positive, nowMs: v.number() }),

@@ -10,7 +10,7 @@ export function nameTests(words: string, extensions: readonly string[]): readonl
   return [...tests, ...(extensions.length === 0 ? [] : [extensions.map((extension) => `*.${extension}`)])].map(
     (patterns) => ({
       kind: 'or',
-      tests: patterns.map((pattern) => ({ kind: 'name', pattern, letters: 'any-case' })),
+      tests: patterns.map((pattern) => ({ kind: 'name', pattern, letters: 'any-case', accents: 'ignored' })),
     }),
   );
 }

@@ -124,7 +124,7 @@ function showNameDialog({ displayName }: Person): Promise<void> {
     'Change name',
     <Form
       submitLabel="Save"
-      onSubmit={(field) => save({ kind: 'name', displayName: field('name').trim() }, 'Saved your name.')}
+      onSubmit={(field) => save({ kind: 'name', displayName: field('name') }, 'Saved your name.')}
     >
       <Field label="Name" name="name" value={displayName} isOptional />
     </Form>,

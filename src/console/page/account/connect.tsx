@@ -13,6 +13,7 @@ import { currentUser } from '../state/session.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 import { KeyTable } from './key-table.tsx';
 import { showS3KeyDialog } from './s3-key.tsx';
+import { clusterPathOf } from '../parts/typed-text.ts';
 
 const programs = {
   Finder: 'In Finder, choose Go, then Connect to Server, and enter the details below.',
@@ -37,7 +38,7 @@ export function Connect() {
   const user = currentUser.value;
   const isClosed = user?.key !== undefined;
   const createKey = async (field: (name: string) => string): Promise<void> => {
-    const [program, path] = [field('program') as Program, `/${field('folder').split('/').filter(Boolean).join('/')}`];
+    const [program, path] = [field('program') as Program, clusterPathOf(field('folder'))];
     const key = isClosed
       ? await call('addKey', { name: program, path, mayWrite: field('rights') === 'write', s3: false })
       : { id: 'anyone', secret: 'anything' };

@@ -8,7 +8,7 @@ import { displayNameOf } from '../state/people.ts';
 
 export function showS3KeyDialog(user: string): Promise<void> {
   const create = async (field: FieldReader): Promise<void> => {
-    const bucket = field('bucket').trim();
+    const bucket = field('bucket').replace(/^(?:s3:\/\/|\/s3\/)|\/+$/g, '');
     const { id, secret, endpoints } = await call('addKey', {
       user,
       name: field('name'),

@@ -28,7 +28,7 @@ export function AddMachine() {
   const replaced = route.value.query.get('name') ?? undefined;
   const trackers = status.value?.trackers ?? [];
   const invite = async (field: FieldReader): Promise<void> => {
-    const name = field('name').trim().toLowerCase();
+    const name = field('name').toLowerCase();
     const folders = field('folders')
       .split(',')
       .map((folder) => folder.trim())

@@ -7,6 +7,7 @@ import { Card, ErrorMessage, Page } from '../parts/page.tsx';
 import { call, type CallParams, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
 import { useQuery } from '../state/use-query.ts';
+import { mailAddressesOf } from '../parts/typed-text.ts';
 
 type Settings = Item<'alarms'>;
 
@@ -132,23 +133,24 @@ function AlarmFields({ settings: { name, delayMs, webhook, mail, ping } }: { rea
 }
 
 function readSettings(field: FieldReader): CallParams<'setAlarms'> {
-  const [url = '', host = '', user, ping] = ['url', 'host', 'user', 'ping'].map((name) => field(name).trim());
-  const recipients = field('recipients')
-    .split(/[\s,;]+/)
-    .filter(Boolean);
+  const [url = '', user, ping] = ['url', 'user', 'ping'].map(field);
+  // Providers state their server as HOST:PORT.
+  const [, host = field('host'), port = field('port')] =
+    /^(?:smtps?:\/\/)?([^:/]+)(?::(\d+))?\/?$/i.exec(field('host')) ?? [];
+  const recipients = mailAddressesOf(field('recipients'));
   if ((host === '') !== (recipients.length === 0))
     throw invalidInput('Mail requires both a recipient and a mail server');
   const mail = {
     host,
-    port: Number(field('port')),
+    port: Number(port),
     encryption: field('encryption') as NonNullable<Settings['mail']>['encryption'],
     ...(user && { user }),
     ...(field('password') && { password: field('password') }),
-    sender: field('sender').trim() || (recipients[0] ?? ''),
+    sender: mailAddressesOf(field('sender')).join(' ') || (recipients[0] ?? ''),
     recipients,
   };
   return {
-    name: field('name').trim(),
+    name: field('name'),
     delayMs: Math.round(Number(field('minutes')) * 60_000),
     ...(url && { webhook: { url, format: field('format') as NonNullable<Settings['webhook']>['format'] } }),
     ...(host && { mail }),

@@ -6,6 +6,7 @@ import { type BackupSettings, defaultKeepPolicy, isBucketUrl, type RemoteCredent
 import { closeDialog, Form, showDialog } from '../parts/dialog.tsx';
 import { Checkbox, Field, type FieldReader, FileButton, invalidInput, Select } from '../parts/fields.tsx';
 import { call } from '../state/api.ts';
+import { clusterPathOf } from '../parts/typed-text.ts';
 
 export function showAddBackupDialog(takenNames: readonly string[]): Promise<void> {
   return showDialog('Add a backup', <AddBackup takenNames={takenNames} />);
@@ -14,7 +15,7 @@ export function showAddBackupDialog(takenNames: readonly string[]): Promise<void
 function AddBackup({ takenNames }: { readonly takenNames: readonly string[] }) {
   const [kind, setKind] = useState('cloud');
   const add = async (field: FieldReader): Promise<void> => {
-    const [name, url] = [field('name').trim(), field('url').trim()];
+    const [name, url] = [field('name'), field('url')];
     if (takenNames.includes(name)) throw invalidInput(`A backup named “${name}” already exists`);
     if (kind === 'cloud' ? !isBucketUrl(url) : !url.startsWith('/'))
       throw invalidInput(
@@ -79,7 +80,7 @@ export function showEditBackupDialog({ keep, ...settings }: BackupSettings): Pro
 export function showSkipDialog(): Promise<void> {
   const skip = (field: FieldReader) =>
     call('changeBackups', {
-      change: { kind: 'skip', path: `/${field('path').split('/').filter(Boolean).join('/')}` },
+      change: { kind: 'skip', path: clusterPathOf(field('path')) },
     }).then(closeDialog);
   return showDialog(
     'Skip a folder',
@@ -113,8 +114,8 @@ function KeyFields({ isOptional }: { readonly isOptional: boolean }) {
 
 function readCredentials(field: FieldReader): RemoteCredentials {
   return {
-    accessKey: field('accessKey').trim(),
-    secretKey: field('secretKey').trim(),
+    accessKey: field('accessKey'),
+    secretKey: field('secretKey'),
     ...(field('ca') && { ca: field('ca') }),
   };
 }

@@ -15,7 +15,7 @@ type RemovalRequest = CallParams<'removeMachine'>['request'];
 
 export function machineActions(name: string): Actions {
   const rename = async (field: FieldReader): Promise<void> => {
-    await call('renameMachine', { from: name, to: field('name').trim().toLowerCase() });
+    await call('renameMachine', { from: name, to: field('name').toLowerCase() });
     closeDialog();
   };
   const renameForm = (

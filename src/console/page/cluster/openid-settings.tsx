@@ -77,7 +77,7 @@ function showProviderDialog({ settings }: Item<'openId'>): Promise<void> {
       'clientId',
       'clientSecret',
       'groupsClaim',
-    ].map((name) => field(name).trim());
+    ].map(field);
     await configure({
       settings: {
         label,

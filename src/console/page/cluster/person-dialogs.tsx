@@ -29,8 +29,8 @@ export function showAddPersonDialog(kind: 'owner' | 'member'): Promise<void> {
       />
     );
   const add = async (field: FieldReader): Promise<void> => {
-    const displayName = field('displayName').trim();
-    const name = field('name').trim().toLowerCase() || suggestUserName(displayName.split(' ')[0] ?? '');
+    const displayName = field('displayName');
+    const name = field('name').toLowerCase() || suggestUserName(displayName.split(' ')[0] ?? '');
     if (!userNamePattern.test(name)) throw invalidInput(`The username ${userNameRule}`);
     const password = kind === 'owner' ? readNewPassword(field) : undefined;
     const groups = kind === 'owner' ? ['operators'] : readGroups(field);
@@ -72,7 +72,7 @@ export function showEditPersonDialog({
     if (field('quota') !== '' && Number(field('quota')) === 0)
       throw invalidInput('The quota must be above zero, or empty for no limit');
     const profile = {
-      ...(field('displayName') !== displayName && { displayName: field('displayName').trim() }),
+      ...(field('displayName') !== displayName && { displayName: field('displayName') }),
       ...(field('quota') !== shownQuota && { quotaBytes: Math.ceil(Number(field('quota')) * gigabyte) }),
       ...((field('purge') !== '') !== mayPurge && ({ purge: mayPurge ? 'denied' : 'allowed' } as const)),
     };
@@ -168,6 +168,7 @@ function GroupFields({ checked }: { readonly checked: readonly string[] }) {
 
 function readGroups(field: FieldReader): string[] {
   return field('groups')
-    .split(/[\s,]+/)
+    .toLowerCase()
+    .split(/[\s,;]+/)
     .filter(Boolean);
 }

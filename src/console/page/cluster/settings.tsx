@@ -65,7 +65,7 @@ export function Settings() {
                   key={currentValue('gateway')}
                   isInline
                   submitLabel="Save"
-                  onSubmit={(field) => changeSetting('gateway', field('url').trim())}
+                  onSubmit={(field) => changeSetting('gateway', field('url'))}
                 >
                   <input name="url" required aria-label="Public address" defaultValue={currentValue('gateway')} />
                 </Form>

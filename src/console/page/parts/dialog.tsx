@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { type ApiError, toApiError } from '../state/api.ts';
 import { localChangeCount } from '../state/notice.ts';
 import { Button, ErrorMessage } from './page.tsx';
+import { readField } from './typed-text.ts';
 
 interface DialogState {
   readonly title: string;
@@ -83,7 +84,7 @@ export function Form({
     if (isBusy.value) return;
     const fields = new FormData(form);
     isBusy.value = true;
-    failure.value = await onSubmit((name) => fields.getAll(name).join(' ')).then(() => undefined, toApiError);
+    failure.value = await onSubmit((name) => readField(form, fields, name)).then(() => undefined, toApiError);
     isBusy.value = false;
     localChangeCount.value += 1;
   };
