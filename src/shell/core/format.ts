@@ -34,6 +34,12 @@ export function parseSize(text: string): number | undefined {
   return /\d\s*b$/.test(text) ? undefined : parseBytes(text);
 }
 
+/** For a quota or a rate. Scripts may pass bytes, so a small number without a unit is not refused. */
+export function missingUnitWarning(text: string | undefined): string | undefined {
+  const digits = /^\s*([1-9]\d{0,3}(?:\.\d+)?)\s*$/.exec(text ?? '')?.[1];
+  return digits && `${digits} without a unit means ${digits} bytes. For more, add one, such as ${digits}M or ${digits}G`;
+}
+
 /** `-rwxr-xr-x`. */
 export function formatMode(kind: NodeKind, mode: number): string {
   const letters = { file: '-', directory: 'd', symlink: 'l' };

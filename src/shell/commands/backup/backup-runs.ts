@@ -9,7 +9,7 @@ import { keyString } from '../../../model/access-strings.ts';
 import { type ConfiguredTarget, isBucketUrl, mustFindTarget, isSameMachine } from '../../../model/backup.ts';
 import { isTargetName } from '../../backup/backup-source.ts';
 import { runnerEventLines } from '../../backup/event-text.ts';
-import { parseSize } from '../../core/format.ts';
+import { missingUnitWarning, parseSize } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { Option } from '../../framework/base-command.ts';
 import { BackupReads } from './backup-reads.ts';
@@ -113,7 +113,7 @@ export abstract class BackupRuns extends BackupReads {
   }
 
   async #withRunner<Result>(use: (runner: BackupRunner, files: RemoteFiles) => Promise<Result>): Promise<Result> {
-    const rate = this.#bytesPerSecond();
+    const rate = await this.#bytesPerSecond();
     // A chunk that cannot be read is left to the next round.
     this.retries ??= '2';
     const [files, tools] = await Promise.all([this.remote(), this.session.deps.backupTools()]);
@@ -121,10 +121,12 @@ export abstract class BackupRuns extends BackupReads {
     return use(tools.runner(files), files).finally(removeLimit);
   }
 
-  #bytesPerSecond(): number | undefined {
+  async #bytesPerSecond(): Promise<number | undefined> {
     const rate = this.bwlimit === undefined ? undefined : (parseSize(this.bwlimit) ?? 0);
     if (rate !== undefined && rate < 1)
       throw new UsageProblem('--bwlimit must be a rate in bytes per second, such as 2M');
+    const warning = missingUnitWarning(this.bwlimit);
+    if (warning !== undefined) await this.warn(warning);
     return rate;
   }
 
@@ -144,7 +146,7 @@ export abstract class BackupRuns extends BackupReads {
       );
       return keyString.format({ id, secret, authority, trackers });
     };
-    const rate = this.#bytesPerSecond();
+    const rate = await this.#bytesPerSecond();
     const directories = targets.flatMap(({ settings: { url } }) => (isBucketUrl(url) ? [] : [url]));
     const unit = await (await backupTools()).installService(
       { words: rate === undefined ? [] : [`--bwlimit=${rate}`], directories },
