@@ -2,6 +2,8 @@
 // are read when a process starts.
 
 import {
+  accessSync,
+  constants,
   chmodSync,
   closeSync,
   fstatSync,
@@ -22,12 +24,20 @@ import { shellWord } from '../base/shell-word.ts';
 import { decodeTextFile, normalizeText } from '../base/text-file.ts';
 import { errnoCodeOf } from './errno-code.ts';
 
-/** Undefined when there is no such file. `owner-only` refuses a file that other users may read. */
-export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any'): string | undefined {
+/**
+ * Undefined when there is no such file. `owner-only` refuses a file that other users may read. `unless-read-only` accepts
+ * it if it cannot be written, which is how containers get secrets.
+ */
+export function readPrivate(
+  path: string,
+  readers: 'owner-only' | 'unless-read-only' | 'any' = 'any',
+): string | undefined {
   return orLocalError(path, () => {
     const file = openSync(path, 'r');
     try {
-      if (readers === 'any' || (fstatSync(file).mode & 0o077) === 0) return textOf(readFileSync(file));
+      const isAccepted = (mode: number): boolean =>
+        (mode & 0o077) === 0 || (readers === 'unless-read-only' && isReadOnly(path, mode));
+      if (readers === 'any' || isAccepted(fstatSync(file).mode)) return textOf(readFileSync(file));
     } finally {
       closeSync(file);
     }
@@ -37,6 +47,16 @@ export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any')
       { message: `Key file ${path} is accessible by other users` },
     );
   });
+}
+
+function isReadOnly(path: string, mode: number): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    // Root may write to any file.
+    return (mode & 0o222) === 0;
+  } catch {
+    return true;
+  }
 }
 
 export function listPrivate(directory: string): readonly string[] {

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { keyFromEnvironment } from '../../src/roles/shell/find-key.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { ShellUser, rootOf } from './shell-user.ts';
 
@@ -186,6 +187,16 @@ test('a key file that other users can read is rejected', async () => {
   chmodSync(file, 0o644);
   assert.match((await bob.run(['ls', '/'])).stderr, 'chmod');
   chmodSync(file, 0o600);
+});
+
+test('OFFSHORE_KEY_FILE may be readable by others only if it is read-only, as in a container', () => {
+  const directory = `${bob.env['XDG_CONFIG_HOME']}/offshore/clusters`;
+  const env = { OFFSHORE_KEY_FILE: `${directory}/${readdirSync(directory)[0]}` };
+  chmodSync(env.OFFSHORE_KEY_FILE, 0o644);
+  assert.throws(() => keyFromEnvironment(env), /accessible by other users/);
+  chmodSync(env.OFFSHORE_KEY_FILE, 0o444);
+  assert.ok(keyFromEnvironment(env));
+  chmodSync(env.OFFSHORE_KEY_FILE, 0o600);
 });
 
 test('no secret appears in logs, the arguments or environment of nodes, the state or a backup', async () => {

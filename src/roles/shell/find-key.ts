@@ -59,7 +59,7 @@ export function keyFromEnvironment(env: Env): Credential | undefined {
       ? ['OFFSHORE_KEY', env['OFFSHORE_KEY']]
       : file === ''
         ? []
-        : ['OFFSHORE_KEY_FILE', readPrivate(file, 'owner-only')];
+        : ['OFFSHORE_KEY_FILE', readPrivate(file, 'unless-read-only')];
   if (name === undefined) return undefined;
   const credential = keyString.parse(text ?? '');
   if (credential !== undefined) return credential;
