@@ -241,8 +241,8 @@ class OffshoreClient implements ServingFiles {
     });
   }
 
-  async checkUpload(path: string, bytes: number, { signal, ...target }: UploadTarget & { readonly signal: AbortSignal }): Promise<void> {
-    const check = new UploadCheck({ ...target, path, scope: 'all' }, this.#uploads);
+  async checkUpload(path: string, bytes: number, { signal, asks, ...target }: UploadTarget & { readonly signal: AbortSignal; readonly asks?: 'always' }): Promise<void> {
+    const check = new UploadCheck({ ...target, path, scope: 'all', ...(asks && { uncheckedBytes: -1 }) }, this.#uploads);
     await this.#while(signal, (inner) => check.mustAllow(bytes, inner));
     check.mustFit(bytes);
   }

@@ -127,6 +127,8 @@ export interface Receipt {
   /** Losses of seeders that every chunk survived when it was acknowledged. */
   readonly lossesSurvived: number;
   readonly bytesShared: number;
+  /** Set by edits, for a file that has holes. */
+  readonly holeBytes?: number;
 }
 
 /** One file of a tree upload. */
@@ -160,6 +162,8 @@ export interface RemoteFile {
   readPages?(range: { readonly start: number; readonly end: number }, signal: AbortSignal): Promise<Uint8Array | undefined>;
   /** Its chunks and holes in order, to compare files by names; none when its bytes live at the trackers. */
   entries(signal: AbortSignal): AsyncIterable<ManifestEntry>;
+  /** The same, from the entry that contains `offset`. Absent if the file cannot have holes. */
+  entriesFrom?(offset: number, signal: AbortSignal): AsyncIterable<ManifestEntry>;
   /**
    * Brings what `here` lacks or has wrong: `write` gets whole chunks as they arrive, in any order, several at once. Of holes it hears only where `here`
    * has something else. Answers how many bytes were right, which did not travel.
@@ -259,7 +263,7 @@ export interface RemoteFiles {
   run(operations: readonly Operation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<readonly Outcome[]>;
   upload(source: UploadSource, path: string, options: UploadOptions): Promise<Receipt>;
   /** Throws what an upload of so many new bytes would throw, for callers that collect them elsewhere first. Short ones always pass. */
-  checkUpload(path: string, bytes: number, options: UploadTarget & { readonly signal: AbortSignal }): Promise<void>;
+  checkUpload(path: string, bytes: number, options: UploadTarget & { readonly signal: AbortSignal; readonly asks?: 'always' }): Promise<void>;
   /** Many files at once: small ones travel in packs and are published in batches. Outcomes come as files finish. */
   uploadTree(files: AsyncIterable<TreeFile>, options: UploadOptions & { readonly transfers?: number }): AsyncIterable<TreeOutcome>;
   /**

@@ -128,7 +128,7 @@ export interface LockOptions extends Abortable {
   readonly wait?: number | undefined;
 }
 
-export interface Lock {
+export interface Lock extends AsyncDisposable {
   /** A fencing token: it is larger than the token of every earlier holder. */
   readonly token: number;
   /** Aborts when the lock could not be renewed, and another client may hold it. */
@@ -146,17 +146,35 @@ export interface Transaction {
 
 export type Moment = 'now' | Date | { readonly snapshot: string } | { readonly index: number };
 
-export interface ReadableFileSystem {
+export interface ReaddirOptions extends Abortable {
+  /** Names are then paths relative to the directory. Symbolic links are not followed. */
+  readonly recursive?: boolean | undefined;
+}
+
+/** It emits `open` and `ready`, without a file descriptor. */
+export interface ReadStream extends Readable {
+  readonly path: string;
+  readonly bytesRead: number;
+}
+
+/** It emits `open` and `ready` once the trackers have agreed to the path. */
+export interface WriteStream extends Writable {
+  readonly path: string;
+  readonly bytesWritten: number;
+}
+
+export interface ReadableFileSystem extends AsyncDisposable {
   stat(path: string, options?: Abortable): Promise<Stats>;
-  readdir(path: string, options: Abortable & { readonly withFileTypes: true }): Promise<Dirent[]>;
-  readdir(path: string, options?: Abortable & { readonly withFileTypes?: false }): Promise<string[]>;
+  lstat(path: string, options?: Abortable): Promise<Stats>;
+  readdir(path: string, options: ReaddirOptions & { readonly withFileTypes: true }): Promise<Dirent[]>;
+  readdir(path: string, options?: ReaddirOptions & { readonly withFileTypes?: false }): Promise<string[]>;
   readFile(
     path: string,
     options: BufferEncoding | (ReadOptions & { readonly encoding: BufferEncoding }),
   ): Promise<string>;
   readFile(path: string, options?: ReadOptions): Promise<Buffer>;
   /** Reads one version, even if the file is replaced meanwhile. */
-  createReadStream(path: string, options?: BufferEncoding | ReadStreamOptions): Readable;
+  createReadStream(path: string, options?: BufferEncoding | ReadStreamOptions): ReadStream;
   /** Aborts unfinished calls, and releases locks and connections. */
   close(): Promise<void>;
 }
@@ -174,7 +192,19 @@ export interface FileSystem extends ReadableFileSystem {
     options?: BufferEncoding | WriteFileOptions,
   ): Promise<void>;
   /** The file appears just before `finish`. A stream that is destroyed before its end changes nothing. */
-  createWriteStream(path: string, options?: BufferEncoding | WriteStreamOptions): Writable;
+  createWriteStream(path: string, options?: BufferEncoding | WriteStreamOptions): WriteStream;
+  appendFile(
+    path: string,
+    data: FileData | AsyncIterable<FileData>,
+    options?: BufferEncoding | (WriteOptions & Abortable),
+  ): Promise<void>;
+  /** `mode`: `R_OK`, `W_OK` and `X_OK` of `fs.constants`. By default it checks that the path exists. */
+  access(path: string, mode?: number, options?: Abortable): Promise<void>;
+  chmod(path: string, mode: number, options?: Abortable): Promise<void>;
+  /** Numbers are seconds. The access time is not stored. */
+  utimes(path: string, atime: Date | number, mtime: Date | number, options?: Abortable): Promise<void>;
+  unlink(path: string, options?: Conditional & Abortable): Promise<void>;
+  rmdir(path: string, options?: Abortable): Promise<void>;
   mkdir(path: string, options?: MkdirOptions & Abortable): Promise<void>;
   rename(from: string, to: string, options?: RenameOptions & Abortable): Promise<void>;
   /** Atomic. The copy shares the stored bytes of its source. */

@@ -75,6 +75,18 @@ export function parseData(data: unknown, encoding: BufferEncoding | undefined): 
   throw invalidArgument('The data must be a string, a Buffer or a Uint8Array');
 }
 
+export function parseMode(mode: unknown, max: number): number {
+  if (isCount(mode) && mode <= max) return mode;
+  throw invalidArgument(`The mode must be an integer from 0 to 0o${max.toString(8)}`);
+}
+
+/** As in `node:fs`, a number counts seconds. */
+export function parseTime(time: unknown): WallMillis {
+  const ms = isDate(time) ? time.getTime() : typeof time === 'number' ? Math.round(1000 * time) : undefined;
+  if (isCount(ms)) return ms as WallMillis;
+  throw invalidArgument('The time must be a Date or a number of seconds, and not before 1970');
+}
+
 export function parseMoment(moment: unknown): When {
   if (moment === 'now') return { kind: 'now' };
   if (isDate(moment) && isCount(moment.getTime())) return { kind: 'time', wallMs: moment.getTime() as WallMillis };

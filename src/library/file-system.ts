@@ -2,8 +2,9 @@
 
 import { mustNotBeAborted, onAbort } from '../async/abort.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
+import { mustAccess } from './access.ts';
 import type { FileSystem, Lock, LockOptions, Moment, View } from './api.ts';
-import { parseMoment, parsePath } from './arguments.ts';
+import { parseMode, parseMoment, parsePath } from './arguments.ts';
 import { Calls } from './calls.ts';
 import { namespaceOf } from './namespace.ts';
 import type { OpenClient } from './open-client.ts';
@@ -25,23 +26,28 @@ export function fileSystemOf({ files, rng, close: closeClient }: OpenClient): Fi
     });
     let released: Promise<void> | undefined;
     const release = (): Promise<void> => (released ??= held.release().finally(() => locks.delete(taken)));
-    const taken: Lock = { token: held.taken, signal: held.lost, release };
+    const taken: Lock = { token: held.taken, signal: held.lost, release, [Symbol.asyncDispose]: release };
     locks.add(taken);
     if (signal.aborted) await release();
     mustNotBeAborted(signal);
     return taken;
   };
 
-  const close = async (): Promise<void> => {
+  const closeOnce = async (): Promise<void> => {
     calls.close();
     await Promise.all([...locks].map(({ release }) => release()));
     await closeClient();
   };
+  const close = (): Promise<void> => (closed ??= closeOnce());
 
   return {
     ...readsOf(files, calls),
     ...writesOf(files, calls),
     ...namespaceOf(files, calls, rng),
+    access: (path, mode = 0, options = {}) =>
+      calls.run({ name: 'access', path, options }, (signal) =>
+        mustAccess(files, parsePath(path), parseMode(mode, 0o7), signal),
+      ),
     watch: (path, options = {}) =>
       calls.iterate({ name: 'watch', path, options, supported: ['recursive', 'after'] }, (signal) =>
         watchEvents(files, parsePath(path), options, signal),
@@ -57,7 +63,8 @@ export function fileSystemOf({ files, rng, close: closeClient }: OpenClient): Fi
         const steps = await recordSteps(record);
         await calls.limit(signal, () => commit(files, steps, signal));
       }),
-    close: () => (closed ??= close()),
+    close,
+    [Symbol.asyncDispose]: close,
   };
 }
 
@@ -75,5 +82,5 @@ async function viewOf(
     calls.close();
     return past.close();
   };
-  return { ...readsOf(past, calls), index, close };
+  return { ...readsOf(past, calls), index, close, [Symbol.asyncDispose]: close };
 }

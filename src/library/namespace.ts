@@ -7,9 +7,15 @@ import { buildTree } from '../client/history/tree-copy.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import { statIfThere } from '../client/stat-if-there.ts';
 import { mustBeDone } from '../client/wire/session.ts';
-import { forLevel, type GroupedOperation, type Operation, type Outcome } from '../model/operation.ts';
+import {
+  type AttributeChange,
+  forLevel,
+  type GroupedOperation,
+  type Operation,
+  type Outcome,
+} from '../model/operation.ts';
 import type { FileSystem, MkdirOptions, RenameOptions, RmOptions } from './api.ts';
-import { parsePath } from './arguments.ts';
+import { parseMode, parsePath, parseTime } from './arguments.ts';
 import type { Calls } from './calls.ts';
 import { preconditionOf } from './stats.ts';
 
@@ -23,7 +29,7 @@ export function namespaceOf(
   files: RemoteFiles,
   calls: Calls,
   rng: Rng,
-): Pick<FileSystem, 'mkdir' | 'rename' | 'cp' | 'rm'> {
+): Pick<FileSystem, 'mkdir' | 'rename' | 'cp' | 'rm' | 'unlink' | 'rmdir' | 'chmod' | 'utimes'> {
   const run = async (operation: Operation, signal: AbortSignal): Promise<void> =>
     void (await mustRun(files, operation, { signal }));
   return {
@@ -40,6 +46,22 @@ export function namespaceOf(
         run(rmOperation(path, options), signal).catch((error: unknown) => {
           if (!options.force || !isOffshoreError(error, 'not-found')) throw error;
         }),
+      ),
+    unlink: (path, options = {}) =>
+      calls.run({ name: 'unlink', path, options, supported: ['ifVersion'] }, (signal) =>
+        run(rmOperation(path, options), signal),
+      ),
+    rmdir: (path, options = {}) =>
+      calls.run({ name: 'rmdir', path, options }, (signal) =>
+        run({ kind: 'remove', path: parsePath(path), what: 'empty-directory' }, signal),
+      ),
+    chmod: (path, mode, options = {}) =>
+      calls.run({ name: 'chmod', path, options }, (signal) =>
+        run(attributesOperation(path, { mode: parseMode(mode, 0o177777) & 0o7777 }), signal),
+      ),
+    utimes: (path, _atime, mtime, options = {}) =>
+      calls.run({ name: 'utimes', path, options }, (signal) =>
+        run(attributesOperation(path, { mtimeMs: parseTime(mtime) }), signal),
       ),
     cp: (path, destination, options = {}) =>
       calls.run({ name: 'cp', path, options, supported: ['recursive', 'ifAbsent'] }, async (signal) => {
@@ -72,6 +94,10 @@ export function rmOperation(path: string, options: RmOptions): GroupedOperation 
     what: options.recursive ? 'tree' : 'file',
     ...preconditionOf(options),
   };
+}
+
+function attributesOperation(path: string, change: AttributeChange): Operation {
+  return { kind: 'set-attributes', path: parsePath(path), change, follow: 'final-symlink' };
 }
 
 async function copyTree(

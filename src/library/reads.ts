@@ -4,13 +4,13 @@ import { chunkBuffers } from '../async/chunk-buffers.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { libraryLimits as limits } from '../base/limits/library.ts';
 import type { RemoteFile, RemoteFiles } from '../client/remote-files.ts';
-import type { Abortable, Conditional, Dirent, ReadableFileSystem, ReadStreamOptions } from './api.ts';
+import type { Conditional, Dirent, ReadableFileSystem, ReaddirOptions, ReadStreamOptions } from './api.ts';
 import { invalidArgument, parsePath, withEncoding } from './arguments.ts';
 import type { Calls } from './calls.ts';
 import { NodeStats, versionOf } from './stats.ts';
 import { readableOf } from './streams.ts';
 
-type Reads = Omit<ReadableFileSystem, 'close'>;
+type Reads = Omit<ReadableFileSystem, 'close' | typeof Symbol.asyncDispose>;
 
 export function readsOf(files: RemoteFiles, calls: Calls): Reads {
   const open = async (path: string, { ifVersion }: Conditional, signal: AbortSignal): Promise<RemoteFile> => {
@@ -21,13 +21,19 @@ export function readsOf(files: RemoteFiles, calls: Calls): Reads {
 
   const readdir = (
     path: string,
-    options: Abortable & { readonly withFileTypes?: boolean } = {},
+    options: ReaddirOptions & { readonly withFileTypes?: boolean } = {},
   ): Promise<(string | Dirent)[]> =>
-    calls.run({ name: 'readdir', path, options, supported: ['withFileTypes'] }, async (signal) => {
-      const parentPath = parsePath(path);
+    calls.run({ name: 'readdir', path, options, supported: ['withFileTypes', 'recursive'] }, async (signal) => {
       const entries: (string | Dirent)[] = [];
-      for await (const { name, node } of files.list(parentPath, signal))
-        entries.push(options.withFileTypes ? Object.assign(new NodeStats(node), { name, parentPath }) : name);
+      const directories = [{ parentPath: parsePath(path), prefix: '' }];
+      for (const { parentPath, prefix } of directories)
+        for await (const { name, node } of files.list(parentPath, signal)) {
+          entries.push(
+            options.withFileTypes ? Object.assign(new NodeStats(node), { name, parentPath }) : prefix + name,
+          );
+          if (options.recursive && node.kind === 'directory')
+            directories.push({ parentPath: parsePath(`${parentPath}/${name}`), prefix: `${prefix}${name}/` });
+        }
       return entries;
     });
 
@@ -47,6 +53,11 @@ export function readsOf(files: RemoteFiles, calls: Calls): Reads {
         { name: 'stat', path, options },
         async (signal) => new NodeStats(await files.stat(parsePath(path), 'final-symlink', signal)),
       ),
+    lstat: (path, options = {}) =>
+      calls.run(
+        { name: 'lstat', path, options },
+        async (signal) => new NodeStats(await files.stat(parsePath(path), 'never', signal)),
+      ),
     createReadStream(path, given) {
       const options = withEncoding(given);
       const call = {
@@ -55,10 +66,11 @@ export function readsOf(files: RemoteFiles, calls: Calls): Reads {
         options,
         supported: ['encoding', 'start', 'end', 'ifVersion'],
       } as const;
-      return readableOf(calls, call, async function* (signal) {
+      return readableOf(calls, call, async function* (signal, onOpen) {
         const { start = 0, end = Infinity } = options;
         if (start > end) throw invalidArgument("The option 'start' must not be greater than 'end'");
         const file = await calls.limit(signal, () => open(path, options, signal));
+        onOpen();
         if (start >= file.node.bytes) return;
         for await (const part of file.read(
           { start, end: Math.min(end + 1, file.node.bytes) },

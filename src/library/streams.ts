@@ -5,20 +5,25 @@ import { Readable, Writable } from 'node:stream';
 import { notNeeded, onAbort, orAborted, toAbortError } from '../async/abort.ts';
 import { Canceller } from '../async/canceller.ts';
 import { joinSignals } from '../async/join-signals.ts';
+import type { ReadStream, WriteStream } from './api.ts';
 import type { Call, Calls } from './calls.ts';
 
-type StreamCall = Call & { readonly options: { readonly encoding?: BufferEncoding | undefined } };
+type StreamCall = Call & {
+  readonly path: string;
+  readonly options: { readonly encoding?: BufferEncoding | undefined };
+};
 
 export function readableOf(
   calls: Calls,
   call: StreamCall,
-  parts: (signal: AbortSignal) => AsyncIterable<Buffer>,
-): Readable {
+  parts: (signal: AbortSignal, onOpen: () => void) => AsyncIterable<Buffer>,
+): ReadStream {
   let resume = (): void => {};
-  const stream = new Readable({ read: () => resume() });
+  const stream = Object.assign(new Readable({ read: () => resume() }), { path: call.path, bytesRead: 0 });
   void transfer(calls, call, stream, async (signal) => {
     if (call.options.encoding !== undefined) stream.setEncoding(call.options.encoding);
-    for await (const part of parts(signal)) {
+    for await (const part of parts(signal, () => emitOpen(stream))) {
+      stream.bytesRead += part.length;
       const resumed = new Promise<void>((resolve) => {
         resume = resolve;
       });
@@ -32,19 +37,21 @@ export function readableOf(
 export function writableOf(
   calls: Calls,
   call: StreamCall,
-  store: (parts: AsyncIterable<Uint8Array>, signal: AbortSignal) => Promise<void>,
-): Writable {
+  store: (parts: AsyncIterable<Uint8Array>, signal: AbortSignal, onOpen: () => void) => Promise<void>,
+): WriteStream {
   const writes = new Readable({ objectMode: true, read() {} }).on('error', () => {});
-  const stream = new Writable({
+  const writable: Writable = new Writable({
     write: (part, _encoding, done) => void writes.push({ part, done }),
     final: (done) => {
       writes.push(null);
       void stored.then(() => done(stream.errored));
     },
   });
+  const stream = Object.assign(writable, { path: call.path, bytesWritten: 0 });
   async function* parts(): AsyncGenerator<Uint8Array> {
     for await (const { part, done } of writes as AsyncIterable<{ part: Buffer; done(): void }>) {
       yield part;
+      stream.bytesWritten += part.length;
       // The client has copied the part, so the caller may reuse its buffer.
       done();
     }
@@ -52,9 +59,13 @@ export function writableOf(
   const stored: Promise<void> = transfer(calls, call, stream, (signal) => {
     stream.setDefaultEncoding(call.options.encoding ?? 'utf8');
     onAbort(signal, () => writes.destroy(toAbortError(signal)));
-    return store(parts(), signal);
+    return store(parts(), signal, () => emitOpen(stream));
   });
   return stream;
+}
+
+function emitOpen(stream: Readable | Writable): void {
+  for (const event of ['open', 'ready']) stream.emit(event);
 }
 
 /** Never rejects: the stream gets the error. */

@@ -10,11 +10,10 @@ export async function* watchEvents(
   { recursive, after }: WatchOptions,
   signal: AbortSignal,
 ): AsyncGenerator<WatchEvent> {
-  const options = {
-    scope: recursive ? 'below' : 'itself',
-    signal,
-    ...(after !== undefined && { after: after as LogIndex }),
-  } as const;
+  const start = (after as LogIndex | undefined) ?? (await files.history.indexOf({ kind: 'now' }, signal));
+  // A watch that resumes must report the removal of its path.
+  if (after === undefined) await files.stat(path, 'never', signal);
+  const options = { scope: recursive ? 'below' : 'itself', signal, after: start } as const;
   const prefix = path === '/' ? '/' : `${path}/`;
   for await (const { changes } of files.watch(path, options)) {
     for (const { what, paths, index } of changes) {

@@ -19,7 +19,10 @@ export interface WriteTarget {
 
 export const writeOptions = ['encoding', 'mode', 'ifVersion'] as const;
 
-export function writesOf(files: RemoteFiles, calls: Calls): Pick<FileSystem, 'writeFile' | 'createWriteStream'> {
+export function writesOf(
+  files: RemoteFiles,
+  calls: Calls,
+): Pick<FileSystem, 'writeFile' | 'appendFile' | 'createWriteStream'> {
   const groups = new WriteGroups(files, calls.closing);
   const store = async (
     source: UploadSource,
@@ -31,7 +34,7 @@ export function writesOf(files: RemoteFiles, calls: Calls): Pick<FileSystem, 'wr
     if (options.flag === 'a') await files.edit(parsePath(path), { kind: 'write', at: 'end', source }, target);
     else await files.upload(source, parsePath(path), target);
   };
-  return {
+  const writes: Pick<FileSystem, 'writeFile' | 'createWriteStream'> = {
     writeFile(path, data, given) {
       const options = withEncoding(given);
       return calls.runUnlimited(
@@ -56,9 +59,18 @@ export function writesOf(files: RemoteFiles, calls: Calls): Pick<FileSystem, 'wr
       return writableOf(
         calls,
         { name: 'createWriteStream', path, options, supported: [...writeOptions, 'flags'] },
-        (stream, signal) => store({ kind: 'stream', stream }, path, { ...options, flag: options.flags }, signal),
+        async (stream, signal, onOpen) => {
+          const fileOptions = { ...options, flag: options.flags };
+          await files.checkUpload(parsePath(path), 0, { ...writeTargetOf(fileOptions), signal, asks: 'always' });
+          onOpen();
+          await store({ kind: 'stream', stream }, path, fileOptions, signal);
+        },
       );
     },
+  };
+  return {
+    ...writes,
+    appendFile: (path, data, given) => writes.writeFile(path, data, { flag: 'a', ...withEncoding(given) }),
   };
 }
 

@@ -81,3 +81,9 @@ export function contentIdOf(content: { readonly bytes: number; readonly chunkByt
   }
   return toHex(sha256([mustExist(body.finishIfSound(), 'lengths are whole numbers')])) as ContentId;
 }
+
+/** To be spread into a receipt: empty for a file without holes. */
+export function holesOf(entries: readonly ManifestEntry[]): { readonly holeBytes?: number } {
+  const holeBytes = entries.reduce((sum, { kind, bytes }) => (kind === 'hole' ? sum + bytes : sum), 0);
+  return holeBytes === 0 ? {} : { holeBytes };
+}

@@ -29,6 +29,8 @@ export interface NodeInfo extends Attributes {
   readonly version: LogIndex;
   /** Bytes of a file, length of a symlink's target, 0 for a directory. */
   readonly bytes: number;
+  /** How many of a file's bytes are holes, if that is known. Only an estimate for st_blocks. */
+  readonly holeBytes?: number;
   readonly ctimeMs: WallMillis;
   /** When the node got this name, if that was after `ctimeMs`. It is the ctime that stat(2) reports. */
   readonly movedMs?: WallMillis;

@@ -9,7 +9,7 @@ import { limits } from '../base/limits.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import { AttributeCalls, isUserAttribute } from './attribute-calls.ts';
 import { followChanges } from './change-follower.ts';
-import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, type Sight, sightAnswer, spaceAnswer } from './core/answer.ts';
+import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, offsetAnswer, openAnswer, programKindOf, refusal, specialFileOf, type Sight, sightAnswer, spaceAnswer } from './core/answer.ts';
 import { type Errno, errnoOfCode } from './core/errno.ts';
 import { type KernelNode, NodeTable } from './core/node-table.ts';
 import { allocateKeepsSize, renameFlags, version } from './core/protocol.ts';
@@ -27,6 +27,7 @@ import { SyncBatcher } from './sync-batcher.ts';
 import { mayChange, owns, permits } from '../model/permission.ts';
 import { toClusterIds } from './core/id-mapping.ts';
 import type { WallMillis } from '../base/ids.ts';
+import { extentsOf, seek } from './seek.ts';
 
 type Parts = readonly Uint8Array[];
 
@@ -184,6 +185,11 @@ export class ClusterMount {
       case 'test-lock': return [lockAnswer(await this.#locks.test(request.node, call.lock, signal))];
       case 'set-lock': await this.#locks.set(request.node, call, signal); return [];
       case 'unlock': this.#locks.unlock(request.node, call.lock); return [];
+      case 'seek': {
+        const offset = await seek(await extentsOf(files.fileOf(call.handle), call.offset, this.#context, signal), call.offset, call.target);
+        if (offset === undefined) throw new ErrnoError('ENXIO');
+        return [offsetAnswer(offset)];
+      }
       case 'allocate':
         if ((call.mode & ~allocateKeepsSize) !== 0) throw new ErrnoError('EOPNOTSUPP');
         if (call.mode === 0) await files.extend(call.handle, call.offset + call.bytes);
@@ -292,7 +298,7 @@ export class ClusterMount {
   }
 }
 
-type NodeCall = Exclude<KernelCall, { kind: 'init' | 'forget' | 'interrupt' | 'destroy' | 'bad-name' | 'unknown' | 'space' | 'read' | 'write' | 'flush' | 'sync' | 'release' | 'test-lock' | 'set-lock' | 'unlock' | 'allocate' | 'sync-directory' | 'release-directory' }>;
+type NodeCall = Exclude<KernelCall, { kind: 'init' | 'forget' | 'interrupt' | 'destroy' | 'bad-name' | 'unknown' | 'space' | 'read' | 'write' | 'flush' | 'sync' | 'release' | 'test-lock' | 'set-lock' | 'unlock' | 'seek' | 'allocate' | 'sync-directory' | 'release-directory' }>;
 
 function errnoOfError(error: unknown): Errno {
   if (!isOffshoreError(error)) return error instanceof ErrnoError ? error.errno : 'EIO';

@@ -333,9 +333,9 @@ export class OpenFile implements DraftOwner {
     if (this.#held === taken) this.#markClean();
   }
 
-  #notePublished(before: NodeInfo, { index, contentId, bytes }: Receipt): void {
+  #notePublished(before: NodeInfo, { index, contentId, bytes, holeBytes = 0 }: Receipt): void {
     this.#context.noteOwn(index, this.node.ino);
-    this.node.info = { ...before, links: this.node.info.links, bytes, contentId, version: index };
+    this.node.info = { ...before, links: this.node.info.links, bytes, holeBytes, contentId, version: index };
     this.node.cached = contentId;
     this.#shown = undefined;
   }

@@ -66,6 +66,22 @@ skipGroupIf(missingForMount(), () => {
     });
   });
 
+  test('du, tar and cp see the holes of a file, and the data that fills one', async () => {
+    const write = (mebibyte: number) => `echo x | dd of=sparse bs=1M seek=${mebibyte} conv=notrunc,fsync status=none`;
+    const copy = mounted.cluster.path('copy');
+    const survey = `du -m sparse | cut -f1; echo $(($(tar -Scf - sparse | wc -c) >> 20)); cp sparse ${copy}; tr -d '\\0\\n' <${copy}`;
+    const run = async (script: string, mnt: string) => (await bash(`${script}; ${survey}`, mnt)).stdout.split('\n');
+    await mounted.whileMounted([], async (mnt) => {
+      assert.equal(await run(`truncate -s 64M sparse; ${write(9)}`, mnt), ['1', '0', 'x']);
+      const appended = 'mkdir leased; cd leased; truncate -s 64M sparse; echo x >>sparse; sync sparse';
+      assert.equal(await run(appended, mnt), ['1', '0', 'x']);
+    });
+    await mounted.whileMounted([], async (mnt) => {
+      assert.equal(await run('true', mnt), ['1', '0', 'x']);
+      assert.is((await run(`exec 3<>sparse; printf y >&3`, mnt)).at(-1), 'yx');
+    });
+  });
+
   test('random reads of a large file fetch only pages, and continue while either seeder is down', async () => {
     const { cluster } = mounted;
     await writeFile(cluster.path('large'), [bytes, bytes]);

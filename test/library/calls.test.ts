@@ -1,6 +1,7 @@
 // The calls of the built library, on a closed cluster of real processes.
 
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
@@ -149,6 +150,58 @@ test('a tree is copied and removed only with `recursive`, and a watch and a snap
     if (filename === '') break;
   }
   assert.equal(events, ['rename 2', 'rename 2', 'change 1', 'rename ']);
+});
+
+test('streams open, count and fail as in node:fs, and a missing path cannot be watched', async () => {
+  const out = fs.createWriteStream('/counted');
+  await once(out, 'open');
+  await pipeline(['abc'], out);
+  const back = fs.createReadStream('/counted');
+  await Promise.all([once(back, 'ready'), buffer(back)]);
+  assert.equal([out.bytesWritten, out.path, back.bytesRead], [3, '/counted', 3]);
+  await fails(once(fs.createWriteStream('/missing/file'), 'open'), 'ENOENT');
+  await fails(once(fs.createWriteStream('/counted', { flags: 'wx' }), 'open'), 'EEXIST');
+  await fails(once(fs.createWriteStream('/copy'), 'open'), 'EISDIR');
+  await pipeline(['d'], fs.createWriteStream('/counted', { flags: 'a' }));
+  assert.is(await fs.readFile('/counted', 'utf8'), 'abcd');
+  await fails(fs.watch('/missing')[Symbol.asyncIterator]().next(), 'ENOENT');
+});
+
+test('the smaller calls of node:fs work, also with await using', async () => {
+  await fs.mkdir('/small/inner', { recursive: true });
+  for (const text of ['a', 'b']) await fs.appendFile('/small/inner/log', text);
+  await cluster.must(['ln', '-s', 'inner', '/small/link']);
+  await fs.chmod('/small/link/log', 0o640);
+  await fs.utimes('/small/link/log', 0, 1.5);
+  const { size, mode, mtimeMs } = await fs.stat('/small/inner/log');
+  assert.equal([size, mode, mtimeMs, (await fs.lstat('/small/link')).isSymbolicLink()], [2, 0o100640, 1500, true]);
+  assert.equal(await fs.readdir('/small', { recursive: true }), ['inner', 'link', 'inner/log']);
+  await fails(fs.rmdir('/small/inner'), 'ENOTEMPTY');
+  await fails(fs.unlink('/small/inner'), 'EISDIR');
+  await fs.unlink('/small/inner/log');
+  await fs.rmdir('/small/inner');
+  {
+    await using other = await connect({ trackers: cluster.trackerUrls });
+    await using _lock = await other.lock('/small');
+  }
+  await (await fs.lock('/small', { wait: 0 })).release();
+});
+
+test('access follows modes, grants and scopes', async () => {
+  await cluster.must(['user', 'add', 'guest']);
+  await fs.mkdir('/team', { mode: 0o700 });
+  await fs.writeFile('/team/file', 'x', { mode: 0o640 });
+  await fs.writeFile('/private', 'x', { mode: 0o600 });
+  await cluster.must(['grant', 'view', '/team', 'guest']);
+  const key = (await cluster.must(['key', 'add', 'test', '--user', 'guest'])).stdout;
+  await using guest = await connect({ key });
+  const rightsOn = async (path: string) => {
+    const results = await Promise.allSettled([0, 4, 2, 1].map((mode) => guest.access(path, mode)));
+    return results.map(({ status }, at) => (status === 'fulfilled' ? 'frwx'[at] : '-')).join('');
+  };
+  const paths = ['/home/guest', '/team', '/team/file', '/private', '/none'];
+  assert.equal(await Promise.all(paths.map(rightsOn)), ['frwx', 'fr-x', 'fr--', 'f---', '----']);
+  assert.equal(await guest.readdir('/home/guest'), []);
 });
 
 test('closing releases locks, and aborts watches, streams and views', async () => {

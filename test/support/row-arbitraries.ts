@@ -57,7 +57,8 @@ const body: fc.Arbitrary<FileBodyRef> = fc.oneof(
   fc.constant<FileBodyRef>({ kind: 'empty' }),
   fc.constant<FileBodyRef>({ kind: 'given-up' }),
   plain<Of<FileBodyRef, 'inline'>>({ kind: fc.constant('inline'), content: positive }),
-  plain<Of<FileBodyRef, 'chunked'>>({ kind: fc.constant('chunked'), content: positive, chunkBytes: number, classCode: classCodes }),
+  plain<Omit<Of<FileBodyRef, 'chunked'>, 'holeBytes'>>({ kind: fc.constant('chunked'), content: positive, chunkBytes: number, classCode: classCodes }),
+  plain<Of<FileBodyRef, 'chunked'>>({ kind: fc.constant('chunked'), content: positive, chunkBytes: number, classCode: classCodes, holeBytes: positive }),
 );
 const extended = fc.array(plain<ExtendedAttribute>({ name: text, value: text }), { minLength: 1, maxLength: 3 });
 const head = { since, ordinal: number, mode: number, uid: number, gid: number, mtimeMs: signed, ctimeMs: signed, links: number, extended };

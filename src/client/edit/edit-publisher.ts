@@ -5,7 +5,7 @@ import { mustExist } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex, PageId } from '../../base/ids.ts';
 import type { Sha256 } from '../../model/chunk.ts';
-import { contentIdOf, encodePage, type ManifestEntry, pageIdOf, toPages } from '../../model/manifest.ts';
+import { contentIdOf, holesOf, encodePage, type ManifestEntry, pageIdOf, toPages } from '../../model/manifest.ts';
 import type { FileContent, Operation, OperationId, Outcome, PublishedPage } from '../../model/operation.ts';
 import { closeUpload } from '../write/close-upload.ts';
 import type { Reach } from '../core/reach.ts';
@@ -73,7 +73,7 @@ export class EditPublisher {
         if (this.#isOvertaken(outcome)) return 'overtaken';
         if (outcome.ok || outcome.code !== 'reupload' || round >= this.#context.retries) {
           const receipt = this.#receipt(outcome, { content, reach: chunks.reach ?? this.#context.trackerReach(), bytesSent: chunks.bytesSent });
-          return { receipt, base: base.after(this.#versionOf(outcome), bytes, { kind: 'chunked', entries }) };
+          return { receipt: { ...receipt, ...holesOf(entries) }, base: base.after(this.#versionOf(outcome), bytes, { kind: 'chunked', entries }) };
         }
       } else if (round >= this.#context.retries) {
         throw new OffshoreError('reupload', { path: this.#path });

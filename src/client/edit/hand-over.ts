@@ -3,7 +3,7 @@
 
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { contentIdOf } from '../../model/manifest.ts';
+import { contentIdOf, holesOf } from '../../model/manifest.ts';
 import type { StoredContent } from '../../model/stored-version.ts';
 import { chunkCount } from '../core/chunk-plan.ts';
 import type { QueueVersion } from '../remote-files.ts';
@@ -46,7 +46,15 @@ export async function handOver(
   if (version === undefined) return undefined;
   const reach = chunks.reach ?? context.trackerReach();
   return {
-    receipt: { path, bytes, contentId, index: version, ...reach, bytesShared: Math.max(0, bytes - chunks.bytesSent) },
+    receipt: {
+      path,
+      bytes,
+      contentId,
+      index: version,
+      ...reach,
+      ...holesOf(entries),
+      bytesShared: Math.max(0, bytes - chunks.bytesSent),
+    },
     base: base.after({ version, ino }, bytes, { kind: 'chunked', entries }),
   };
 }

@@ -200,9 +200,13 @@ class ChunkedFile implements RemoteFile {
     return bandwidth.run({ bytes: end - start, direction: 'down' }, signal, () => reader.pages.read(request, signal));
   }
 
-  async *entries(signal: AbortSignal): AsyncGenerator<ManifestEntry, void, undefined> {
+  entries(signal: AbortSignal): AsyncIterable<ManifestEntry> {
+    return this.entriesFrom(0, signal);
+  }
+
+  async *entriesFrom(offset: number, signal: AbortSignal): AsyncGenerator<ManifestEntry, void, undefined> {
     for (const { number } of slicesOfRange(
-      { start: 0, end: this.node.bytes },
+      { start: offset, end: this.node.bytes },
       { bytes: this.node.bytes, chunkBytes: this.#pages.chunkBytes },
     ))
       yield await this.#pages.entry(number, signal);

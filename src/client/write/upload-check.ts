@@ -15,17 +15,20 @@ export interface UploadCheckOptions extends UploadTarget {
   readonly scope: 'all' | 'space';
   /** The growing file. Nothing is refused if the path refers to another file, as it does after a rename. */
   readonly ino?: Ino;
+  /** Lengths up to this are allowed without a request. */
+  readonly uncheckedBytes?: number;
 }
 
 export class UploadCheck {
   readonly #options: UploadCheckOptions;
   readonly #context: Pick<UploadContext, 'trackers' | 'classes'>;
   /** Lengths up to this need no new request. */
-  #allowedBytes: number = limits.uncheckedBytesMax;
+  #allowedBytes: number;
   #freeBytes = Number.POSITIVE_INFINITY;
 
   constructor(options: UploadCheckOptions, context: Pick<UploadContext, 'trackers' | 'classes'>) {
     this.#options = options;
+    this.#allowedBytes = options.uncheckedBytes ?? limits.uncheckedBytesMax;
     this.#context = context;
   }
 

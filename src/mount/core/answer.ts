@@ -117,6 +117,12 @@ export function countAnswer(count: number): Uint8Array {
   return out.bytes;
 }
 
+export function offsetAnswer(offset: number): Uint8Array {
+  const out = new Out(8);
+  out.long(0, offset);
+  return out.bytes;
+}
+
 /** The lock that is in the way; none: the one that was asked about would be given. */
 export function lockAnswer(lock: LockRequest | undefined): Uint8Array {
   const out = new Out(24);
@@ -225,7 +231,8 @@ function writeSight(out: Out, at: number, { node, info, nameMs, attributesMs }: 
 function writeAttributes(out: Out, at: number, info: NodeInfo): void {
   out.long(at, info.ino);
   out.long(at + 8, info.bytes);
-  out.long(at + 16, Math.ceil(info.bytes / 512));
+  // Never 0 for a file with bytes: tar takes such a file for one hole without reading it.
+  out.long(at + 16, Math.ceil(Math.max(Math.min(1, info.bytes), info.bytes - (info.holeBytes ?? 0)) / 512));
   const { special, accessed, modified } = posixMetadataOf(info);
   const mtime = modified ?? { ms: info.mtimeMs, ns: 0 };
   // A new name in a directory moves both of its times, and the state has only the first. A time that a program set is told by the facts.

@@ -11,8 +11,11 @@ export const rootId = 1;
 export const opcodes = {
   lookup: 1, forget: 2, getattr: 3, setattr: 4, readlink: 5, symlink: 6, mknod: 8, mkdir: 9, unlink: 10, rmdir: 11, rename: 12, link: 13, open: 14, read: 15, write: 16,
   statfs: 17, release: 18, fsync: 20, setxattr: 21, getxattr: 22, listxattr: 23, removexattr: 24, flush: 25, init: 26, opendir: 27, readdir: 28, releasedir: 29, fsyncdir: 30,
-  getlk: 31, setlk: 32, setlkw: 33, create: 35, interrupt: 36, destroy: 38, batchForget: 42, fallocate: 43, readdirplus: 44, rename2: 45,
+  getlk: 31, setlk: 32, setlkw: 33, create: 35, interrupt: 36, destroy: 38, batchForget: 42, fallocate: 43, readdirplus: 44, rename2: 45, lseek: 46,
 } as const;
+
+/** `whence` of lseek(2). The kernel handles the others. */
+export const seekData = 3;
 
 export const notices = { invalidateInode: 2, invalidateEntry: 3 } as const;
 

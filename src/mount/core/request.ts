@@ -4,7 +4,7 @@
 import { assert } from '../../base/assert.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
 import { type PreciseTime, toPreciseTime } from './posix-metadata.ts';
-import { changed, headerBytes, lockIsFlock, lockTypes, opcodes, openFlags, openKillsPrivileges, writeIsCached, writeKillsPrivileges } from './protocol.ts';
+import { changed, headerBytes, lockIsFlock, lockTypes, opcodes, openFlags, openKillsPrivileges, seekData, writeIsCached, writeKillsPrivileges } from './protocol.ts';
 import type { LockOwner, LockRange, LockRequest } from './range-locks.ts';
 
 /** `handle`: the number that the answer to an open gave. `node`: that of an answer about a name. */
@@ -35,6 +35,7 @@ export type KernelCall =
   | { readonly kind: 'test-lock'; readonly lock: LockRequest }
   | { readonly kind: 'set-lock'; readonly lock: LockRequest; readonly conflict: 'refuse' | 'wait' }
   | { readonly kind: 'unlock'; readonly lock: LockRange }
+  | { readonly kind: 'seek'; readonly handle: number; readonly offset: number; readonly target: 'data' | 'hole' }
   | { readonly kind: 'allocate'; readonly handle: number; readonly offset: number; readonly bytes: number; readonly mode: number }
   | { readonly kind: 'open-directory' }
   | { readonly kind: 'read-directory'; readonly handle: number; readonly offset: number; readonly bytes: number; readonly entries: 'names' | 'nodes' }
@@ -117,6 +118,7 @@ function parseCall(opcode: number, node: number, body: Fields): KernelCall {
     case opcodes.setlk: return parseLock(body, (lock) => ({ kind: 'set-lock', lock, conflict: 'refuse' }));
     case opcodes.setlkw: return parseLock(body, (lock) => ({ kind: 'set-lock', lock, conflict: 'wait' }));
     case opcodes.fallocate: return { kind: 'allocate', handle: body.long(0), offset: body.long(8), bytes: body.long(16), mode: body.int(24) };
+    case opcodes.lseek: return { kind: 'seek', handle: body.long(0), offset: body.long(8), target: body.int(16) === seekData ? 'data' : 'hole' };
     case opcodes.opendir: return { kind: 'open-directory' };
     case opcodes.readdir: return { kind: 'read-directory', handle: body.long(0), offset: body.long(8), bytes: body.int(16), entries: 'names' };
     case opcodes.readdirplus: return { kind: 'read-directory', handle: body.long(0), offset: body.long(8), bytes: body.int(16), entries: 'nodes' };

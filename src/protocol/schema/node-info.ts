@@ -24,6 +24,7 @@ export const nodeInfo = objectOf<NodeInfo>({
   kind: nodeKind,
   version: logIndex,
   bytes: whole,
+  holeBytes: v.exactOptional(whole),
   mode: whole,
   uid: whole,
   gid: whole,

@@ -4,6 +4,7 @@ import type { ContentId, Ino, LogIndex, WallMillis } from '../../../base/ids.ts'
 import { limits } from '../../../base/limits.ts';
 import { encodeUtf8 } from '../../../base/utf8.ts';
 import type { ExtendedAttribute } from '../../../model/extended-attribute.ts';
+import { holesOf } from '../../../model/manifest.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { ExtendedChange, FileContent, GroupedOperation } from '../../../model/operation.ts';
 import {
@@ -71,7 +72,8 @@ export function publish(
   const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
   if (node !== undefined && tree.budget?.reserveGrowth(node.info, bytes) === false) return needsTrackers;
   // The fields are listed, in the order that `createNode` gives them, because spreading large objects is slow.
-  const info = { mtimeMs, kind: 'file', mode, uid, gid, bytes, contentId, ...after } as const;
+  const holes = body instanceof Uint8Array ? undefined : holesOf(body.manifest.entries);
+  const info = { mtimeMs, kind: 'file', mode, uid, gid, bytes, contentId, ...after, ...holes } as const;
   const applied =
     node === undefined
       ? createNode(tree, dentry, { operation: queued, info }, context)

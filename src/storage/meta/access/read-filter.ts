@@ -282,6 +282,7 @@ function rightFor({ kind }: NodeInfo): Right {
 function withoutContents(node: NodeInfo): NodeInfo {
   const {
     contentId: _id,
+    holeBytes: _holes,
     target: _target,
     extended,
     children: _children,

@@ -68,11 +68,13 @@ function prepareChunked(context: Context, content: Extract<FileContent, { kind: 
     bytes += held.bytes;
   }
   if (bytes !== content.bytes) throw refusal('bad-request', { reason: 'length is not that of the pages', bytes: content.bytes, pages: bytes });
-  if (pages.length <= limits.contentCheckPagesMax) checkContentId(context, { classCode: code, pages, content });
+  const bodies = pages.length <= limits.contentCheckPagesMax ? pages.map((page) => mustExist(context.draft.get(pageTable, { classCode: code, page }), 'a counted page has a body')) : undefined;
+  if (bodies !== undefined) checkContentId(context, content, bodies);
+  const holeBytes = bodies !== undefined && context.level >= 6 ? bodies.reduce((sum, body) => sum + holeBytesOf(body), 0) : 0;
   if (pages.length === 0) return { bytes: 0, contentId: content.contentId, body: { kind: 'empty' } };
   const number = allocate(context.draft, 'content');
   context.draft.insert(contentTable, number, { kind: 'pages', classCode: code, pages });
-  return { bytes, contentId: content.contentId, body: { kind: 'chunked', content: number, chunkBytes: content.chunkBytes, classCode: code } };
+  return { bytes, contentId: content.contentId, body: { kind: 'chunked', content: number, chunkBytes: content.chunkBytes, classCode: code, ...(holeBytes > 0 && { holeBytes }) } };
 }
 
 /** The content id is the writer's word: it says something about a part of the chunk. Whoever reads the file finds out. */
@@ -109,13 +111,21 @@ function checkRegular(content: Extract<FileContent, { kind: 'chunked' }>, page: 
   if (!regular || (place === 'full' ? bytes !== fullBytes : bytes > fullBytes)) throw refusal('bad-request', { reason: 'only the last chunk of a file may be shorter than the others' });
 }
 
-function checkContentId(
-  context: Context,
-  claim: { readonly classCode: ClassCode; readonly pages: readonly PageId[]; readonly content: Extract<FileContent, { kind: 'chunked' }> },
-): void {
-  const bodies = claim.pages.map((page) => mustExist(context.draft.get(pageTable, { classCode: claim.classCode, page }), 'a counted page has a body'));
-  const computed = toHex(context.sha256([contentHead(claim.content), ...bodies.map(contentPart)]));
-  if (computed !== claim.content.contentId) throw refusal('bad-request', { reason: 'content id is not that of the pages', contentId: claim.content.contentId });
+function checkContentId(context: Context, content: Extract<FileContent, { kind: 'chunked' }>, bodies: readonly Uint8Array[]): void {
+  const computed = toHex(context.sha256([contentHead(content), ...bodies.map(contentPart)]));
+  if (computed !== content.contentId) throw refusal('bad-request', { reason: 'content id is not that of the pages', contentId: content.contentId });
+}
+
+function holeBytesOf(page: Uint8Array): number {
+  const reader = new ByteReader(page);
+  reader.u8();
+  let bytes = 0;
+  for (let left = reader.varint(); left > 0; left -= 1) {
+    const [tag, length] = [reader.u8(), reader.varint()];
+    if (tag === 0) bytes += length;
+    else reader.raw(32);
+  }
+  return bytes;
 }
 
 /** The bytes that `contentIdOf` hashes, made from page bodies directly: no hex in between, ten times as fast. */

@@ -29,6 +29,7 @@ export function describeInode(ino: Ino, inode: Inode, { links = inode.links, tal
       node.bytes = inode.bytes;
       node.contentId = inode.contentId;
       if (inode.body.kind === 'chunked') node.storageClass = className(inode.body.classCode);
+      if (inode.body.kind === 'chunked' && inode.body.holeBytes !== undefined) node.holeBytes = inode.body.holeBytes;
       return node;
     case 'symlink':
       node.bytes = encodeUtf8(inode.target).length;

@@ -40,7 +40,8 @@ export type FileBodyRef =
   | { readonly kind: 'inline'; readonly content: ContentNumber }
   /** Of a version that history remembers without its bytes. */
   | { readonly kind: 'given-up' }
-  | { readonly kind: 'chunked'; readonly content: ContentNumber; readonly chunkBytes: number; readonly classCode: ClassCode };
+  /** `holeBytes`: from level 6, for a file that has holes and at most `contentCheckPagesMax` pages. */
+  | { readonly kind: 'chunked'; readonly content: ContentNumber; readonly chunkBytes: number; readonly classCode: ClassCode; readonly holeBytes?: number };
 
 export function hasContent(body: FileBodyRef): body is Extract<FileBodyRef, { readonly content: ContentNumber }> {
   return body.kind === 'inline' || body.kind === 'chunked';
@@ -324,13 +325,15 @@ function readPolicy(reader: ByteReader): { readonly policy?: ClassCode } {
   return { policy: readClassCode(new ByteReader(Uint8Array.of(code >> 8, code & 255))) };
 }
 
-const bodyKinds = ['empty', 'inline', 'chunked', 'given-up'] as const;
+const bodyKinds = ['empty', 'inline', 'chunked', 'given-up', 'sparse'] as const;
 
 function writeBody(writer: ByteWriter, body: FileBodyRef): void {
-  writer.u8(bodyKinds.indexOf(body.kind));
+  const holeBytes = body.kind === 'chunked' ? body.holeBytes : undefined;
+  writer.u8(bodyKinds.indexOf(holeBytes === undefined ? body.kind : 'sparse'));
   if (!hasContent(body)) return;
   writer.varint(body.content);
   if (body.kind === 'chunked') writer.varint(body.chunkBytes).u16(body.classCode);
+  if (holeBytes !== undefined) writer.varint(holeBytes);
 }
 
 function readBody(reader: ByteReader): FileBodyRef {
@@ -339,5 +342,9 @@ function readBody(reader: ByteReader): FileBodyRef {
   const content = reader.varint();
   if (content === 0) throw new DecodeError('content number must be at least 1');
   if (kind === 'inline') return { kind, content };
-  return { kind, content, chunkBytes: reader.varint(), classCode: readClassCode(reader) };
+  const body = { kind: 'chunked', content, chunkBytes: reader.varint(), classCode: readClassCode(reader) } as const;
+  if (kind === 'chunked') return body;
+  const holeBytes = reader.varint();
+  if (holeBytes === 0) throw new DecodeError('a sparse file must have a hole');
+  return { ...body, holeBytes };
 }
