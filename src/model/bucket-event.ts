@@ -21,6 +21,8 @@ export interface BucketEvent {
   readonly index: number;
   readonly wallMs: number;
   readonly user: string;
+  /** The id of the operation, which S3 returns as `x-amz-request-id`. */
+  readonly requestId?: string;
   readonly versionId?: string;
   /** Only for a new object. */
   readonly object?: { readonly bytes: number; readonly etag: string; readonly headers: Pairs };

@@ -118,7 +118,11 @@ export interface BucketRecord {
   readonly notification?: Xml | undefined;
   readonly publicBlock?: Xml | undefined;
   readonly lock?: Xml | undefined;
+  readonly ownership?: (typeof ownerships)[number] | undefined;
 }
+
+/** The first turns ACLs off. The other two do not differ, since a bucket's owner is in the group of its objects. */
+export const ownerships = ['BucketOwnerEnforced', 'BucketOwnerPreferred', 'ObjectWriter'] as const;
 
 export interface ObjectLock {
   readonly mode: 'GOVERNANCE' | 'COMPLIANCE' | 'NONE';

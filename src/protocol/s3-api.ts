@@ -14,6 +14,7 @@ import {
   hasAttribute,
   type WithAttributes,
   type ObjectRecord,
+  ownerships,
   s3Attributes,
   type Xml,
 } from '../model/s3.ts';
@@ -28,14 +29,26 @@ const user = v.object({ name: v.string(), uid: whole, gid: whole, groups: v.arra
 const bucketName = v.pipe(v.string(), v.regex(/^[a-z0-9.-]{3,63}$/, 'must be a valid bucket name'));
 const versionId = v.pipe(v.string(), v.regex(/^(?:null|[0-9a-f]{20})$/, 'must be a valid version id'));
 
+/** What the secret of a temporary key is derived from. `digest`: the SHA-256 of its session token. */
+const sessionTerms = v.object({ digest: hex(64), expiresMs: whole });
+export type SessionTerms = TypeOf<typeof sessionTerms>;
+
 /** `text` is the string to sign, one character per byte. Without `day`, the signature is of version 2. */
 export const s3TicketRequest = v.object({
   id: v.pipe(v.string(), v.regex(keyIdPattern)),
   day: v.exactOptional(
-    v.object({ date: v.pipe(v.string(), v.regex(/^\d{8}$/)), region: v.pipe(text, v.maxLength(64)) }),
+    v.object({
+      date: v.pipe(v.string(), v.regex(/^\d{8}$/)),
+      region: v.pipe(text, v.maxLength(64)),
+      service: v.exactOptional(v.literal('sts')),
+    }),
   ),
   text: v.string(),
   signature: v.pipe(v.string(), v.maxLength(128)),
+  /** The signature is that of this temporary key, whose parent is `id`. */
+  session: v.exactOptional(sessionTerms),
+  /** Asks for the secret of a new temporary key. */
+  issue: v.exactOptional(sessionTerms),
 });
 export type S3TicketRequest = TypeOf<typeof s3TicketRequest>;
 
@@ -48,6 +61,8 @@ const s3Ticket = v.object({
   /** Together with an S3 role's certificate, it substitutes for the key, today and tomorrow. */
   proof: v.string(),
   signingKey: v.exactOptional(hex(64)),
+  /** `expiresMs` is earlier than requested if the parent expires first. */
+  issued: v.exactOptional(v.object({ secret: v.string(), expiresMs: wallMs })),
 });
 export type S3Ticket = TypeOf<typeof s3Ticket>;
 
@@ -69,6 +84,8 @@ export const s3Place = v.object({
   bucket: nodeInfo,
   /** The setting `s3-public`. */
   allOpen: flag,
+  /** The setting `s3-cors`, unless it is `none`. */
+  corsOrigins: v.exactOptional(v.string()),
   /** The cluster's format level. Trackers of level 4 do not send it. */
   level: v.exactOptional(whole),
   /**
@@ -107,7 +124,7 @@ export type S3PlacesQuery = v.InferOutput<typeof s3PlacesRequest>['places'][numb
 
 /** Fields common to all places are sent once. `bucket`, `way` and `olderWay` index `nodes`. Empty lists are omitted. */
 export const s3PlacesAnswer = v.object({
-  common: v.pick(s3Place, ['index', 'allOpen', 'level', 'scopes', 'user']),
+  common: v.pick(s3Place, ['index', 'allOpen', 'corsOrigins', 'level', 'scopes', 'user']),
   /** Like an ETag for the tracker's whole state. */
   stateTag: v.string(),
   nodes: v.array(nodeInfo),
@@ -153,6 +170,7 @@ const keyRow = v.object({
       modifiedMs: wallMs,
       uid: whole,
       reducedRedundancy: v.exactOptional(v.literal(true)),
+      checksum: v.exactOptional(v.object({ algorithm: v.string(), type: v.string() })),
     }),
   ),
   /** `name` is the object's version name. */
@@ -238,6 +256,7 @@ const bucketRecord = v.object({
   notification: maybe(xml),
   publicBlock: maybe(xml),
   lock: maybe(xml),
+  ownership: maybe(v.picklist(ownerships)),
 });
 
 /** Returns only the headers, tags and ACL if the file has changed since S3 wrote it. Undefined for a node that S3 never wrote. */

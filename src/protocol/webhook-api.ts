@@ -35,7 +35,7 @@ export const webhooksAnswer = v.object({
 });
 export type WebhookInfo = TypeOf<typeof webhooksAnswer>['webhooks'][number];
 
-export const s3EventsQuery = v.object({ bucket: s3KeysQuery.entries.bucket, after: queryNumber });
+export const s3EventsQuery = v.object({ ...v.pick(s3KeysQuery, ['bucket', 'prefix']).entries, after: queryNumber });
 
 export const s3EventsAnswer = v.object({
   index: logIndex,
@@ -49,6 +49,7 @@ export const s3EventsAnswer = v.object({
       index: whole,
       wallMs: finite,
       user: v.string(),
+      requestId: v.exactOptional(v.string()),
       versionId: v.exactOptional(v.string()),
       object: v.exactOptional(
         v.object({ bytes: whole, etag: v.string(), headers: v.array(v.tuple([v.string(), v.string()])) }),

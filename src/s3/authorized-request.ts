@@ -25,7 +25,9 @@ import { keyAllows, type RequiredRight, type PathScope } from './core/key-rights
 import { type KeyState, keyStateOf, levelOf, type ObjectVersion, findVersion } from './core/key-state.ts';
 import { isFolderMarker, namesOf, pathIn } from './core/keys.ts';
 import { contextOf, evaluate, isPublic, settingActionOf, statementsOf } from './core/policy.ts';
+import type { S3Request } from './core/request.ts';
 import { isDeleteMarker, versionIdOf } from './core/versions.ts';
+import { mustAllowSession } from './sessions.ts';
 
 export interface RequiredAccess {
   /** Bucket and key default to the values in the request. */
@@ -82,6 +84,12 @@ export async function authorizeIdentities(
   const { bucket = request.bucket, key = request.key, version } = access;
   if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName');
   if (key !== '') namesOf(key);
+  if (ticket?.session !== undefined)
+    mustAllowSession(call, {
+      actions: actionsOf(request, access),
+      resource: key ? `${bucket}/${key}` : bucket,
+      version,
+    });
   const checkScopes = (scopes: readonly PathScope[]): void => {
     if (scopes.length > 0 && !keyAllows(scopes, access.right, `${pathIn(bucket)}/${access.prefix ?? key}`))
       throw new S3Error('AccessDenied', 'The scope of the access key does not allow this operation');
@@ -144,6 +152,15 @@ function canAccessVersion(authorized: AuthorizedRequest, { need, right }: Requir
   }
 }
 
+function actionsOf(request: S3Request, access: RequiredAccess): readonly (Action | undefined)[] {
+  const { action = settingActionOf(request), impliedActions = [] } = access;
+  return [action, ...impliedActions, ...(bypassesGovernance(request) ? (['BypassGovernanceRetention'] as const) : [])];
+}
+
+export function bypassesGovernance({ headers }: S3Request): boolean {
+  return headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
+}
+
 const noPolicy = { byPolicy: false, listsByPolicy: undefined } as const;
 
 /** Throws when the policy denies the request. */
@@ -165,11 +182,8 @@ function applyPolicy(
   const requester = { user: ticket?.user.name, origin: http.origin, address: http.address };
   const context = { ...contextOf(request, requester, action), 's3:VersionId': version };
   const effectOf = (candidate: Action): Effect | undefined => evaluate(statements, { action: candidate, key, context });
-  const bypassesGovernance = request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
   const needed = [action, ...impliedActions];
-  const denied = [...needed, ...(bypassesGovernance ? (['BypassGovernanceRetention'] as const) : [])].find(
-    (each) => effectOf(each) === 'Deny',
-  );
+  const denied = actionsOf(request, access).find((each) => each !== undefined && effectOf(each) === 'Deny');
   if (denied !== undefined) throw new S3Error('AccessDenied', `The bucket policy denies s3:${denied}`);
   return {
     byPolicy: needed.every((each) => effectOf(each) === 'Allow'),
@@ -262,6 +276,7 @@ export class AuthorizedRequest {
   modeAllows(node: NodeInfo, need: AccessMode, acl: CannedAcl | undefined): boolean {
     const isPublicBlocked =
       hasPublicBlock(this.settings, 'IgnorePublicAcls') ||
+      this.settings.ownership === 'BucketOwnerEnforced' ||
       (this.#call.ticket === undefined && acl === 'authenticated-read');
     return permits(this.user, isPublicBlocked ? { ...node, mode: node.mode & ~0o6 } : node, need);
   }

@@ -10,7 +10,6 @@ import type { BlockCache } from '../client/read/block-cache.ts';
 import type { HttpReply } from '../http/reply.ts';
 import type { HttpRequest } from '../http/request.ts';
 import type { Xml } from '../model/s3.ts';
-import type { S3Ticket } from '../protocol/s3-api.ts';
 import { Payload, type RawBody } from './body/payload.ts';
 import type { S3Identity, S3Client, S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
@@ -19,6 +18,7 @@ import { type Element, toDocument, xmlDeclaration } from './core/xml.ts';
 import type { KeyMutexes } from './key-mutexes.ts';
 import type { S3DirectoryCache } from './directory-cache.ts';
 import { readXml } from './read-xml.ts';
+import type { S3Caller } from './sessions.ts';
 import type { SignatureVerifier } from './signatures.ts';
 
 /** State shared by all requests of a role. */
@@ -37,7 +37,7 @@ export interface S3Call extends S3SharedState {
   readonly request: S3Request;
   readonly rawBody: RawBody;
   /** Absent for a request without a signature. */
-  readonly ticket: S3Ticket | undefined;
+  readonly ticket: S3Caller | undefined;
   /** 32 hex digits that identify the request in its response, and its changes in the log. */
   readonly id: string;
   readonly signal: AbortSignal;

@@ -9,16 +9,16 @@ import { FairCache } from '../base/fair-cache.ts';
 import { isDeny } from '../model/bucket-policy/statements.ts';
 import type { GroupedOperation, Outcome } from '../model/operation.ts';
 import type { BatchRequest } from '../protocol/batch-api.ts';
-import type { S3Ticket } from '../protocol/s3-api.ts';
 import type { S3Client } from './cluster.ts';
 import type { KeyState } from './core/key-state.ts';
 import { isFolderMarker, namesOf } from './core/keys.ts';
 import { statementsOf } from './core/policy.ts';
 import type { S3Request } from './core/request.ts';
+import type { S3Caller } from './sessions.ts';
 
 interface CallContext {
   readonly request: Pick<S3Request, 'bucket' | 'key' | 'headers'>;
-  readonly ticket: S3Ticket | undefined;
+  readonly ticket: S3Caller | undefined;
   readonly id: string;
   readonly signal: AbortSignal;
 }
@@ -47,6 +47,8 @@ export class S3DirectoryCache {
 
   /** An entry expires only for PUT: its storage class can come from outside the directories that the leader checks. */
   find(call: CallContext, method: 'PUT' | 'DELETE'): CachedS3Directory | undefined {
+    // A temporary key has its parent's proof, but its policy must see every request.
+    if (call.ticket?.session?.policy !== undefined) return undefined;
     const directory = this.#entries.get(cacheKeyOf(call));
     const isUsable = directory !== undefined && (method === 'DELETE' || directory.untilMs > this.#clock.monotonicMs());
     return isUsable && !isFolderMarker(call.request.key) && !call.request.headers.has('x-amz-expected-bucket-owner')

@@ -2,9 +2,10 @@
 
 import { memoizeLast3 } from '../base/memoize-last.ts';
 import type { S3Handler } from './call.ts';
-import { OtherServiceError, S3Error } from './core/errors.ts';
+import { S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
 import { checkHeaders } from './core/unsupported-headers.ts';
+import { assumeRole } from './operations/assume-role.ts';
 import * as settings from './operations/bucket-settings.ts';
 import { fixedResponse, type S3Methods } from './operations/bucket-settings.ts';
 import {
@@ -54,7 +55,7 @@ const bucketOperations: Table = {
   versions: { GET: listVersions },
   accelerate: fixedResponse(['AccelerateConfiguration', []]),
   logging: fixedResponse(['BucketLoggingStatus', []]),
-  ownershipControls: fixedResponse('OwnershipControlsNotFoundError'),
+  ownershipControls: settings.ownershipControls,
   replication: fixedResponse('ReplicationConfigurationNotFoundError'),
   requestPayment: fixedResponse(['RequestPaymentConfiguration', [['Payer', 'BucketOwner']]]),
   website: fixedResponse('NoSuchWebsiteConfiguration'),
@@ -104,6 +105,12 @@ const subresources = new Set([...Object.keys(bucketOperations), ...Object.keys(o
 const listParameters =
   /^(?:prefix|delimiter|marker|start-after|continuation-token|encoding-type|max-keys|fetch-owner)$/;
 
+export const stsRoute = 'sts';
+
+function isForSts({ method, bucket, query }: S3Request): boolean {
+  return bucket === '' && (method === 'POST' || query.has('Action'));
+}
+
 /** `name` labels metrics, so it has few distinct values. */
 export function operationOf(request: S3Request): {
   readonly name: string;
@@ -111,11 +118,7 @@ export function operationOf(request: S3Request): {
 } {
   const { method, bucket, key, query } = request;
   if (bucket === '' && key !== '') throw new S3Error('InvalidBucketName');
-  if (bucket === '' && (method === 'POST' || query.has('Action')))
-    throw new OtherServiceError(
-      'NotImplemented',
-      'STS and IAM actions such as AssumeRole are not supported. To create temporary credentials, run: offshore key add --s3 --expires 1h',
-    );
+  if (isForSts(request)) return { name: stsRoute, run: assumeRole };
   const selected = [...query.keys()].filter((name) => name !== '' && subresources.has(name));
   if (selected.length > 1)
     throw new S3Error('InvalidArgument', `Conflicting query string parameters: ${selected.join(', ')}`);

@@ -13,14 +13,14 @@ import { bucketRecordOf } from '../protocol/s3-api.ts';
 import { hashSignedText } from '../security/s3-signature.ts';
 import type { S3SharedState } from './call.ts';
 import { ChunkCache } from './chunk-cache.ts';
-import { corsHeaders } from './core/cors.ts';
+import { corsFor, corsHeaders } from './core/cors.ts';
 import { errorElement, S3Error, toS3Error } from './core/errors.ts';
 import { readRequest, type S3Request } from './core/request.ts';
 import { parseSignature, withQueryHeaders } from './core/string-to-sign.ts';
 import { toDocument } from './core/xml.ts';
 import { KeyMutexes } from './key-mutexes.ts';
 import { S3DirectoryCache } from './directory-cache.ts';
-import { operationOf } from './operation-table.ts';
+import { operationOf, stsRoute } from './operation-table.ts';
 import { SignatureVerifier } from './signatures.ts';
 import type { RawBody } from './body/payload.ts';
 
@@ -72,12 +72,13 @@ export class S3Service implements HttpService {
     if (method === 'OPTIONS') return preflight(parsed, undefined);
     const { name, run } = operationOf(parsed);
     exchange.route = name;
-    const signed = parseSignature(parsed, hashSignedText);
-    const ticket = signed && (await this.#shared.signatures.verify(signed, signal));
+    const signed = name === stsRoute ? undefined : parseSignature(parsed, hashSignedText);
+    const request = withQueryHeaders(parsed);
+    const token = request.headers.get('x-amz-security-token');
+    const ticket = signed && (await this.#shared.signatures.verify(signed, token, signal));
     record.user = ticket?.user.name;
     // Anonymous requests count as one user, so that they cannot crowd out signed ones.
     exchange.admit(this.#requests, record.user ?? '', signed?.id ?? parsed.bucket);
-    const request = withQueryHeaders(parsed);
     const signing =
       signed?.stamp === undefined || ticket?.signingKey === undefined
         ? undefined
@@ -105,13 +106,14 @@ export class S3Service implements HttpService {
   errorResponse(error: unknown, exchange: HttpExchange): HttpReply & { readonly body: string } {
     if (error instanceof AssertionError) throw error;
     const { method, path, signal } = exchange.request;
-    const s3Error = toS3Error(error);
+    const s3Error = explainMinioAdmin(toS3Error(error), path);
     const { status, code, headers } = s3Error;
     if (status === 403)
       exchange.logRefusal(new OffshoreError(code === 'AccessDenied' ? 'permission-denied' : 'key-refused'));
     if (!signal.aborted && (status === 500 || code === 'ServiceUnavailable'))
       this.#log.error('request.failed', { method, path, ...errorFields(error) });
-    const body = toDocument(errorElement(s3Error, exchange.headers['x-amz-request-id'] ?? ''));
+    const service = exchange.route === stsRoute ? 'sts' : 's3';
+    const body = toDocument(errorElement(s3Error, exchange.headers['x-amz-request-id'] ?? '', service));
     const allow = status === 405 && headers['x-amz-delete-marker'] === 'true' ? 'DELETE' : undefined;
     return { status, headers: { allow, ...headers, 'content-type': 'application/xml' }, body };
   }
@@ -120,8 +122,16 @@ export class S3Service implements HttpService {
     if (!isBucketName(bucket)) return undefined;
     // Errors about the bucket are left for the operation to report.
     const lookup = await this.#shared.cluster.bucket(bucket, signal).catch(() => undefined);
-    return lookup && corsHeaders(bucketRecordOf(lookup.bucket).cors, method, headers);
+    return lookup && corsHeaders(bucketRecordOf(lookup.bucket).cors ?? corsFor(lookup.corsOrigins), method, headers);
   }
+}
+
+/** A bucket may be named `minio`, so only these errors are taken for a command of `mc admin`. */
+function explainMinioAdmin(error: S3Error, path: string): S3Error {
+  const isAdmin =
+    /^\/minio\/admin\/v\d/.test(path) && ['NoSuchBucket', 'MethodNotAllowed', 'NotImplemented'].includes(error.code);
+  const message = 'OFFSHORE has no MinIO admin API. docs/from-minio.md lists its command for each of mc admin';
+  return isAdmin ? new S3Error('NotImplemented', message) : error;
 }
 
 function preflight({ headers }: S3Request, cors: ReturnType<typeof corsHeaders>): HttpReply {

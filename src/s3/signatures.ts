@@ -7,19 +7,19 @@ import { memoizeLast3 } from '../base/memoize-last.ts';
 import { limits } from '../base/limits.ts';
 import { FairCache } from '../base/fair-cache.ts';
 import { accessKeyPattern, keyIdPattern } from '../model/access-strings.ts';
-import type { S3Ticket } from '../protocol/s3-api.ts';
 import { keyIdOf } from '../security/key-pair.ts';
 import { isSameSecret, signerV4 } from '../security/s3-signature.ts';
 import type { S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
 import type { RequestSignature } from './core/string-to-sign.ts';
+import { isOwnToken, parseToken, type S3Caller, sessionOf } from './sessions.ts';
 
 const cacheKeyOf = memoizeLast3((id: string, date?: string, region?: string) => `${id} ${date} ${region}`);
 
 export class SignatureVerifier {
   readonly #deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock };
   readonly #cache = new FairCache<{
-    readonly ticket: S3Ticket;
+    readonly ticket: S3Caller;
     readonly sign: ((text: string) => string) | undefined;
     readonly untilMs: number;
   }>({
@@ -30,11 +30,21 @@ export class SignatureVerifier {
     this.#deps = deps;
   }
 
-  /** Throws `SignatureDoesNotMatch`, `InvalidAccessKeyId` or `key-refused`. */
-  async verify({ id, day, stringsToSign, signature }: RequestSignature, signal: AbortSignal): Promise<S3Ticket> {
+  /** Throws `SignatureDoesNotMatch`, `InvalidAccessKeyId`, `InvalidToken`, `ExpiredToken` or `key-refused`. */
+  async verify(
+    { id, day, stringsToSign, signature }: RequestSignature,
+    tokenText: string | undefined,
+    signal: AbortSignal,
+  ): Promise<S3Caller> {
     const { cluster, clock } = this.#deps;
     if (!accessKeyPattern.test(id)) throw new S3Error('InvalidAccessKeyId');
-    const name = cacheKeyOf(id, day?.date, day?.region);
+    if (day?.service !== undefined)
+      throw new S3Error('AuthorizationHeaderMalformed', 'The request must be signed for the service s3');
+    const token = isOwnToken(tokenText) ? parseToken(tokenText) : undefined;
+    if (token !== undefined && token.accessKey !== id) throw new S3Error('InvalidToken');
+    if (token !== undefined && token.expiresMs <= clock.wallMs()) throw new S3Error('ExpiredToken');
+    // No access key has a slash.
+    const name = cacheKeyOf(token === undefined ? id : `/${token.digest}`, day?.date, day?.region);
     const cached = this.#cache.get(name);
     const sign = cached !== undefined && cached.untilMs > clock.monotonicMs() ? cached.sign : undefined;
     const texts = signature.length > 64 ? [] : stringsToSign;
@@ -43,12 +53,17 @@ export class SignatureVerifier {
       // Only an imported key can come back with another secret.
       if (keyIdPattern.test(id)) throw new S3Error('SignatureDoesNotMatch');
     }
+    const signer =
+      token === undefined
+        ? { id: keyIdOf(id) }
+        : { id: token.parent, session: { digest: token.digest, expiresMs: token.expiresMs } };
     for (const text of texts) {
-      const ticket = await cluster.ticket(
-        { id: keyIdOf(id), text, signature, ...(day === undefined ? {} : { day }) },
+      const issued = await cluster.ticket(
+        { ...signer, text, signature, ...(day === undefined ? {} : { day }) },
         signal,
       );
-      if (ticket === undefined) continue;
+      if (issued === undefined) continue;
+      const ticket = token === undefined ? issued : { ...issued, session: sessionOf(token) };
       this.#cache.set(
         name,
         {

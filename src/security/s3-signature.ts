@@ -6,6 +6,8 @@ export interface SigningDay {
   /** For example, `20261226`. */
   readonly date: string;
   readonly region: string;
+  /** Absent for S3. */
+  readonly service?: 'sts';
 }
 
 /** The block size of SHA-256. */
@@ -13,8 +15,8 @@ const blockBytes = 64;
 const digestBytes = 32;
 
 /** Returns the signing key as hex digits. It is valid for one day and one region. */
-export function signingKeyOf(secret: string, { date, region }: SigningDay): string {
-  return [date, region, 's3', 'aws4_request']
+export function signingKeyOf(secret: string, { date, region, service }: SigningDay): string {
+  return [date, region, service ?? 's3', 'aws4_request']
     .reduce((key, part) => createHmac('sha256', key).update(part).digest(), Buffer.from(`AWS4${secret}`))
     .toString('hex');
 }
@@ -50,6 +52,15 @@ export function signV2(secret: string, text: string): string {
 /** The credential that trackers accept from an S3 role in place of the key's secret. It cannot sign requests. */
 export function dayProofOf(secret: string, day: number): string {
   return createHmac('sha256', secret).update(`offshore s3 ${day}`).digest('base64url');
+}
+
+/** The secret of a temporary key. No signature is computed over such a text, so none can reveal it. */
+export function sessionSecretOf(
+  parentSecret: string,
+  terms: { readonly digest: string; readonly expiresMs: number },
+): string {
+  const text = `offshore sts ${terms.expiresMs} ${terms.digest}`;
+  return createHmac('sha256', parentSecret).update(text).digest('hex').slice(0, 40);
 }
 
 /** Compares in constant time. */

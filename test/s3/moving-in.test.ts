@@ -149,6 +149,26 @@ test('a listener gets the unencoded keys that it may list, until its key is revo
   await closed;
 });
 
+test('a member of one folder can listen to it, and to nothing beside it', async () => {
+  const dee = await S3User.add(cluster, 'dee');
+  await ann.must('PUT', '/inbox/team/first');
+  await cluster.must(['grant', 'view', '/s3/inbox/team', 'dee']);
+  const pathFor = (prefix: string) => `/inbox?events=s3%3AObjectCreated%3A%2A&prefix=${prefix}`;
+  for (const prefix of ['', 'team']) assert.is((await dee.request('GET', pathFor(prefix))).status, 403, prefix);
+  const path = pathFor('team%2F');
+  const [response] = (await once(get(ann.url + path, dee.signed('GET', path, {})), 'response')) as [IncomingMessage];
+  await ann.must('PUT', '/inbox/team-secret');
+  const { headers } = await ann.must('PUT', '/inbox/team/second');
+  let record: Record<string, Record<string, unknown>> | undefined;
+  for await (const line of createInterface(response)) {
+    record = JSON.parse(line).Records?.[0];
+    if (record !== undefined) break;
+  }
+  response.destroy();
+  assert.match(JSON.stringify(record?.['s3']), '"key":"team/second"');
+  assert.is(record?.['responseElements']?.['x-amz-request-id'], headers['x-amz-request-id']);
+});
+
 test('no event is lost when the receiver, the S3 role and the leader are killed', async () => {
   assert.match(await writeDuringKills(cluster, { writes: 200, kills: 3 }), 'every event arrived');
 });

@@ -179,7 +179,6 @@ test('a configuration has the same effect in every text encoding', async () => {
 
 test('a header or parameter that would have no effect is rejected with an error that names it', async () => {
   for (const [method = '', path = '', name = '', value = ''] of [
-    ['PUT', '/enforced', 'x-amz-object-ownership', 'BucketOwnerEnforced'],
     ['PUT', '/data/source', 'content-range', 'bytes 0-0/4'],
     ['PUT', '/data/source', 'if-unmodified-since', 'Wed, 01 Jan 2020 00:00:00 GMT'],
     ['PUT', '/data/source', 'x-amz-object-lock-event-hold', 'ON'],
@@ -201,12 +200,12 @@ test('a header or parameter that would have no effect is rejected with an error 
   assert.is((await ann.must('GET', '/data/source?12345')).text, 'text');
 });
 
-test('listening to all buckets, and AssumeRole, return 501 with the name of the feature', async () => {
+test('listening to all buckets, and IAM, return 501 with the name of the feature', async () => {
   const listening = await ann.request('GET', '/?events=a');
   assert.equal([listening.statusAndCode, listening.text.includes('events')], ['501 NotImplemented', true]);
-  const { status, text } = await ann.request('POST', '/', { body: 'Action=AssumeRole&Version=2011-06-15' });
+  const { status, text } = await ann.request('POST', '/', { body: 'Action=ListUsers&Version=2010-05-08' });
   assert.is(status, 501);
-  assert.match(text, /<ErrorResponse><Error>.*AssumeRole/);
+  assert.match(text, /<ErrorResponse [^>]*><Error>.*IAM/);
 });
 
 test('the storage class and redirect location are returned, and a copy does not inherit them', async () => {

@@ -7,6 +7,7 @@ import type { LiveCluster } from '../cluster/live-cluster.ts';
 export interface S3Key {
   readonly id: string;
   readonly secret: string;
+  readonly token?: string;
 }
 
 export interface RequestOptions {
@@ -15,6 +16,7 @@ export interface RequestOptions {
   /** Added after the request is signed. */
   readonly unsigned?: Readonly<Record<string, string>>;
   readonly atMs?: number;
+  readonly service?: 'sts';
   /** Signs the parameters in the given order, as MinIO's clients do. */
   readonly isUnsorted?: true;
 }
@@ -100,14 +102,15 @@ export class S3User {
   signed(
     method: string,
     path: string,
-    { headers = {}, body = '', atMs = Date.now(), isUnsorted }: RequestOptions,
+    { headers = {}, body = '', atMs = Date.now(), isUnsorted, service }: RequestOptions,
   ): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
     if (this.key === undefined) return { headers: { ...headers }, next: () => '' };
-    const { time, scope } = signingTimeAndScope(atMs);
+    const { time, scope } = signingTimeAndScope(atMs, service);
     const signedHeaders: Record<string, string> = {
       host: new URL(this.url).host,
       'x-amz-date': time,
       'x-amz-content-sha256': headers['x-amz-content-sha256'] ?? hash('sha256', Buffer.from(body)),
+      ...(this.key.token && { 'x-amz-security-token': this.key.token }),
       ...headers,
     };
     const names = Object.keys(signedHeaders).sort();
@@ -237,9 +240,9 @@ export class S3User {
   }
 }
 
-function signingTimeAndScope(atMs: number): { readonly time: string; readonly scope: string } {
+function signingTimeAndScope(atMs: number, service = 's3'): { readonly time: string; readonly scope: string } {
   const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, '');
-  return { time, scope: `${time.slice(0, 8)}/us-east-1/s3/aws4_request` };
+  return { time, scope: `${time.slice(0, 8)}/us-east-1/${service}/aws4_request` };
 }
 
 export function elementTexts(xml: string, element: string): string[] {

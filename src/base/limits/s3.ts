@@ -1,6 +1,6 @@
 // Limits of the S3 protocol. The limits on keys, objects, parts, pages and tags match those of AWS.
 
-import { day, KiB, MiB, minute, second } from './measures.ts';
+import { day, hour, KiB, MiB, minute, second } from './measures.ts';
 
 export const s3Limits = {
   s3KeyBytesMax: 1024,
@@ -49,6 +49,11 @@ export const s3Limits = {
   s3FormFieldsBytesMax: 20 * KiB,
   s3ClockSkewMsMax: 15 * minute,
   s3PresignedMsMax: 7 * day,
+  /** The lifetime of a temporary key, the size of its policy, and the size of the request for it. */
+  stsSessionMsDefault: 1 * hour,
+  stsSessionMsMax: 7 * day,
+  stsPolicyBytesMax: 4 * KiB,
+  stsBodyBytesMax: 64 * KiB,
   /** How long the role caches information about a bucket, or about users. */
   s3InfoCacheMs: second,
   /**

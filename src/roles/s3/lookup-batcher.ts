@@ -62,7 +62,7 @@ export class KeyLookupBatcher {
 }
 
 function unpackResults({ common, nodes, results }: S3PlacesAnswer): readonly SharedResult<KeyLookup>[] {
-  const { index, allOpen, level, scopes, user } = common;
+  const { index, allOpen, corsOrigins, level, scopes, user } = common;
   const nodeAt = (at: number): NodeInfo => {
     const node = nodes[at];
     if (node === undefined)
@@ -75,6 +75,7 @@ function unpackResults({ common, nodes, results }: S3PlacesAnswer): readonly Sha
     const lookup = {
       index,
       allOpen,
+      corsOrigins,
       level,
       scopes,
       user: value.isOpen ? user : undefined,

@@ -30,8 +30,9 @@ export function parseSetting(typed: string, text: string): ConfigSetting {
   return { name, value };
 }
 
-/** `1w/1d` is stored as `7d/1d`, which trackers of every release understand. */
+/** `1w/1d` is stored as `7d/1d`, which trackers of every release understand. Origins are stored as browsers send them. */
 function storedForm(name: ConfigName, text: string): string {
+  if (settingRows[name].form.kind === 'origins') return text.toLowerCase().split(/[\s,]+/).filter(Boolean).map((each) => each.replace(/(?:(?<=^https:.*):443|(?<=^http:.*):80)?\/?$/, '')).join();
   if (settingRows[name].form.kind !== 'thinning' || isSettingValue(name, text)) return text;
   return text.replace(/[^,/]+/g, (part) => {
     const ms = parseMillis(part);
@@ -52,6 +53,7 @@ function whatFits(name: ConfigName): string {
   switch (form.kind) {
     case 'thinning': return 'increasing AGE/INTERVAL pairs such as 10m/1m,1h/1h (one version per minute after 10 minutes, one per hour after an hour), or off';
     case 'class': return 'a storage class such as copies=3 or ec=4+2';
+    case 'origins': return "origins such as https://app.example.org,https://*.example.org, '*' for all, or none";
     case 'url': return 'a base URL such as https://files.example.org, or none';
     case 'words': return form.words.join(' or ');
     case 'number': return isTime(name) ? `a duration from ${exactMillis(form.low)} to ${exactMillis(form.high)}, such as 90s or 7d` : `an integer from ${form.low} to ${form.high}`;

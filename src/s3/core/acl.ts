@@ -2,7 +2,7 @@
 // access of others.
 
 import type { NodeInfo } from '../../model/node-info.ts';
-import { type BucketRecord, type CannedAcl, cannedAcls, type Xml } from '../../model/s3.ts';
+import { type BucketRecord, type CannedAcl, cannedAcls, ownerships, type Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 import { childOf, childrenOf, type Element, textOf } from './xml.ts';
 
@@ -112,8 +112,19 @@ export function hasPublicBlock({ publicBlock }: BucketRecord, setting: (typeof p
 }
 
 export function mustAllowAcl(bucket: BucketRecord, acl: CannedAcl | undefined): void {
-  if (acl !== undefined && acl !== 'private' && hasPublicBlock(bucket, 'BlockPublicAcls'))
-    throw new S3Error('AccessDenied', 'The bucket blocks public ACLs');
+  if (acl === undefined || acl === 'private') return;
+  if (bucket.ownership === 'BucketOwnerEnforced')
+    throw new S3Error('AccessControlListNotSupported', 'The bucket does not allow ACLs. Use a bucket policy');
+  if (hasPublicBlock(bucket, 'BlockPublicAcls')) throw new S3Error('AccessDenied', 'The bucket blocks public ACLs');
+}
+
+export function parseOwnership(text: string | undefined, bucketAcl: CannedAcl = 'private'): BucketRecord['ownership'] {
+  const ownership = ownerships.find((each) => each === text);
+  if (ownership !== text)
+    throw new S3Error('InvalidArgument', `The object ownership must be one of ${ownerships.join(', ')}`);
+  if (ownership === 'BucketOwnerEnforced' && bucketAcl !== 'private')
+    throw new S3Error('InvalidBucketAclWithObjectOwnership');
+  return ownership;
 }
 
 function groupGrants(acl: CannedAcl): readonly (readonly [string, string])[] {

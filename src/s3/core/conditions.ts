@@ -16,7 +16,7 @@ export function checkReadConditions(headers: Headers, version: ObjectVersion, pr
   if ((match ?? noneMatch ?? since ?? unmodified) === undefined) return 'proceed';
   const modifiedMs = wholeSeconds(modifiedMsOf(version));
   if (match === undefined ? modifiedMs > Date.parse(unmodified ?? '') : !matchesEtag(match, version))
-    throw new S3Error('PreconditionFailed');
+    throw failedCondition(prefix + (match === undefined ? 'If-Unmodified-Since' : 'If-Match'));
   return (noneMatch === undefined ? modifiedMs <= Date.parse(since ?? '') : matchesEtag(noneMatch, version))
     ? 'unchanged'
     : 'proceed';
@@ -29,12 +29,13 @@ export function isConditional(headers: Headers): boolean {
 export function checkWriteConditions(headers: Headers, current: ObjectVersion | undefined): void {
   const [match, noneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
   if (match !== undefined && current === undefined) throw new S3Error('NoSuchKey');
-  if (
-    current !== undefined &&
-    ((match !== undefined && !matchesEtag(match, current)) ||
-      (noneMatch !== undefined && matchesEtag(noneMatch, current)))
-  )
-    throw new S3Error('PreconditionFailed');
+  if (current === undefined) return;
+  if (match !== undefined && !matchesEtag(match, current)) throw failedCondition('If-Match');
+  if (noneMatch !== undefined && matchesEtag(noneMatch, current)) throw failedCondition('If-None-Match');
+}
+
+export function failedCondition(header: string): S3Error {
+  return new S3Error('PreconditionFailed').withDetails({ Condition: header });
 }
 
 export interface DeleteConditions {
@@ -44,11 +45,10 @@ export interface DeleteConditions {
 }
 
 export function checkDeleteConditions({ etag, bytes, modified }: DeleteConditions, version: ObjectVersion): void {
-  const isSame =
-    (etag === undefined || matchesEtag(etag, version)) &&
-    (bytes === undefined || Number(bytes) === bytesOf(version)) &&
-    (modified === undefined || wholeSeconds(Date.parse(modified)) === wholeSeconds(modifiedMsOf(version)));
-  if (!isSame) throw new S3Error('PreconditionFailed');
+  if (etag !== undefined && !matchesEtag(etag, version)) throw failedCondition('If-Match');
+  if (bytes !== undefined && Number(bytes) !== bytesOf(version)) throw failedCondition('x-amz-if-match-size');
+  if (modified !== undefined && wholeSeconds(Date.parse(modified)) !== wholeSeconds(modifiedMsOf(version)))
+    throw failedCondition('x-amz-if-match-last-modified-time');
 }
 
 export function unquoted(etag: string): string {

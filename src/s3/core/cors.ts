@@ -27,6 +27,19 @@ export function checkCors(xml: Xml): void {
   }
 }
 
+/** The rule of the setting `s3-cors`. Like MinIO it names the origin, which a page that sends cookies requires. */
+export function corsFor(origins: string | undefined): Xml | undefined {
+  if (origins === undefined) return undefined;
+  const elements = {
+    AllowedOrigin: origins === '*' ? ['http*', '*'] : origins.split(','),
+    AllowedMethod: methods,
+    AllowedHeader: ['*'],
+    ExposeHeader: ['ETag', 'Content-Range', 'Content-Disposition', 'x-amz-version-id', 'x-amz-request-id', '*'],
+  };
+  const rule = Object.entries(elements).flatMap(([name, texts]) => texts.map((text): Xml => [name, text]));
+  return ['CORSConfiguration', [['CORSRule', rule]]];
+}
+
 /** Undefined when no rule allows the request. */
 export function corsHeaders(
   xml: Xml | undefined,

@@ -55,6 +55,7 @@ const schemas = {
   },
   ObjectLockLegalHold: { Status: text },
   ObjectLockRetention: retention,
+  OwnershipControls: { Rule: { ObjectOwnership: text } },
   PublicAccessBlockConfiguration: Object.fromEntries(publicBlocks.map((name) => [name, flag])),
   Retention: retention,
   ServerSideEncryptionConfiguration: {

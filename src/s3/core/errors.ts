@@ -21,6 +21,7 @@ const table = {
   BucketNotEmpty: [409, 'The bucket is not empty'],
   EntityTooLarge: [400, 'The object is too large'],
   EntityTooSmall: [400, 'Each part except the last must be at least 5 MiB'],
+  ExpiredToken: [400, 'The temporary key has expired. Get another with AssumeRole'],
   IncompleteBody: [400, 'The body does not match the declared content length'],
   InternalError: [500, 'Internal error. See the log of the S3 role for details'],
   InvalidAccessKeyId: [
@@ -28,6 +29,7 @@ const table = {
     'The access key is unknown, expired or revoked, or was not created with: offshore key add --s3',
   ],
   InvalidArgument: [400, 'Invalid Argument'],
+  InvalidBucketAclWithObjectOwnership: [400, 'BucketOwnerEnforced requires the bucket ACL private'],
   InvalidBucketName: [400, 'A bucket name must have 3 to 63 lowercase letters, digits, dots and dashes'],
   InvalidBucketState: [409, 'The request is not valid in the current state of the bucket'],
   InvalidDigest: [400, 'Content-MD5 must be a base64-encoded MD5 digest'],
@@ -42,11 +44,13 @@ const table = {
     'The storage class must be STANDARD or REDUCED_REDUNDANCY. To select replication or erasure coding, use: offshore policy',
   ],
   InvalidTag: [400, 'The tags are invalid'],
+  InvalidToken: [400, 'The session token is malformed, or belongs to another access key'],
   InvalidURI: [400, "Couldn't parse the specified URI."],
   KeyTooLongError: [400, 'A key must not exceed 1,024 bytes in total, or 255 bytes between slashes'],
   MalformedACLError: [400, 'The ACL is malformed'],
   MalformedPOSTRequest: [400, 'The body is not well-formed multipart/form-data'],
   MalformedPolicy: [400, 'The policy is malformed'],
+  MalformedPolicyDocument: [400, 'The session policy is malformed'],
   MalformedXML: [400, 'The XML is not well-formed or does not match the schema'],
   MaxMessageLengthExceeded: [400, 'The request is too large'],
   MetadataTooLarge: [400, 'The metadata is too large'],
@@ -67,7 +71,8 @@ const table = {
   ObjectLockConfigurationNotFoundError: [404, 'The bucket has no Object Lock configuration'],
   OperationAborted: [409, 'A conflicting operation is in progress on this resource. Try again'],
   OwnershipControlsNotFoundError: [404, 'The bucket has no ownership controls'],
-  PreconditionFailed: [412, 'At least one of the preconditions did not hold'],
+  // s3fs looks for this spelling.
+  PreconditionFailed: [412, 'At least one of the pre-conditions did not hold'],
   QuotaExceeded: [403, 'A quota or storage limit has been reached'],
   ReplicationConfigurationNotFoundError: [404, 'The bucket has no replication configuration'],
   RequestTimeTooSkewed: [403, 'The request time differs from the server time by more than 15 minutes'],
@@ -87,6 +92,8 @@ export class S3Error extends Error {
   readonly code: S3Code;
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
+  /** Further elements of the error document, by which some clients recognize a case. */
+  details: Readonly<Record<string, string>> = {};
 
   constructor(code: S3Code, message?: string, headers: Readonly<Record<string, string>> = {}) {
     super(message ?? table[code][1]);
@@ -94,21 +101,19 @@ export class S3Error extends Error {
     this.status = table[code][0];
     this.headers = this.status === 503 ? { 'retry-after': '1', ...headers } : headers;
   }
+
+  withDetails(details: Readonly<Record<string, string>>): this {
+    this.details = details;
+    return this;
+  }
 }
 
-/** STS and IAM clients read an error only inside an `ErrorResponse`. */
-export class OtherServiceError extends S3Error {}
+export const stsNamespace = 'https://sts.amazonaws.com/doc/2011-06-15/';
 
-export function errorElement(error: S3Error, requestId: string): Xml {
-  const element: Xml = [
-    'Error',
-    [
-      ['Code', error.code],
-      ['Message', error.message],
-      ['RequestId', requestId],
-    ],
-  ];
-  return error instanceof OtherServiceError ? ['ErrorResponse', [element]] : element;
+/** STS and IAM clients read an error only inside an `ErrorResponse`. */
+export function errorElement({ code, message, details }: S3Error, requestId: string, service: 's3' | 'sts'): Xml {
+  const element: Xml = ['Error', Object.entries({ Code: code, Message: message, ...details, RequestId: requestId })];
+  return service === 'sts' ? [`ErrorResponse xmlns="${stsNamespace}"`, [element]] : element;
 }
 
 const s3CodeByError: Partial<Record<ErrorCodeName, S3Code>> = {

@@ -70,16 +70,11 @@ export function isSupportedEvent(pattern: string): boolean {
 
 /** Webhooks get URL-encoded keys, as from AWS. Listeners get plain keys, as from MinIO, because `mc` does not decode them. */
 export function toEventRecord(
-  { name, bucket, region, owner, key, index, wallMs, user, versionId, object }: BucketEvent,
+  { name, bucket, region, owner, key, index, wallMs, user, versionId, object, requestId = '' }: BucketEvent,
   ruleId: string,
   keys: 'encoded' | 'plain',
 ): object {
-  const headers = Object.fromEntries(
-    object?.headers.map(([header, value]) => [
-      header.startsWith('x-amz-meta-') ? header.replace(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase()) : header,
-      decodeUtf8(fromBinary(value)) ?? value,
-    ]) ?? [],
-  );
+  const headers = Object.fromEntries(object?.headers.map(toMinioHeader) ?? []);
   return {
     eventVersion: '2.0',
     eventSource: 'minio:s3',
@@ -87,8 +82,9 @@ export function toEventRecord(
     eventTime: formatIsoTime(wallMs),
     eventName: name,
     userIdentity: { principalId: user },
-    requestParameters: { principalId: user, region },
-    responseElements: {},
+    // The log has no addresses, but strict parsers require one.
+    requestParameters: { principalId: user, region, sourceIPAddress: '0.0.0.0' },
+    responseElements: { 'x-amz-request-id': requestId, 'x-amz-id-2': '' },
     s3: {
       s3SchemaVersion: '1.0',
       configurationId: ruleId,
@@ -106,6 +102,14 @@ export function toEventRecord(
       },
     },
   };
+}
+
+/** MinIO capitalizes the names of user metadata, and decodes the values. */
+export function toMinioHeader([name, value]: Pairs[number]): Pairs[number] {
+  return [
+    name.startsWith('x-amz-meta-') ? name.replace(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase()) : name,
+    decodeUtf8(fromBinary(value)) ?? value,
+  ];
 }
 
 function filterRulesOf(rule: Xml): Pairs {

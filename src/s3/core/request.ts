@@ -57,7 +57,7 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
 
 const noQuery: S3Request['query'] = new Map();
 
-function parseParameters(rawQuery: string): Pairs {
+export function parseParameters(rawQuery: string): Pairs {
   return rawQuery
     .split('&')
     .filter((each) => each !== '')

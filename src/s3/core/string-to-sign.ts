@@ -13,7 +13,7 @@ export interface RequestSignature {
   readonly id: string;
   readonly signature: string;
   /** Absent in version 2. */
-  readonly day?: { readonly date: string; readonly region: string };
+  readonly day?: { readonly date: string; readonly region: string; readonly service?: 'sts' };
   /** Candidate strings to sign: clients differ in how they encode a path. */
   readonly stringsToSign: readonly string[];
   /** Version 4 only: the time and scope lines, which the signatures of a body's frames repeat. */
@@ -70,13 +70,14 @@ export function withQueryHeaders(request: S3Request): S3Request {
 export function readCredential(
   credential: string,
 ): Pick<RequestSignature, 'id'> & { readonly day: NonNullable<RequestSignature['day']> } {
-  const [, id, date, region] = /^([^/]*)\/(\d{8})\/([ -.0-~]{0,64})\/s3\/aws4_request$/.exec(credential) ?? [];
+  const [, id, date, region, service] =
+    /^([^/]*)\/(\d{8})\/([ -.0-~]{0,64})\/(s3|sts)\/aws4_request$/.exec(credential) ?? [];
   if (id === undefined || date === undefined || region === undefined)
     throw new S3Error(
       'AuthorizationHeaderMalformed',
       'The credential must have the form KEY/DATE/REGION/s3/aws4_request',
     );
-  return { id, day: { date, region } };
+  return { id, day: service === 'sts' ? { date, region, service } : { date, region } };
 }
 
 /** Text as its UTF-8 bytes, one character each. */
@@ -171,7 +172,7 @@ function buildV4Signature(
   let lines = '';
   for (const name of names) lines += `${name}:${canonicalValue(headers.get(name) ?? '')}\n`;
   const rests = canonicalQueries(parameters).map((query) => `${query}\n${lines}\n${signed}\n${payload}`);
-  const stamp = `${time}\n${day.date}/${day.region}/s3/aws4_request`;
+  const stamp = `${time}\n${day.date}/${day.region}/${day.service ?? 's3'}/aws4_request`;
   const canonicalPath = /^[\w/.~-]*$/.test(path) ? path : encodePath(decode(path));
   const paths = canonicalPath === path ? [path] : [canonicalPath, path];
   return {

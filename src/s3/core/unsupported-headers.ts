@@ -10,7 +10,6 @@ const checksumSuffixes = [...checksumAlgorithms.map((each) => each.toLowerCase()
 /** For each header, the only value that matches the cluster's behaviour. */
 const supportedValues = new Map([
   ['x-amz-bucket-namespace', 'global'],
-  ['x-amz-object-ownership', 'ObjectWriter'],
   ['x-amz-server-side-encryption-bucket-key-enabled', 'false'],
   ['x-amz-transition-default-minimum-object-size', 'all_storage_classes_128K'],
   ['x-minio-extract', 'false'],

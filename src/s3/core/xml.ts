@@ -14,10 +14,8 @@ const namespace = 'http://s3.amazonaws.com/doc/2006-03-01/';
 export const xmlDeclaration = '<?xml version="1.0" encoding="UTF-8"?>\n';
 
 export function toDocument([name, content]: Element): string {
-  return (
-    xmlDeclaration +
-    toXml([['Error', 'ErrorResponse', 'PostResponse'].includes(name) ? name : `${name} xmlns="${namespace}"`, content])
-  );
+  const isComplete = name === 'Error' || name === 'PostResponse' || name.includes(' xmlns=');
+  return xmlDeclaration + toXml([isComplete ? name : `${name} xmlns="${namespace}"`, content]);
 }
 
 export function toXml(element: Element | undefined): string {

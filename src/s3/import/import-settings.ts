@@ -1,7 +1,7 @@
 // Creates the bucket of an import, and takes over the source's settings. A setting that the bucket already has is kept,
 // and every setting that cannot be taken over is reported.
 
-import { OffshoreError } from '../../base/errors.ts';
+import { ignoreOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import { mustBeDone } from '../../client/wire/session.ts';
 import { type BucketRecord, hasAttribute, newBucketOperations, s3Attributes } from '../../model/s3.ts';
@@ -73,7 +73,21 @@ export async function importSettings(
     ...(record.lock === undefined ? [] : [setExtendedOperation(path, lockAttribute)]),
   ];
   mustBeDone((await files.run([{ kind: 'together', operations }], { signal, operationId }))[0], { path });
+  if (record.cors === undefined) await maybeOfferCors(job);
   return features;
+}
+
+/** MinIO allows every origin by default, which no setting of a bucket shows. */
+async function maybeOfferCors({ source, client, bucket, listener, signal }: ImportJob): Promise<void> {
+  const probe = { method: 'HEAD', headers: { origin: 'https://any.invalid' } } as const;
+  const isOpen = await source
+    .request(probe, signal, async ({ headers }) => headers.has('access-control-allow-origin'))
+    .catch(ignoreOffshoreError);
+  if (isOpen !== true || (await client.lookUp({ bucket, denials: 'obeyed' }, signal)).corsOrigins !== undefined) return;
+  await listener.onSkippedSetting(
+    bucket,
+    "the source allows browsers from every origin. To allow them here too: offshore config set s3-cors '*'",
+  );
 }
 
 /** Without the permission, objects seem to have no tags. One object stands for all, to save a request for each. */

@@ -7,7 +7,7 @@ import type { HttpReply } from '../../http/reply.ts';
 import type { ExtendedChange } from '../../model/operation.ts';
 import { type BucketRecord, hasAttribute, s3Attributes, toAttribute, type Xml } from '../../model/s3.ts';
 import { type S3Call, noContent, type S3Handler, readSmallBody, xmlReply } from '../call.ts';
-import { aclOf, hasPublicBlock, publicBlocks } from '../core/acl.ts';
+import { aclOf, hasPublicBlock, parseOwnership, publicBlocks } from '../core/acl.ts';
 import { setExtendedOperation } from '../core/changes.ts';
 import { checkCors } from '../core/cors.ts';
 import { checkDocument } from '../core/documents.ts';
@@ -182,6 +182,23 @@ export const publicAccessBlock: S3Methods = {
     (publicBlock) => ({ publicBlock }),
   ),
   DELETE: deleteHandler({ publicBlock: undefined }),
+};
+
+export const ownershipControls: S3Methods = {
+  GET: getHandler(({ settings: { ownership } }) =>
+    ownership ? ['OwnershipControls', [['Rule', [['ObjectOwnership', ownership]]]]] : 'OwnershipControlsNotFoundError',
+  ),
+  PUT: putHandler(
+    ok,
+    (call) => readConfiguration(call, 'OwnershipControls'),
+    (xml, { place, settings }) => ({
+      ownership: parseOwnership(
+        textOf(childOf(xml, 'Rule'), 'ObjectOwnership') ?? '',
+        aclOf(place.bucket, settings.acl),
+      ),
+    }),
+  ),
+  DELETE: deleteHandler({ ownership: undefined }),
 };
 
 /** Returns a fixed response, for settings that no bucket has. Terraform and other clients read every setting. */

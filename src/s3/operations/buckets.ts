@@ -19,7 +19,16 @@ import {
 } from '../../model/s3.ts';
 import { bucketRecordOf, type S3KeysAnswer, type S3Ticket } from '../../protocol/s3-api.ts';
 import { type S3Call, clientFor, noContent, readSmallBody, xmlReply } from '../call.ts';
-import { aclFromHeaders, aclFromXml, aclOf, directoryMode, mustAllowAcl, userElement, toAclXml } from '../core/acl.ts';
+import {
+  aclFromHeaders,
+  aclFromXml,
+  aclOf,
+  directoryMode,
+  mustAllowAcl,
+  parseOwnership,
+  userElement,
+  toAclXml,
+} from '../core/acl.ts';
 import { setExtendedOperation, expectUnchanged } from '../core/changes.ts';
 import { parseBucketConfiguration } from '../core/documents.ts';
 import { S3Error } from '../core/errors.ts';
@@ -29,6 +38,7 @@ import { parseNonNegativeInteger } from '../core/request.ts';
 import { type Element, formatIsoTime } from '../core/xml.ts';
 import { type AuthorizedRequest, authorize, orNoSuchBucket } from '../authorized-request.ts';
 import { readXml } from '../read-xml.ts';
+import { mustAllowSession } from '../sessions.ts';
 import { bucketAttribute, lockAttribute } from './bucket-settings.ts';
 
 const defaultRegion = 'us-east-1';
@@ -36,6 +46,7 @@ const defaultRegion = 'us-east-1';
 /** Lists the buckets that belong to the user or to one of the user's groups, or are shared with them. Root sees all. */
 export async function listBuckets(call: S3Call): Promise<HttpReply> {
   const { user, scopes } = requireSignature(call);
+  mustAllowSession(call, { actions: ['ListAllMyBuckets'], resource: '*' });
   const { query } = call.request;
   const [prefix = '', after = ''] = [query.get('prefix'), query.get('continuation-token')];
   const count = Math.max(
@@ -86,7 +97,9 @@ export async function createBucket(call: S3Call): Promise<HttpReply> {
   if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName');
   const path = pathIn(bucket);
   if (!keyAllows(scopes, 'any', `${path}/`)) throw new S3Error('AccessDenied');
+  mustAllowSession(call, { actions: ['CreateBucket'], resource: bucket });
   const acl = aclFromHeaders(headers);
+  const ownership = parseOwnership(headers.get('x-amz-object-ownership'), acl);
   const body = await readSmallBody(call);
   const { region, tags } = parseBucketConfiguration(
     body.length === 0 ? undefined : readXml(body, 'CreateBucketConfiguration'),
@@ -97,6 +110,7 @@ export async function createBucket(call: S3Call): Promise<HttpReply> {
     region,
     tags,
     acl,
+    ownership,
     versioning: isLocked ? { status: 'Enabled', since: 0 } : undefined,
   };
   const operations: readonly GroupedOperation[] = [
@@ -117,6 +131,7 @@ export async function createBucket(call: S3Call): Promise<HttpReply> {
     const isSame =
       existing.kind === 'directory' &&
       aclOf(existing, bucketRecordOf(existing).acl) === (acl ?? 'private') &&
+      (ownership !== 'BucketOwnerEnforced' || bucketRecordOf(existing).ownership === ownership) &&
       (!isLocked || hasAttribute(existing, s3Attributes.lock));
     if (!isSame || !(owns(user, existing) || user.groups.includes(existing.gid) || existing.grant !== undefined))
       throw new S3Error('BucketAlreadyExists');

@@ -7,7 +7,7 @@ import type { Checksum, ChecksumAlgorithm } from '../../model/s3.ts';
 import { AnnouncedVersion } from '../announced-version.ts';
 import { parseAlgorithm, claimedChecksum, digestOf } from '../body/checksums.ts';
 import { type S3Call, withKeepAlive, xmlReply } from '../call.ts';
-import { checkReadConditions } from '../core/conditions.ts';
+import { checkReadConditions, failedCondition } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { bytesOf, etagOf } from '../core/key-state.ts';
 import { parseObjectMetadata, requestOnlyHeaders } from '../core/object-metadata.ts';
@@ -110,10 +110,13 @@ export async function openSource(call: S3Call, copies: 'bytes' | 'tags' = 'bytes
   const access = { bucket, key, version: id, right: 'read', need: 'object' } as const;
   const authorized = await authorize(call, { ...access, action: id === undefined ? 'GetObject' : 'GetObjectVersion' });
   const opened = await openVersion(authorized, call.signal);
-  if (copies === 'tags' && opened.version.record.tags !== undefined && authorized.settings.policy !== undefined)
+  const hasPolicy = (authorized.settings.policy ?? call.ticket?.session?.policy) !== undefined;
+  if (copies === 'tags' && opened.version.record.tags !== undefined && hasPolicy)
     (await authorize(call, { ...access, action: 'GetObjectTagging' })).mustVersion('r');
   if (checkReadConditions(request.headers, opened.version, 'x-amz-copy-source-') === 'unchanged')
-    throw new S3Error('PreconditionFailed');
+    throw failedCondition(
+      `x-amz-copy-source-${request.headers.has('x-amz-copy-source-if-none-match') ? 'If-None-Match' : 'If-Modified-Since'}`,
+    );
   const isTarget = id === undefined && bucket === request.bucket && key === request.key;
   return {
     ...opened,
@@ -135,6 +138,13 @@ export async function checksumOf(
   algorithm: ChecksumAlgorithm,
 ): Promise<Checksum> {
   return { algorithm, type: 'FULL_OBJECT', value: await digestOf(algorithm, readObjectRange(call, source, range)) };
+}
+
+/** Reads the data, unless the range is a whole object whose ETag is its MD5. */
+export async function md5Of(call: S3Call, source: OpenedVersion, range: ByteRange): Promise<string> {
+  const etag = etagOf(source.version);
+  if (range.end - range.start === bytesOf(source.version) && /^[0-9a-f]{32}$/.test(etag)) return etag;
+  return Buffer.from((await checksumOf(call, source, range, 'MD5')).value, 'base64').toString('hex');
 }
 
 export function checksumElements(checksum: Checksum | undefined): readonly Element[] {

@@ -13,7 +13,7 @@ import { isValidKey, isFolderMarker, namesOf, pathIn } from '../core/keys.ts';
 import { mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, versionIdOf } from '../core/versions.ts';
 import { childrenOf, type Element, textOf } from '../core/xml.ts';
-import { authorize } from '../authorized-request.ts';
+import { authorize, bypassesGovernance } from '../authorized-request.ts';
 
 interface Deletion extends DeleteConditions {
   readonly key: string;
@@ -104,8 +104,7 @@ async function remove(call: S3Call, deletion: Deletion): Promise<string | undefi
   });
   if (deletion.key === call.request.key && authorized.state.current !== undefined)
     call.directoryCache.add(call, authorized);
-  const bypassesGovernance =
-    authorized.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
+  const mayBypass = authorized.isOwner && bypassesGovernance(call.request);
   const { change } = await authorized.commit((state, random) => {
     const version = id === undefined ? (state.current ?? state.older[0]) : findVersion(state, id);
     if (version !== undefined) checkDeleteConditions(deletion, version);
@@ -118,7 +117,7 @@ async function remove(call: S3Call, deletion: Deletion): Promise<string | undefi
     return deleteVersion(
       state,
       id,
-      lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypassesGovernance
+      lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && mayBypass
         ? 'bypass'
         : 'enforce',
     );

@@ -177,7 +177,10 @@ function requestedRange(
     if (headers.has('range'))
       throw new S3Error('InvalidRequest', 'Cannot specify both a Range header and a partNumber parameter');
     const lengths = partLengths(record);
-    if (number === 1 && lengths.length === 0) return whole;
+    if (number === 1 && lengths.length === 0) {
+      const contentRange = bytes === 0 ? undefined : formatContentRange(whole.range, bytes);
+      return { ...whole, headers: { ...whole.headers, 'content-range': contentRange } };
+    }
     const length = lengths[number - 1];
     if (length === undefined) throw new S3Error('InvalidPart', 'The requested part does not exist');
     const start = lengths.slice(0, number - 1).reduce((sum, each) => sum + each, 0);
@@ -203,7 +206,11 @@ function requestedRange(
   const selection = selectParts(isSame ? headers.get('range') : undefined, Math.max(1, bytes), 1);
   if (selection.kind === 'whole') return whole;
   const [range] = selection.kind === 'parts' && bytes > 0 ? selection.parts : [];
-  if (range === undefined) throw new S3Error('InvalidRange', undefined, { 'content-range': `bytes */${bytes}` });
+  if (range === undefined)
+    throw new S3Error('InvalidRange', undefined, { 'content-range': `bytes */${bytes}` }).withDetails({
+      RangeRequested: headers.get('range') ?? '',
+      ActualObjectSize: String(bytes),
+    });
   return { range, headers: { 'content-range': formatContentRange(range, bytes) } };
 }
 

@@ -13,6 +13,7 @@ import { parseNonNegativeInteger, encode, encodePath, mustVersionId } from '../c
 import { isDeleteMarker, sortKeyOf, versionIdOf } from '../core/versions.ts';
 import { type Element, escapeText, formatIsoTime, toXml } from '../core/xml.ts';
 import { type AuthorizedRequest, authorizeIdentities, orNoSuchBucket } from '../authorized-request.ts';
+import { listedMetadata } from './listed-metadata.ts';
 
 type Query = ReadonlyMap<string, string>;
 
@@ -150,15 +151,17 @@ function mergeRows(first: readonly KeyRow[], second: readonly KeyRow[]): readonl
 }
 
 async function toElements(
-  { cluster, signal }: S3Call,
+  call: S3Call,
   rows: readonly KeyRow[],
   { encodeKey, owners }: Pick<S3ListOptions, 'encodeKey'> & { readonly owners: boolean },
 ): Promise<readonly (Element | undefined)[]> {
+  const { cluster, signal, request } = call;
+  const metadata = request.query.get('metadata') === 'true' ? await listedMetadata(call, rows) : [];
   const names = new Map<number, string>();
   for (const { object } of owners ? rows : [])
     if (object !== undefined && !names.has(object.uid))
       names.set(object.uid, await cluster.userName(object.uid, signal));
-  const objects = rows.map(({ key, object, version }): Element | undefined => {
+  const objects = rows.map(({ key, object, version }, at): Element | undefined => {
     if (object === undefined) return undefined;
     const name = names.get(object.uid);
     const isMarker = version !== undefined && isDeleteMarker(version.name);
@@ -170,6 +173,9 @@ async function toElements(
     if (!isMarker) {
       xml += `<ETag>&quot;${escapeText(object.etag)}&quot;</ETag><Size>${object.bytes}</Size>`;
       xml += `<StorageClass>${object.reducedRedundancy ? 'REDUCED_REDUNDANCY' : 'STANDARD'}</StorageClass>`;
+      const { checksum } = object;
+      if (checksum) xml += toXml(['ChecksumAlgorithm', checksum.algorithm]) + toXml(['ChecksumType', checksum.type]);
+      xml += metadata[at] ?? '';
     }
     if (name !== undefined) xml += toXml(userElement('Owner', name));
     return [version === undefined ? 'Contents' : isMarker ? 'DeleteMarker' : 'Version', { xml }];

@@ -26,8 +26,11 @@ export async function listenToBucket(call: S3Call): Promise<HttpReply> {
     try {
       const access = { prefix, right: 'list', need: 'list', action: 'ListBucket' } as const;
       const { client, state } = await authorize({ ...call, atEnd: (release) => releases.push(release) }, access);
-      if (after === undefined) return { index: state.place.index as LogIndex, events: [] };
-      return await client.files.trackerClient.read('s3Events', { bucket, after }, s3EventsAnswer, signal);
+      if (after !== undefined)
+        return await client.files.trackerClient.read('s3Events', { bucket, prefix, after }, s3EventsAnswer, signal);
+      // Only a tracker knows whether a grant covers the prefix, and a refusal must come before the status.
+      await client.listKeys({ bucket, prefix, delimiter: '/', limit: 1 }, signal);
+      return { index: state.place.index as LogIndex, events: [] };
     } finally {
       for (const release of releases) release();
     }

@@ -47,7 +47,8 @@ export async function postObject(call: S3Call): Promise<HttpReply> {
   const key = fields.get('key') ?? '';
   if (key === '') throw new S3Error('InvalidArgument', "Bucket POST must contain a field named 'key'");
   const formSignature = parseFormSignature(fields);
-  const ticket = formSignature && (await call.signatures.verify(formSignature, call.signal));
+  const ticket =
+    formSignature && (await call.signatures.verify(formSignature, fields.get('x-amz-security-token'), call.signal));
   const range =
     formSignature === undefined
       ? undefined

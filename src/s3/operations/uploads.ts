@@ -17,6 +17,7 @@ import { type S3Call, noContent, withKeepAlive, xmlReply } from '../call.ts';
 import { mustAllowAcl } from '../core/acl.ts';
 import { setExtendedOperation, createDirectories, recordAttribute } from '../core/changes.ts';
 import { checkWriteConditions } from '../core/conditions.ts';
+import { failedCondition } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { bytesOf } from '../core/key-state.ts';
 import { isFolderMarker, pathIn } from '../core/keys.ts';
@@ -25,7 +26,7 @@ import { lockForNewObject } from '../core/lock-rules.ts';
 import { formatIsoTime } from '../core/xml.ts';
 import { type AuthorizedRequest, authorize } from '../authorized-request.ts';
 import { checkUploadShare, initiatorOf } from './open-uploads.ts';
-import { checksumElements, checksumOf, openSource, rangeOf } from './copy-object.ts';
+import { checksumElements, checksumOf, md5Of, openSource, rangeOf } from './copy-object.ts';
 import { authorizeCreate } from './new-object.ts';
 import { sourceOf } from './store.ts';
 
@@ -151,12 +152,13 @@ export async function copyPart(call: S3Call): Promise<HttpReply> {
     call,
     (async () => {
       const checksum = algorithm && (await checksumOf(call, source, range, algorithm));
+      const md5 = authorized.settings.etag === 'fast' ? undefined : await md5Of(call, source, range);
       const chunkBytes = isAligned ? sourceChunkBytes : chunkBytesOfPart(range.end - range.start);
       const { etag } = await storePart(call, authorized, {
         path: `${upload.path}/${name}`,
         source: rangeOf(call, source, range),
         chunkBytes,
-        record: () => ({ checksum }),
+        record: () => ({ etag: md5, checksum }),
       });
       return xmlReply(
         [
@@ -183,7 +185,7 @@ export async function abortUpload(call: S3Call): Promise<HttpReply> {
       initiated !== undefined &&
       Math.floor(Date.parse(initiated) / 1000) !== Math.floor((upload.record.writtenMs ?? 0) / 1000)
     )
-      throw new S3Error('PreconditionFailed');
+      throw failedCondition('x-amz-if-match-initiated-time');
     return { operations: [removalOf(upload)] };
   });
   return noContent;

@@ -109,6 +109,12 @@ test_javascript() {
   node --no-warnings with-javascript.mjs
 }
 
+test_roles() {
+  "$PYTHON" "$SCRIPTS/with-roles.py"
+  npm install --silent --no-audit --no-fund --prefix . @aws-sdk/{client-s3,client-sts}
+  node --no-warnings "$SCRIPTS/with-roles.mjs"
+}
+
 test_opentofu() { source "$SCRIPTS/with-opentofu.sh"; }
 
 test_pgbackrest() { source "$SCRIPTS/with-pgbackrest.sh"; }

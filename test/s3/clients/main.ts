@@ -18,10 +18,10 @@ const options = toldOptions(
   {
     name: 's3-clients',
     about: 'Runs third-party S3 clients against a closed cluster.',
-    names: ['aws', 'rclone', 's3cmd', 'restic', 's3fs', 'boto3', 'javascript', 'opentofu', 'pgbackrest'],
+    names: ['aws', 'rclone', 's3cmd', 'restic', 's3fs', 'boto3', 'javascript', 'roles', 'opentofu', 'pgbackrest'],
   },
   {
-    python: text('python3', 'a Python interpreter with boto3 1.36 or later, which sends checksums by default'),
+    python: text('python3', 'a Python interpreter with boto3 1.36 or later, and pyiceberg[pyarrow,sql-sqlite]'),
     tofu: text('tofu', 'the name or absolute path of OpenTofu 1.10 or later'),
   },
 );

@@ -37,7 +37,7 @@ export async function* eventsOfEntry(
   isWanted: (bucket: string, settings: BucketRecord) => boolean,
 ): AsyncGenerator<DerivedEvent, void, undefined> {
   const { index, changes } = entry;
-  const { user, wallMs } = mustExist(changes[0], 'an entry is listed for its changes');
+  const { user, wallMs, operation: requestId } = mustExist(changes[0], 'an entry is listed for its changes');
   for (const [name, paths] of changedPaths(view, entry)) {
     const [before, after] = [new PastBucket(view, { name, at: index - 1 }), new PastBucket(view, { name, at: index })];
     const bucket = (await after.nodeAt([])) ?? (await before.nodeAt([]));
@@ -50,6 +50,7 @@ export async function* eventsOfEntry(
       index,
       wallMs,
       user,
+      requestId,
     };
     const written = new Set(changes.flatMap(({ what, ino }) => (what === 'publish' ? [ino] : [])));
     const comparison = { before, after, settings, written, common };

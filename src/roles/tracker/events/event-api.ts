@@ -14,9 +14,8 @@ import {
   type WebhookEndpoint,
   type WebhookInfo,
 } from '../../../protocol/webhook-api.ts';
-import { pathIn } from '../../../s3/core/keys.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
-import { denied, PermissionChecker } from '../../../storage/meta/core/access/permission-checker.ts';
+import { PermissionChecker } from '../../../storage/meta/core/access/permission-checker.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import {
   eventBatchTable,
@@ -31,7 +30,7 @@ import type { RoleDeps } from '../../role.ts';
 import { nowOf, proposeAccessChange, readRows } from '../access/route-helpers.ts';
 import type { AccountApiDeps } from '../accounts/account-api.ts';
 import { mustLead } from '../must-lead.ts';
-import { mustBucket } from '../s3/key-resolver.ts';
+import { mustListPrefix } from '../s3/s3-api.ts';
 import { RequestSlots } from '../shares/request-slots.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { waitForEntry } from '../wait-for-entry.ts';
@@ -89,7 +88,7 @@ export function mountEventApi(
   const listeners = new RequestSlots('listeners', limits.watchersMax);
   mount(app, 's3Events', (c, signal) =>
     listeners.hold(frameOf(c).caller, async () => {
-      const { bucket, after } = readQuery(c, s3EventsQuery);
+      const { bucket, prefix, after } = readQuery(c, s3EventsQuery);
       const hasNews = await waitForEntry(
         clock.monotonicMs() + limits.watchMs - limits.eventRestMs,
         after as LogIndex,
@@ -101,7 +100,7 @@ export function mountEventApi(
       return answerJson(
         c,
         await readRows(deps, signal, (view) =>
-          eventsFor(view, { bucket, after: after as LogIndex }, mustActor(view, by, nowOf(deps))),
+          eventsFor(view, { bucket, prefix, after: after as LogIndex }, mustActor(view, by, nowOf(deps))),
         ),
       );
     }),
@@ -124,17 +123,17 @@ export async function removalStep(
 /** A listener learns only what a listing would show, so the events have no metadata. */
 async function eventsFor(
   view: PinnedView,
-  { bucket, after }: { readonly bucket: string; readonly after: LogIndex },
+  { bucket, prefix, after }: { readonly bucket: string; readonly prefix: string; readonly after: LogIndex },
   actor: Actor,
 ): Promise<{ readonly index: LogIndex; readonly events: readonly BucketEvent[] }> {
   const permissions = new PermissionChecker(view, actor);
-  if (!permissions.canList(mustBucket(view, bucket).ino)) throw denied(pathIn(bucket));
+  const mayList = mustListPrefix(view, permissions, { bucket, prefix });
   mustNotBeLost(view, after);
   const events: BucketEvent[] = [];
   let examined = 0;
   for await (const entry of changedEntries(view, after)) {
     for await (const { event, directories } of eventsOfEntry(view, entry, (name) => name === bucket)) {
-      if (directories.every((each) => permissions.has(permissions.withGrant(each.ino, each), 'rx')))
+      if (event.key.startsWith(prefix) && directories.every(mayList))
         events.push({ ...event, ...(event.object && { object: { ...event.object, headers: [] } }) });
       if (++examined >= limits.listenedEventsMax) break;
     }

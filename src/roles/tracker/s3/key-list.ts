@@ -202,6 +202,7 @@ async function versionRows(
 
 function toRow(key: string, node: NodeInfo): KeyRow {
   const version = { node, record: objectRecordOf(node) ?? {} };
+  const { checksum } = version.record;
   return {
     key: readUtf8(key, 0),
     object: {
@@ -210,6 +211,7 @@ function toRow(key: string, node: NodeInfo): KeyRow {
       modifiedMs: modifiedMsOf(version) as WallMillis,
       uid: node.uid,
       ...(storageClassOf(version.record) === 'STANDARD' ? {} : { reducedRedundancy: true }),
+      ...(checksum && { checksum: { algorithm: checksum.algorithm, type: checksum.type } }),
     },
   };
 }

@@ -18,6 +18,7 @@ import { withPassage } from '../../../storage/meta/access/passages.ts';
 import { PermissionChecker } from '../../../storage/meta/core/access/permission-checker.ts';
 import { describe } from '../../../storage/meta/core/namespace/describe.ts';
 import { foundedFact, settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
+import { defaultSettings, noOrigins } from '../../../storage/meta/core/settings.ts';
 import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
@@ -62,12 +63,14 @@ export class KeyResolver {
     this.#permissions = actor && new PermissionChecker(view, actor);
   }
 
-  get common(): Pick<S3Place, 'index' | 'allOpen' | 'level' | 'user'> {
+  get common(): Pick<S3Place, 'index' | 'allOpen' | 'corsOrigins' | 'level' | 'user'> {
     const view = this.#view;
     const actor = this.#permissions?.actor;
+    const { s3Public, s3Cors } = view.get(settingsFact, 'only') ?? defaultSettings;
     return {
       index: view.index,
-      allOpen: view.get(settingsFact, 'only')?.s3Public === 'on',
+      allOpen: s3Public === 'on',
+      ...(s3Cors !== noOrigins && { corsOrigins: s3Cors }),
       level: view.get(foundedFact, 'only')?.level ?? 0,
       ...(actor && { user: { name: actor.name, uid: actor.uid, gid: actor.gid, groups: actor.groups } }),
     };

@@ -2,7 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
-import type { Ino } from '../../../base/ids.ts';
+import type { Ino, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Actor } from '../../../model/access.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
@@ -24,9 +24,9 @@ import {
   s3TicketRequest,
 } from '../../../protocol/s3-api.ts';
 import { isValidKey, namesOf, pathIn } from '../../../s3/core/keys.ts';
-import { isSameSecret, signingKeyOf, signV2, signV4 } from '../../../security/s3-signature.ts';
+import { isSameSecret, sessionSecretOf, signingKeyOf, signV2, signV4 } from '../../../security/s3-signature.ts';
 import { scopesWithPaths } from '../../../storage/meta/access/lists.ts';
-import { mustActor } from '../../../storage/meta/core/access/actor.ts';
+import { liveKey, mustActor } from '../../../storage/meta/core/access/actor.ts';
 import { denied, PermissionChecker } from '../../../storage/meta/core/access/permission-checker.ts';
 import { mustSupportPolicy } from '../../../storage/meta/core/bucket-policy/denials.ts';
 import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
@@ -133,11 +133,20 @@ function pageOf(view: PinnedView, query: S3KeysQuery, actor: Actor | undefined):
   const bucket = mustBucket(view, query.bucket);
   const permissions = actor && new PermissionChecker(view, actor);
   if (permissions === undefined) throw denied(pathIn(query.bucket));
-  const passed = passedToPrefix(view, permissions, bucket.ino, query.prefix);
-  if (passed.size === 0 && !permissions.canList(bucket.ino)) throw denied(pathIn(query.bucket));
-  const mayList = (directory: NodeInfo): boolean =>
+  return listKeys(view, bucket, query, mustListPrefix(view, permissions, query));
+}
+
+/** Returns whether a directory may be entered, for keys that begin with the prefix. */
+export function mustListPrefix(
+  view: PinnedView,
+  permissions: PermissionChecker,
+  { bucket, prefix }: Pick<S3KeysQuery, 'bucket' | 'prefix'>,
+): (directory: NodeInfo) => boolean {
+  const { ino } = mustBucket(view, bucket);
+  const passed = passedToPrefix(view, permissions, ino, prefix);
+  if (passed.size === 0 && !permissions.canList(ino)) throw denied(pathIn(bucket));
+  return (directory) =>
     passed.has(directory.ino) || permissions.has(permissions.withGrant(directory.ino, directory), 'rx');
-  return listKeys(view, bucket, query, mayList);
 }
 
 /** The directories above a shared directory that contains the prefix. A listing only descends through them. */
@@ -192,13 +201,22 @@ export async function ensureBucketsDirectory(
   );
 }
 
-function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketRequest, deps: S3ApiDeps): S3TicketAnswer {
+function ticketFor(view: PinnedView, request: S3TicketRequest, deps: S3ApiDeps): S3TicketAnswer {
+  const { id, day, text, signature, session, issue } = request;
   const now = nowOf(deps);
   const { scopes, name, uid, gid, groups } = mustActor(view, { kind: 'key', id }, now);
   const secret = deps.s3Secrets.secretOf(view, id);
-  if (secret === undefined) throw new OffshoreError('key-refused', { key: id });
-  const signingKey = day && signingKeyOf(secret, day);
-  if (!isSameSecret(signature, signingKey === undefined ? signV2(secret, text) : signV4(signingKey, text))) return {};
+  if (secret === undefined || (session !== undefined && session.expiresMs <= now.wallMs))
+    throw new OffshoreError('key-refused', { key: id });
+  const signer = session === undefined ? secret : sessionSecretOf(secret, session);
+  const signingKey = day && signingKeyOf(signer, day);
+  if (!isSameSecret(signature, signingKey === undefined ? signV2(signer, text) : signV4(signingKey, text))) return {};
+  const latestExpiryMs = now.wallMs + limits.stsSessionMsMax + limits.s3ClockSkewMsMax;
+  const parentEndsMs = liveKey(view, id, now)?.ends?.wallMs ?? Number.POSITIVE_INFINITY;
+  const issued =
+    session === undefined && day?.service === 'sts' && issue !== undefined && issue.expiresMs <= latestExpiryMs
+      ? { secret: sessionSecretOf(secret, issue), expiresMs: Math.min(issue.expiresMs, parentEndsMs) as WallMillis }
+      : undefined;
   const proof = deps.s3Secrets.proofFor(id, secret, now.wallMs);
   return {
     ticket: {
@@ -206,6 +224,7 @@ function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketReque
       scopes: scopesWithPaths(view, scopes),
       proof,
       ...(signingKey === undefined ? {} : { signingKey }),
+      ...(issued && { issued }),
     },
   };
 }

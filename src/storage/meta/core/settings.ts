@@ -34,6 +34,8 @@ export interface Settings {
   readonly gateway: string;
   /** Whether S3 requests without a signature are the user `nobody` in every bucket. */
   readonly s3Public: 'on' | 'off';
+  /** The web origins that may use buckets without CORS rules: a list with commas, `*` or `none`. */
+  readonly s3Cors: string;
   /** Whether browsers and WebDAV clients on other machines may send their keys without TLS. */
   readonly consoleHttp: 'on' | 'off';
   readonly thumbnails: 'on' | 'off';
@@ -44,6 +46,7 @@ export interface Settings {
 
 /** Stands for the missing address, so that every setting has a word. */
 export const noGateway = 'none';
+export const noOrigins = 'none';
 
 export const defaultSettings: Settings = {
   defaultClass: formatStorageClass(defaultClass),
@@ -60,6 +63,7 @@ export const defaultSettings: Settings = {
   balance: 'on',
   gateway: noGateway,
   s3Public: 'off',
+  s3Cors: noOrigins,
   consoleHttp: 'off',
   thumbnails: 'on',
   compression: 'off',
@@ -72,6 +76,7 @@ export type SettingForm =
   | { readonly kind: 'words'; readonly words: readonly string[] }
   | { readonly kind: 'class' }
   | { readonly kind: 'thinning' }
+  | { readonly kind: 'origins' }
   | { readonly kind: 'url' };
 
 interface SettingRow {
@@ -106,6 +111,7 @@ export const settingRows = {
   'thumbnails': { field: 'thumbnails', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console stores thumbnails', level: 4 },
   'compression': { field: 'compression', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether seeders compress new data', level: 5 },
   'degraded-writes': { field: 'degradedWrites', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether a cluster of two disks stores one copy while the other disk is down', level: 6 },
+  's3-cors': { field: 's3Cors', form: { kind: 'origins' }, about: 'web origins that may use S3 buckets without CORS rules of their own', level: 6 },
 } as const satisfies Record<string, SettingRow>;
 
 export type ConfigName = keyof typeof settingRows;
@@ -150,12 +156,16 @@ export function withSetting(settings: Settings, name: ConfigName, value: string)
 /** Of a server, or of a folder on it; without a slash at the end, a query or a name and password. */
 const urlPattern = /^https?:\/\/(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+)(?::\d{1,5})?(?:\/[A-Za-z0-9._~-]+)*$/;
 
+/** As a browser sends it: in lower case, and without a path. */
+const originPattern = /^[a-z][a-z0-9+.-]*:\/\/(?:\[[0-9a-f:.]+\]|(?:\*\.)?[a-z0-9._-]+)(?::\d{1,5})?$/;
+
 function fits(form: SettingForm, value: string): boolean {
   switch (form.kind) {
     case 'class': return parseStorageClass(value) !== undefined;
     case 'thinning': return parseThinning(value) !== undefined;
     case 'words': return form.words.includes(value);
     case 'url': return value === noGateway || (value.length <= limits.urlBytesMax && urlPattern.test(value));
+    case 'origins': return value === noOrigins || value === '*' || (value.length <= limits.urlBytesMax && value.split(',').every((each) => originPattern.test(each)));
     case 'number': return /^\d{1,16}$/.test(value) && Number(value) >= form.low && Number(value) <= form.high;
     default: return form satisfies never;
   }
