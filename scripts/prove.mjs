@@ -63,6 +63,7 @@ const proofs = {
   kubernetes: { script: 'test/kubernetes/chart/run', about: 'the Helm chart and docs/kubernetes.md, on a real kubelet' },
   bisync: { folder: 'dav/bisync', on: 'executable', about: 'two-way sync by the recipe of docs/mac-and-windows.md' },
   alarms: { folder: 'alarms', on: 'executable', about: 'one message for each failure, by webhook and mail' },
+  outside: { folder: 'outside/real', on: 'executable', about: 'logins through real OpenID providers, and alarms through Postfix' },
   'bad-days': { folder: 'bad-days', on: 'executable', about: 'whether the printed advice leads out of failures of machines, disks, networks and clocks' },
   survivor: { folder: 'bad-days/survivor', on: 'executable', about: 'a recovery under load, a new router, and idle machines' },
   'three-pcs': { folder: 'three-pcs', about: 'the commands of docs/three-pcs.md' },

@@ -15,6 +15,7 @@ const [clientId, clientSecret] = ['123-abc.apps.example.org', 'AB-cd_e+f/='];
 const usual = {
   /** The only way in which it accepts the client's secret. */
   authentication: 'basic',
+  refusalStatus: 401,
   algorithm: 'RS256',
   aheadSeconds: 0,
   userInfoStatus: 200,
@@ -26,7 +27,10 @@ const usual = {
 
 /** Returns the groups of the account, or the reason for the failure. */
 async function logIn(change: Partial<typeof usual>): Promise<string> {
-  const { authentication, algorithm, aheadSeconds, userInfoStatus, claims, metadata, typed } = { ...usual, ...change };
+  const { authentication, refusalStatus, algorithm, aheadSeconds, userInfoStatus, claims, metadata, typed } = {
+    ...usual,
+    ...change,
+  };
   const idToken = (): string => {
     const now = Math.floor(Date.now() / 1000) + aheadSeconds;
     const payload = { iss: issuer, aud: clientId, sub: '1', nonce: 'n', iat: now, nbf: now, exp: now + 60, ...claims };
@@ -58,7 +62,8 @@ async function logIn(change: Partial<typeof usual>): Promise<string> {
       ['verbatim basic', basic],
       ['post', `${clientId}:${new URLSearchParams(body).get('client_secret')}`],
     ]);
-    if (sent.get(authentication) !== `${clientId}:${clientSecret}`) return json({ error: 'invalid_client' }, 401);
+    if (sent.get(authentication) !== `${clientId}:${clientSecret}`)
+      return json({ error: 'invalid_client' }, refusalStatus);
     return json({ access_token: 'a', token_type: 'Bearer', id_token: idToken() });
   });
   const issuer: string = `${origin}/o/`;
@@ -88,6 +93,7 @@ test.after.each(closeServers);
 const cases: readonly (readonly [string, Partial<typeof usual>, string | RegExp])[] = [
   ['a provider that decodes basic credentials', {}, 'groups: staff'],
   ['a provider that does not decode them', { authentication: 'verbatim basic' }, 'groups: staff'],
+  ['Glewlwyd, which also refuses with 403', { authentication: 'verbatim basic', refusalStatus: 403 }, 'groups: staff'],
   ['a client that may only post its secret', { authentication: 'post' }, 'groups: staff'],
   ['a wrong secret', { authentication: 'none' }, 'invalid_client. Check the client ID and secret'],
   ['an issuer without its slash', { typed: (url) => url.slice(0, -1) }, 'groups: staff'],

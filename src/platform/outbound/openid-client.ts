@@ -134,7 +134,7 @@ async function requestTokens(
   let first: Response | undefined;
   for (const authentication of hasBasic && encoded ? [encoded, post, ...verbatim] : [post]) {
     const response = await request(authentication);
-    if (![400, 401].includes(response.status) || (await response.clone().text()).includes('invalid_grant'))
+    if (![400, 401, 403].includes(response.status) || (await response.clone().text()).includes('invalid_grant'))
       return response;
     first ??= response;
   }
