@@ -102,10 +102,10 @@ export class MountedCluster {
 }
 
 export function bash(script: string, cwd: string): Promise<{ readonly stdout: string; readonly stderr: string }> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const env = { ...process.env, LC_ALL: 'C' };
-    execFile('bash', ['-c', script], { cwd, env, timeout: 120_000, maxBuffer: 1 << 26 }, (_error, stdout, stderr) =>
-      resolve({ stdout, stderr }),
+    execFile('bash', ['-c', script], { cwd, env, timeout: 240_000, maxBuffer: 1 << 26 }, (error, stdout, stderr) =>
+      error?.killed ? reject(new Error(`timed out: ${script}`)) : resolve({ stdout, stderr }),
     );
   });
 }
