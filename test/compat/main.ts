@@ -83,6 +83,8 @@ secret rotate --yes
 webhook add primary http://127.0.0.1:1/events
 backup skip /granted/deep
 config set degraded-writes on
+config set s3-cors https://app.example.org
+truncate -s 9M /sparse
 clock confirm
 mkdir -p /home/alice/team/trip
 echo photo > offshore:/home/alice/team/trip/photo
@@ -103,6 +105,8 @@ const together: Operation = {
 
 const read = `
 config get degraded-writes
+config get s3-cors
+checksum /sparse
 find /tree
 find /tree --at before
 cat /tree/small

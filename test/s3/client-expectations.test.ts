@@ -1,9 +1,12 @@
 // Details of AWS's and MinIO's responses that particular clients depend on.
 
 import { hash } from 'node:crypto';
+import { createServer, request } from 'node:http';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { awsVariables } from '../backup/targets.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
+import { closeServers, listen } from '../outside/servers.ts';
 import { addS3Key, elementTexts, S3User } from './s3-user.ts';
 
 let cluster: LiveCluster;
@@ -18,7 +21,7 @@ test.before(async () => {
   await ann.must('PUT', '/data/nine', { body: '123456789', headers: { ...headers, 'x-amz-meta-a!': 'x' } });
 });
 
-test.after(() => cluster?.down());
+test.after(() => closeServers().then(() => cluster?.down()));
 
 test('a refused range names the size, and a failed condition its header', async () => {
   const copy = { 'x-amz-copy-source': '/data/nine' };
@@ -110,6 +113,25 @@ test('s3-cors admits browsers to buckets that have no rules of their own', async
     (await cluster.start(['config', 'set', 's3-cors', 'example.test']).done).stderr,
     'https://app.example.org',
   );
+});
+
+test('an import offers s3-cors if the source admits every origin, and the offered command works', async () => {
+  const asMinio = createServer(({ method, url: path, headers }, response) => {
+    request(ann.url, { method, path, headers }, (answer) => {
+      const cors = headers.origin === undefined ? {} : { 'access-control-allow-origin': headers.origin };
+      answer.pipe(response.writeHead(answer.statusCode ?? 0, { ...answer.headers, ...cors }));
+    }).end();
+  });
+  const proxy = `http://127.0.0.1:${await listen(asMinio)}`;
+  await cluster.must(['config', 'set', 's3-cors', 'none']);
+  await ann.must('PUT', '/source');
+  const offerFrom = async (origin: string) => {
+    const { stderr } = await cluster.must(['s3', 'import', `${origin}/source`, 'imported'], { env: awsVariables(ann) });
+    return /offshore (config set .*)/.exec(stderr)?.[1];
+  };
+  assert.is(await offerFrom(ann.url), undefined);
+  await cluster.must(['shell', '-c', (await offerFrom(proxy)) ?? 'false']);
+  assert.is(await offerFrom(proxy), undefined);
 });
 
 test('mc admin is pointed to the manual, unless the bucket minio has such a key', async () => {

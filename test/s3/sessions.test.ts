@@ -121,6 +121,14 @@ test('the policy also binds multipart uploads, presigned URLs and forms', async 
   }
 });
 
+test('a session that may create buckets cannot make them public or locked', async () => {
+  await assertResults(await assume(ann, policyOf(allow('s3:CreateBucket', ['new-*']))), [
+    ['PUT /new-a', denied, { headers: { 'x-amz-acl': 'public-read' } }],
+    ['PUT /new-a', denied, { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } }],
+    ['PUT /new-a', '200'],
+  ]);
+});
+
 test('a Deny wins, also against a version id', async () => {
   const deny = { ...allow('s3:GetObject', ['lake/two/*']), Effect: 'Deny' };
   await assertResults(await assume(ann, policyOf(allow('s3:*', ['*']), deny)), [

@@ -35,6 +35,7 @@ import { S3Error } from '../core/errors.ts';
 import { keyAllows } from '../core/key-rights.ts';
 import { pathIn } from '../core/keys.ts';
 import { parseNonNegativeInteger } from '../core/request.ts';
+import type { SessionAction } from '../core/session-policy.ts';
 import { type Element, formatIsoTime } from '../core/xml.ts';
 import { type AuthorizedRequest, authorize, orNoSuchBucket } from '../authorized-request.ts';
 import { readXml } from '../read-xml.ts';
@@ -97,7 +98,6 @@ export async function createBucket(call: S3Call): Promise<HttpReply> {
   if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName');
   const path = pathIn(bucket);
   if (!keyAllows(scopes, 'any', `${path}/`)) throw new S3Error('AccessDenied');
-  mustAllowSession(call, { actions: ['CreateBucket'], resource: bucket });
   const acl = aclFromHeaders(headers);
   const ownership = parseOwnership(headers.get('x-amz-object-ownership'), acl);
   const body = await readSmallBody(call);
@@ -105,6 +105,10 @@ export async function createBucket(call: S3Call): Promise<HttpReply> {
     body.length === 0 ? undefined : readXml(body, 'CreateBucketConfiguration'),
   );
   const isLocked = headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() === 'true';
+  const actions: SessionAction[] = ['CreateBucket'];
+  if ((acl ?? 'private') !== 'private') actions.push('PutBucketAcl');
+  if (isLocked) actions.push('PutBucketObjectLockConfiguration');
+  mustAllowSession(call, { actions, resource: bucket });
   const record: BucketRecord = {
     createdMs: Math.floor(nowMs),
     region,
