@@ -262,7 +262,7 @@ export interface RemoteFiles {
    */
   run(operations: readonly Operation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<readonly Outcome[]>;
   upload(source: UploadSource, path: string, options: UploadOptions): Promise<Receipt>;
-  /** Throws what an upload of so many new bytes would throw, for callers that collect them elsewhere first. Short ones always pass. */
+  /** Throws what an upload of so many new bytes would throw, for callers that collect them elsewhere first. Short ones pass without a request, unless `asks` is set. */
   checkUpload(path: string, bytes: number, options: UploadTarget & { readonly signal: AbortSignal; readonly asks?: 'always' }): Promise<void>;
   /** Many files at once: small ones travel in packs and are published in batches. Outcomes come as files finish. */
   uploadTree(files: AsyncIterable<TreeFile>, options: UploadOptions & { readonly transfers?: number }): AsyncIterable<TreeOutcome>;

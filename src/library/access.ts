@@ -1,5 +1,5 @@
-// `access`, and the check with which a write stream opens. Both ask the trackers to try the operation, because grants
-// and the scopes of a key decide as well as modes.
+// Implements `access`. It asks the trackers to try the operation, because grants and the scopes of a key decide as well
+// as modes.
 
 import { constants } from 'node:fs';
 import { OffshoreError } from '../base/errors.ts';

@@ -73,8 +73,8 @@ export function serveTlsAndHttp(server: Server, tls: ServerTls, deps: { readonly
         highWaterMark: limits.socketBufferBytes,
       });
       secureServer.on('secureConnection', (socket: TLSSocket) => serve(socket, 'tls', peerOf(socket)));
-      // The bytes that were read ahead size the connection's input buffer for good: 1 KiB, which makes every other read
-      // that short. With this listener Node.js starts at 16 KiB.
+      // The first bytes permanently fix the connection's input buffer at 1 KiB, which makes every other read that short.
+      // With this listener, Node.js starts at 16 KiB.
       secureServer.on('resumeSession', (_id, done) => done(null, null));
       secureServer.on('tlsClientError', (_error, socket) => socket.destroy());
       servers.set(options, secureServer);

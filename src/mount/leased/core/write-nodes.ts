@@ -71,8 +71,8 @@ export function publish(
   const { mode = before.mode, uid = before.uid, gid = before.gid, mtimeMs } = newAttributes;
   const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
   if (node !== undefined && tree.budget?.reserveGrowth(node.info, bytes) === false) return needsTrackers;
-  // The fields are listed, in the order that `createNode` gives them, because spreading large objects is slow.
   const holes = body instanceof Uint8Array ? undefined : holesOf(body.manifest.entries);
+  // The fields are listed, in the order that `createNode` gives them, because spreading large objects is slow.
   const info = { mtimeMs, kind: 'file', mode, uid, gid, bytes, contentId, ...after, ...holes } as const;
   const applied =
     node === undefined
