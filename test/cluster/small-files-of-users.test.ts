@@ -67,10 +67,11 @@ test('space is reclaimed on a full disk after one small file in twenty is delete
   const { files } = client;
   try {
     const kept = new Map<string, Buffer>();
+    // With larger bundles, the unused ends of this disk's 8 MiB segments could absorb all that is freed.
     for (let tree = 0, isFull = false; !isFull; tree += 1) {
-      const stored = await putTree(files, `/tree-${tree}`, 40, 48 * KiB);
+      const stored = await putTree(files, `/tree-${tree}`, 20, 48 * KiB);
       for (const [path, body] of stored) kept.set(path, body);
-      isFull = stored.size < 40;
+      isFull = stored.size < 20;
     }
     const removed = [...kept.keys()].filter((_, i) => i % 20 === 0);
     await files.run(
@@ -80,9 +81,12 @@ test('space is reclaimed on a full disk after one small file in twenty is delete
     for (const path of removed) kept.delete(path);
     await cluster.must(['trash', 'empty', '--yes']);
 
-    let refilled = 0;
-    for (const endMs = Date.now() + 180_000; refilled < removed.length / 2; await pause(100)) {
-      assert.ok(Date.now() < endMs, `${refilled} files fit in place of ${removed.length}`);
+    // New files also fit into the unused ends of segments, so only the seeder's total shows that bundles shrank.
+    let [refilled, reclaimed] = [0, 0];
+    for (const endMs = Date.now() + 180_000; Math.min(refilled, reclaimed) < removed.length / 2; await pause(100)) {
+      assert.ok(Date.now() < endMs, `of ${removed.length} files, ${reclaimed} were reclaimed and ${refilled} replaced`);
+      const [seeder] = (await files.status(signal)).seeders;
+      reclaimed = kept.size + removed.length + refilled - (seeder?.chunkBytes ?? Infinity) / (48 * KiB);
       refilled += (await putTree(files, `/again-${refilled}`, 10, 48 * KiB)).size;
     }
     for (const [path, body] of [...kept].filter((_, i) => i % 25 === 0))

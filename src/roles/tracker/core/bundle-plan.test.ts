@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ChunkId } from '../../../base/ids.ts';
 import { KiB, limits } from '../../../base/limits.ts';
-import { type FileInChunk, planBundle } from './bundle-plan.ts';
+import { type FileInChunk, planBundle, withoutGrowth } from './bundle-plan.ts';
 
 function fileIn(chunk: string, length: number, offset: number, bytes: number): FileInChunk {
   return { chunk: { chunk: chunk as ChunkId, bytes: length }, offset, bytes };
@@ -35,6 +35,17 @@ test('files beyond the size or file limit of a bundle are left out of the plan',
   assert.equal([placed.length, bytes], [64, limits.bundleBytesMax]);
   const many = Array.from({ length: limits.bundleFilesMax + 1 }, (_, i) => fileIn('a', 5000, i, 1));
   assert.is(planBundle(many).files.length, limits.bundleFilesMax);
+});
+
+test('on a full disk only small chunks are merged', () => {
+  const selected = (...lengths: number[]): string =>
+    withoutGrowth(lengths.flatMap((length, at) => [0, 10].map((offset) => fileIn(`${at}`, length * KiB, offset, 10))))
+      .map(({ chunk }) => chunk.chunk)
+      .join('');
+  assert.is(selected(1920, 1920), '00');
+  assert.is(selected(100, 1920, 100), '00');
+  assert.is(selected(200, 200, 200), '0011');
+  assert.is(selected(200, 200), '0011');
 });
 
 test.run();

@@ -47,6 +47,21 @@ export function planBundle<File extends FileInChunk>(candidates: readonly File[]
   return { bytes, chunks: sources, files: selected.map((file) => ({ file, offset: offsetOf(file) })) };
 }
 
+/**
+ * The files of the first chunk, and of the next ones while together they are small. On a full disk a bundle must not be
+ * larger than the chunk that it replaces: it would take the reserve, and fit nowhere else once that chunk is deleted.
+ */
+export function withoutGrowth<File extends FileInChunk>(files: readonly File[]): readonly File[] {
+  const chunks = new Set<string>();
+  let bytes = 0;
+  const end = files.findIndex(({ chunk }) => {
+    if (chunks.has(chunk.chunk)) return false;
+    bytes += chunk.bytes;
+    return chunks.add(chunk.chunk).size > 1 && bytes > limits.bundleSmallBytes;
+  });
+  return end === -1 ? files : files.slice(0, end);
+}
+
 function rangeKey({ offset, bytes }: ChunkPart): string {
   return `${offset} ${bytes}`;
 }

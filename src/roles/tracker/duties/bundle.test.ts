@@ -130,6 +130,27 @@ test('when disks are full and history is already pruned, a bundle with little ga
   );
 });
 
+test('while space is short, large bundles are rewritten one at a time, and small files are not merged', async () => {
+  const { world, reclaimer, requests, round } = await setUp();
+  for (const name of ['a', 'b']) {
+    const content = bundled(name, 0, world.state.index);
+    const bundle = { ...content.bundle, bytes: limits.bundleSmallBytes };
+    await world.state.run([bundledFile(`/${name}`, { ...content, bundle })]);
+    await world.state.run([bundledFile(`/${name}1`, { ...bundled(name, 1, world.state.index), bundle })]);
+  }
+  for (const name of ['c', 'd']) await world.state.run([chunkedFile(`/${name}`, entriesOf(name), world.state.index)]);
+  await remove(world, '/a1', '/b1');
+  reclaimer.pressure = 'history-gone';
+  for (const waitMs of [limits.historyAgeMsDefault, limits.bundleQuietMs, limits.bundleQuietMs]) {
+    await world.clock.advance(waitMs);
+    await round();
+  }
+  assert.equal(
+    requests.map(({ chunks }) => chunks.length),
+    [1, 1],
+  );
+});
+
 test('half-empty bundles are merged, and a fuller bundle is left alone', async () => {
   const { world, requests, round, locationOf } = await setUp();
   for (const bundle of ['a', 'b', 'c']) await publish(world, bundle);

@@ -13,6 +13,7 @@ import type { ClassPage } from '../../../storage/meta/core/records/records-conte
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { filesToMerge, type SmallFile } from '../../../storage/meta/query-bundles.ts';
 import { BundleBuilder, type BundleBuilderDeps } from '../bundle-builder.ts';
+import { withoutGrowth } from '../core/bundle-plan.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { readStored } from '../tracker-raft.ts';
@@ -100,7 +101,8 @@ export class Bundler implements Duty {
 
   async #move(candidates: Candidates, signal: AbortSignal): Promise<number> {
     try {
-      const { files } = await this.#builder.move(candidates.files, signal);
+      const isShort = this.#deps.reclaimer.pressure !== 'ample';
+      const { files } = await this.#builder.move(isShort ? withoutGrowth(candidates.files) : candidates.files, signal);
       this.#mergeLimit = limits.bundlesMergedMax;
       return files;
     } catch (error) {
@@ -178,7 +180,7 @@ export class Bundler implements Duty {
 
   /**
    * Files that were published together have adjacent numbers and are read together. A lone small file among larger ones
-   * is left as it is.
+   * is left as it is, and so are all while space is short, unless their bundle contains orphaned bytes.
    */
   async #findMergeable(queries: MetaQueries, nowMs: number): Promise<Candidates | undefined> {
     // Capped by the grace period, so that chunks of short-lived files are not kept longer than other chunks.
@@ -197,7 +199,10 @@ export class Bundler implements Duty {
     this.#nextIdleMs = this.#checkpoint.atMs + idleMs;
     for (let scanned = 0; this.#span < this.#idleSpans && scanned < limits.bundleSpansMax; scanned += 1) {
       const bundled = await queries.pinned((view) => filesToMerge(view, this.#span));
-      const all = [...(await queries.lonelyFiles(this.#span)), ...bundled];
+      const all =
+        this.#deps.reclaimer.pressure === 'ample'
+          ? [...(await queries.lonelyFiles(this.#span)), ...bundled]
+          : bundled.filter(({ hasOrphans }) => hasOrphans);
       for (const code of new Set(all.map(({ classCode }) => classCode))) {
         const files = all.filter(({ classCode }) => classCode === code);
         const hasOrphans = bundled.some((each) => each.hasOrphans && each.classCode === code);
