@@ -61,7 +61,9 @@ export function writesOf(
         { name: 'createWriteStream', path, options, supported: [...writeOptions, 'flags'] },
         async (stream, signal, onOpen) => {
           const fileOptions = { ...options, flag: options.flags };
-          await files.checkUpload(parsePath(path), 0, { ...writeTargetOf(fileOptions), signal, asks: 'always' });
+          await calls.limit(signal, () =>
+            files.checkUpload(parsePath(path), 0, { ...writeTargetOf(fileOptions), signal, asks: 'always' }),
+          );
           onOpen();
           await store({ kind: 'stream', stream }, path, fileOptions, signal);
         },

@@ -96,6 +96,12 @@ test('a usage error names its cause, whatever valid words come before it', () =>
   }
 }));
 
+test('a small rate without a unit is accepted with a warning', () => world(async (options) => {
+  const stderrOf = async (rate: string): Promise<string> => (await run(['get', '--bwlimit', rate, '/missing'], options)).stderr;
+  assert.match(await stderrOf('50'), /50 without a unit means 50 bytes. For more, add one, such as 50M or 50G/);
+  for (const rate of ['50M', '50000']) assert.not.match(await stderrOf(rate), /without a unit/);
+}));
+
 test('every command names an unknown option that follows an operand', () => {
   for (const commandClass of allCommands().classes) {
     const { words, operands } = shapeOf(commandClass);

@@ -6,7 +6,7 @@ import { limits } from '../../base/limits.ts';
 import { userNamePattern } from '../access.ts';
 import { type Action, allActions, grantableActions, impliedDenials, isBucketAction } from './actions.ts';
 import { type Condition, parseConditions, type RequestContext } from './conditions.ts';
-import { fieldsOf, PolicyError, stringsOf } from './syntax.ts';
+import { elementOf, fieldsOf, PolicyError, statementsOf, stringsOf } from './syntax.ts';
 import { checkPattern, matches, matchesAllBelow, matchesSomeBelow, withUserName } from './wildcards.ts';
 
 /** The format level from which a policy may contain a Deny. */
@@ -42,10 +42,7 @@ export interface PolicyRequest {
 export function parsePolicy(text: string): readonly Statement[] {
   if (text.length > limits.s3PolicyCharactersMax)
     throw new PolicyError(`A policy cannot be longer than ${limits.s3PolicyCharactersMax} characters`);
-  const { Statement = [] } = fieldsOf(parseJson(text), 'a policy', ['Version', 'Id', 'Statement']);
-  const statements: readonly unknown[] = Array.isArray(Statement) ? Statement : [Statement];
-  if (statements.length === 0) throw new PolicyError('A policy must have a Statement');
-  return statements.map(parseStatement);
+  return statementsOf(parseJson(text)).map(parseStatement);
 }
 
 const parsed = new Map<string, readonly Statement[]>();
@@ -94,20 +91,14 @@ function parseStatement(value: unknown): Statement {
   const fields = fieldsOf(value, 'a statement', ['Sid', 'Effect', ...elements, 'Condition']);
   const { Effect: effect, Condition = {} } = fields;
   if (effect !== 'Allow' && effect !== 'Deny') throw new PolicyError('Effect must be Allow or Deny');
-  const element = (name: string): readonly [value: unknown, isNegated: boolean] => {
-    const [plain, negated] = [fields[name], fields[`Not${name}`]];
-    if ((plain === undefined) === (negated === undefined))
-      throw new PolicyError(`A statement must have either ${name} or Not${name}`);
-    return [plain ?? negated, negated !== undefined];
-  };
-  const [principal, exceptUsers] = element('Principal');
+  const [principal, exceptUsers] = elementOf(fields, 'Principal');
   if (exceptUsers && effect === 'Allow') throw new PolicyError('NotPrincipal can only be used with Deny');
-  const [action, exceptActions] = element('Action');
+  const [action, exceptActions] = elementOf(fields, 'Action');
   const possible = effect === 'Allow' ? grantableActions : allActions;
   const named = stringsOf(action, 'Action').flatMap((each) => actionsOf(each, exceptActions ? allActions : possible));
   const actions = possible.filter((each) => named.includes(each) !== exceptActions);
   const implied = effect === 'Deny' && !exceptActions ? actions.flatMap((each) => impliedDenials[each] ?? []) : [];
-  const [resource, exceptKeys] = element('Resource');
+  const [resource, exceptKeys] = elementOf(fields, 'Resource');
   const resources = stringsOf(resource, 'Resource').map(parseResource);
   return {
     effect,

@@ -18,3 +18,21 @@ export function stringsOf(value: unknown, what: string): readonly string[] {
     throw new PolicyError(`${what} must be a string or a list of strings`);
   return list.map(String);
 }
+
+export function statementsOf(policy: unknown): readonly unknown[] {
+  const { Statement = [] } = fieldsOf(policy, 'a policy', ['Version', 'Id', 'Statement']);
+  const statements: readonly unknown[] = Array.isArray(Statement) ? Statement : [Statement];
+  if (statements.length === 0) throw new PolicyError('A policy must have a Statement');
+  return statements;
+}
+
+/** The element `name` of a statement, or its negation, such as NotAction. */
+export function elementOf(
+  statement: Readonly<Record<string, unknown>>,
+  name: string,
+): readonly [value: unknown, isNegated: boolean] {
+  const [plain, negated] = [statement[name], statement[`Not${name}`]];
+  if ((plain === undefined) === (negated === undefined))
+    throw new PolicyError(`A statement must have either ${name} or Not${name}`);
+  return [plain ?? negated, negated !== undefined];
+}

@@ -16,13 +16,16 @@ export function writeParts(socket: Writable, parts: readonly Uint8Array[], done?
  * so a long message is cheaper in slices that fit the processor's cache.
  */
 export function writeSliced(socket: Writable, parts: readonly Uint8Array[], done: () => void): void {
+  if (!('encrypted' in socket) || totalBytes(parts) <= limits.tlsSliceBytes) {
+    writeParts(socket, parts, done);
+    return;
+  }
   const rest = parts.toReversed();
   const writeNext = (): void => {
     if (rest.length === 0 || !socket.writable) done();
     else writeParts(socket, takeSlice(rest), writeNext);
   };
-  if ('encrypted' in socket && totalBytes(parts) > limits.tlsSliceBytes) writeNext();
-  else writeParts(socket, parts, done);
+  writeNext();
 }
 
 /** `stack` has the next part on top. */

@@ -3,7 +3,7 @@
 
 import { type Action, impliedDenials, versionForms } from '../../model/bucket-policy/actions.ts';
 import { type Condition, parseConditions, type RequestContext } from '../../model/bucket-policy/conditions.ts';
-import { fieldsOf, PolicyError, stringsOf } from '../../model/bucket-policy/syntax.ts';
+import { elementOf, fieldsOf, PolicyError, statementsOf, stringsOf } from '../../model/bucket-policy/syntax.ts';
 import { checkPattern, matches, withUserName } from '../../model/bucket-policy/wildcards.ts';
 
 export type SessionAction = Action | 'CreateBucket' | 'ListAllMyBuckets';
@@ -28,10 +28,7 @@ export interface SessionRequest {
 
 /** Throws `PolicyError`. */
 export function parseSessionPolicy(document: unknown): SessionPolicy {
-  const { Statement = [] } = fieldsOf(document, 'a policy', ['Version', 'Id', 'Statement']);
-  const statements: readonly unknown[] = Array.isArray(Statement) ? Statement : [Statement];
-  if (statements.length === 0) throw new PolicyError('A policy must have a Statement');
-  return statements.flatMap(parseStatement);
+  return statementsOf(document).flatMap(parseStatement);
 }
 
 export function sessionAllows(policy: SessionPolicy, { action, resource, context }: SessionRequest): boolean {
@@ -59,16 +56,14 @@ function parseStatement(value: unknown): readonly SessionStatement[] {
   if (effect !== 'Allow' && effect !== 'Deny') throw new PolicyError('Effect must be Allow or Deny');
   if (actions !== undefined && stringsOf(actions, 'Action').every((each) => /^(?!s3:)[\w-]+:/i.test(each))) return [];
   const matcherOf = (name: 'Action' | 'Resource'): Matcher => {
-    const [plain, negated] = [fields[name], fields[`Not${name}`]];
-    if ((plain === undefined) === (negated === undefined))
-      throw new PolicyError(`A statement must have either ${name} or Not${name}`);
-    const patterns = stringsOf(plain ?? negated, name).map((each) => (name === 'Action' ? each.toLowerCase() : each));
+    const [listed, isNegated] = elementOf(fields, name);
+    const patterns = stringsOf(listed, name).map((each) => (name === 'Action' ? each.toLowerCase() : each));
     for (const pattern of patterns) {
       checkPattern(pattern);
       if (!(name === 'Action' ? /^\*$|:/ : /^\*$|^arn:aws:/).test(pattern))
         throw new PolicyError(`${pattern} must have the form ${name === 'Action' ? 's3:NAME' : 'arn:aws:s3:::BUCKET'}`);
     }
-    return (text, user) => withUserName(patterns, user).some((each) => matches(each, text)) !== (plain === undefined);
+    return (text, user) => withUserName(patterns, user).some((each) => matches(each, text)) !== isNegated;
   };
   const [matchesAction, matchesResource] = [matcherOf('Action'), matcherOf('Resource')];
   return [{ isDeny: effect === 'Deny', matchesAction, matchesResource, conditions: parseConditions(Condition) }];

@@ -10,7 +10,7 @@ import type { Outcome } from '../../model/operation.ts';
 import type { MonitoredCommand } from '../cluster/outage-reporter.ts';
 import { globMark, type CommandRun } from './command-run.ts';
 import type { OperandSide } from '../core/complete.ts';
-import { escapeControls, formatTime, paint, type Paint, type TimeStyle, toJson } from '../core/format.ts';
+import { escapeControls, formatTime, missingUnitWarning, paint, type Paint, type TimeStyle, toJson } from '../core/format.ts';
 import { unescapeGlob } from '../core/glob.ts';
 import { escapeLineBreaks, printsData } from '../core/record-lines.ts';
 import { resolveRemote } from '../core/remote-path.ts';
@@ -233,6 +233,11 @@ export abstract class ShellCommand extends Command {
   protected async warn(message: string): Promise<void> {
     await this.beforeMessage();
     await reportWarning(this.run, message);
+  }
+
+  protected async warnOfMissingUnit(quotaOrRate: string | undefined): Promise<void> {
+    const warning = missingUnitWarning(quotaOrRate);
+    if (warning !== undefined) await this.warn(warning);
   }
 
   /** What `status` says of the cluster, for a command that waits for it; also under -q. Errors as JSON lines are for scripts. */

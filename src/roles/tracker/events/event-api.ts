@@ -30,6 +30,7 @@ import type { RoleDeps } from '../../role.ts';
 import { nowOf, proposeAccessChange, readRows } from '../access/route-helpers.ts';
 import type { AccountApiDeps } from '../accounts/account-api.ts';
 import { mustLead } from '../must-lead.ts';
+import { mustBucket } from '../s3/key-resolver.ts';
 import { mustListPrefix } from '../s3/s3-api.ts';
 import { RequestSlots } from '../shares/request-slots.ts';
 import { metaMachine } from '../tracker-raft.ts';
@@ -127,7 +128,7 @@ async function eventsFor(
   actor: Actor,
 ): Promise<{ readonly index: LogIndex; readonly events: readonly BucketEvent[] }> {
   const permissions = new PermissionChecker(view, actor);
-  const mayList = mustListPrefix(view, permissions, { bucket, prefix });
+  const mayList = mustListPrefix(view, permissions, mustBucket(view, bucket).ino, { bucket, prefix });
   mustNotBeLost(view, after);
   const events: BucketEvent[] = [];
   let examined = 0;

@@ -133,16 +133,16 @@ function pageOf(view: PinnedView, query: S3KeysQuery, actor: Actor | undefined):
   const bucket = mustBucket(view, query.bucket);
   const permissions = actor && new PermissionChecker(view, actor);
   if (permissions === undefined) throw denied(pathIn(query.bucket));
-  return listKeys(view, bucket, query, mustListPrefix(view, permissions, query));
+  return listKeys(view, bucket, query, mustListPrefix(view, permissions, bucket.ino, query));
 }
 
 /** Returns whether a directory may be entered, for keys that begin with the prefix. */
 export function mustListPrefix(
   view: PinnedView,
   permissions: PermissionChecker,
+  ino: Ino,
   { bucket, prefix }: Pick<S3KeysQuery, 'bucket' | 'prefix'>,
 ): (directory: NodeInfo) => boolean {
-  const { ino } = mustBucket(view, bucket);
   const passed = passedToPrefix(view, permissions, ino, prefix);
   if (passed.size === 0 && !permissions.canList(ino)) throw denied(pathIn(bucket));
   return (directory) =>

@@ -5,7 +5,7 @@ import { parseBytes } from '../../../base/units.ts';
 import { type FileDisposal, removeUserAndFiles } from '../../../client/admin/remove-user.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { isLocalUrl, nobody, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
-import { formatSize, missingUnitWarning } from '../../core/format.ts';
+import { formatSize } from '../../core/format.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
@@ -141,8 +141,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
       throw new UsageProblem('user set requires --display-name, --quota or --purge');
     const quotaBytes = quota === undefined || quota === 'none' ? 0 : parseBytes(quota) || undefined;
     if (quotaBytes === undefined) throw new UsageProblem('--quota must be a size above zero, such as 200G, or none');
-    const warning = missingUnitWarning(quota);
-    if (warning !== undefined) await this.warn(warning);
+    await this.warnOfMissingUnit(quota);
     const profile = {
       ...(displayName !== undefined && { displayName }),
       ...(quota !== undefined && { quotaBytes }),

@@ -9,7 +9,7 @@ import { keyString } from '../../../model/access-strings.ts';
 import { type ConfiguredTarget, isBucketUrl, mustFindTarget, isSameMachine } from '../../../model/backup.ts';
 import { isTargetName } from '../../backup/backup-source.ts';
 import { runnerEventLines } from '../../backup/event-text.ts';
-import { missingUnitWarning, parseSize } from '../../core/format.ts';
+import { parseSize } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { Option } from '../../framework/base-command.ts';
 import { BackupReads } from './backup-reads.ts';
@@ -125,8 +125,7 @@ export abstract class BackupRuns extends BackupReads {
     const rate = this.bwlimit === undefined ? undefined : (parseSize(this.bwlimit) ?? 0);
     if (rate !== undefined && rate < 1)
       throw new UsageProblem('--bwlimit must be a rate in bytes per second, such as 2M');
-    const warning = missingUnitWarning(this.bwlimit);
-    if (warning !== undefined) await this.warn(warning);
+    await this.warnOfMissingUnit(this.bwlimit);
     return rate;
   }
 

@@ -2,7 +2,7 @@
 
 import type { QuotaUse, TreeQuota } from '../../../model/tree-quota.ts';
 import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
-import { formatSize, missingUnitWarning, parseSize, toTable } from '../../core/format.ts';
+import { formatSize, parseSize, toTable } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { percentUsed, quotaText } from '../../reports/quota-text.ts';
 
@@ -40,8 +40,7 @@ In a closed cluster, only root can set or remove a quota.`,
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words;
     const change = verb === 'set' ? this.#wish() : {};
-    const warning = verb === 'set' ? missingUnitWarning(this.space) : undefined;
-    if (warning !== undefined) await this.warn(warning);
+    if (verb === 'set') await this.warnOfMissingUnit(this.space);
     if (verb === 'set' || (verb === 'rm' && rest.length > 0)) return this.#set(verb, change, rest);
     if (this.space !== undefined || this.inodes !== undefined) throw new UsageProblem('--space and --inodes can only be used with quota set');
     if (this.words.length === 0) {

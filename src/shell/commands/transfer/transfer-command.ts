@@ -6,7 +6,7 @@ import { limits } from '../../../base/limits.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { globMark } from '../../framework/command-run.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
-import { counted, escapeControls, missingUnitWarning, parseSize } from '../../core/format.ts';
+import { counted, escapeControls, parseSize } from '../../core/format.ts';
 import { ownPath } from '../../core/own-folders.ts';
 import { PathFilter } from '../../core/path-filter.ts';
 import { isWithin, parentOf } from '../../core/remote-path.ts';
@@ -60,8 +60,7 @@ export abstract class TransferCommand extends ShellCommand {
   protected async transferring(label: string, progress: 'shown' | 'hidden', work: (remote: RemoteFiles) => Promise<void>): Promise<void> {
     const bytesPerSecond = this.bwlimit === undefined ? undefined : parseSize(this.bwlimit);
     if (this.bwlimit !== undefined && (bytesPerSecond ?? 0) < 1) throw new UsageProblem('--bwlimit must be a rate in bytes per second, such as 10M');
-    const warning = missingUnitWarning(this.bwlimit);
-    if (warning !== undefined) await this.warn(warning);
+    await this.warnOfMissingUnit(this.bwlimit);
     const mode = progressMode({ option: this.progress, quiet: this.quiet, verbose: this.verbose, isTerminal: this.run.stderr.isTerminal });
     if (mode === undefined) throw new UsageProblem('--progress must be bars, plain, json or none');
     const remote = await this.remote();
