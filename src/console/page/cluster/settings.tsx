@@ -34,10 +34,8 @@ export function Settings() {
           >
             <label class="named">
               <input
-                type="number"
+                inputmode="decimal"
                 name="days"
-                min={0}
-                step="any"
                 required
                 aria-label={`${title}, in days`}
                 defaultValue={String(Number(((parseMillis(currentValue(name)) ?? 0) / 86_400_000).toFixed(3)))}

@@ -84,7 +84,8 @@ export function Form({
     if (isBusy.value) return;
     const fields = new FormData(form);
     isBusy.value = true;
-    failure.value = await onSubmit((name) => readField(form, fields, name)).then(() => undefined, toApiError);
+    const send = async (): Promise<unknown> => onSubmit((name) => readField(form, fields, name));
+    failure.value = await send().then(() => undefined, toApiError);
     isBusy.value = false;
     localChangeCount.value += 1;
   };

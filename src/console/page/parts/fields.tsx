@@ -13,6 +13,7 @@ interface FieldProps {
   readonly name: string;
   readonly value?: string | number | undefined;
   readonly isOptional?: boolean;
+  /** A number is typed as text: browsers drop what they do not expect, so that `1,5` would become 15, and `2 TB` 2. */
   readonly type?: 'password' | 'number' | 'date';
   readonly placeholder?: string;
   readonly autocomplete?: string;
@@ -31,7 +32,7 @@ export function Field({ label, name, value = '', isOptional, type, placeholder, 
         autocapitalize="none"
         spellcheck={false}
         onFocus={({ currentTarget }) => currentTarget.select()}
-        {...({ type, ...(type === 'number' && { min: 0, step: 'any' }) } as object)}
+        {...((type === 'number' ? { inputmode: 'decimal' } : { type }) as object)}
       />
     </label>
   );

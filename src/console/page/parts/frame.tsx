@@ -19,6 +19,7 @@ import { type Actions, Menu, MenuButton } from './menu.tsx';
 import { Button } from './page.tsx';
 import { Sidebar } from './sidebar.tsx';
 import { clockText } from './time.tsx';
+import { withoutPadding } from './typed-text.ts';
 
 const shortcuts = [
   ['Arrow keys, Home, End', 'Move between items'],
@@ -70,7 +71,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
           <form
             onSubmit={(event) => {
               event.preventDefault();
-              navigate(href('search', '/', { words: search.current?.value }));
+              navigate(href('search', '/', { words: withoutPadding(search.current?.value ?? '') }));
             }}
           >
             <input
