@@ -101,6 +101,15 @@ test('a refused login, no accepted recipient and the wrong encryption each name 
   assert.equal(delivered, []);
 });
 
+test('a sender that Microsoft 365 refuses after the message gets the same remedy as one that is refused before', async () => {
+  const { mail } = await serveMail({
+    disabledCommands: ['STARTTLS'],
+    onData: (stream, _, done) => void stream.resume().on('end', () => done(smtpError(554, '5.2.252 SendAsDenied'))),
+  });
+
+  assert.match((await sendMail(mail))?.reason ?? '', /554 5.2.252.*may send as the sender/);
+});
+
 test('mail trusts the same authorities, and uses the same proxy, with TLS and with STARTTLS', async () => {
   const [{ path, ...tls }, { seen }] = [await makeCertificate(), await serveProxy()];
   for (const encryption of ['tls', 'starttls'] as const) {

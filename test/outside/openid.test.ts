@@ -21,6 +21,7 @@ const usual = {
   userInfoStatus: 200,
   claims: { name: 'Anna', groups: ['staff'] } as object,
   metadata: {},
+  inToken: (issuer: string) => issuer,
   /** What root has typed. */
   typed: (issuer: string) => issuer,
 };
@@ -33,7 +34,8 @@ async function logIn(change: Partial<typeof usual>): Promise<string> {
   };
   const idToken = (): string => {
     const now = Math.floor(Date.now() / 1000) + aheadSeconds;
-    const payload = { iss: issuer, aud: clientId, sub: '1', nonce: 'n', iat: now, nbf: now, exp: now + 60, ...claims };
+    const iss = (change.inToken ?? usual.inToken)(issuer);
+    const payload = { iss, aud: clientId, sub: '1', nonce: 'n', iat: now, nbf: now, exp: now + 60, ...claims };
     const text = [{ alg: algorithm }, payload]
       .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
       .join('.');
@@ -83,7 +85,7 @@ async function logIn(change: Partial<typeof usual>): Promise<string> {
     query: 'code=c&state=s',
   };
   return redeemCode(settings, { ...flow, isComplete: (some) => hasNeededClaims(some, settings) }, signal).then(
-    (all) => `groups: ${all['groups']}`,
+    (all) => (all.iss === issuer ? `groups: ${all['groups']}` : `issuer: ${all.iss}`),
     describeFailure,
   );
 }
@@ -101,6 +103,8 @@ const cases: readonly (readonly [string, Partial<typeof usual>, string | RegExp]
   ["the URL of the provider's start page", { typed: (url) => new URL(url).origin }, 'has no OpenID configuration'],
   ['an issuer without HTTPS', { typed: () => 'http://login.test' }, 'must begin with https://'],
   ['an issuer under another name', { metadata: { issuer: 'https://login.test' } }, 'calls itself https://login.test.'],
+  ['Google, whose tokens may lack the scheme', { inToken: (url) => url.replace('http://', '') }, 'groups: staff'],
+  ['a token of another issuer', { inToken: (url) => `${url.replace('http://', '')}other` }, /"iss"/],
   ["Entra's issuer for all tenants", { metadata: { issuer: 'https://login.test/{tenantid}/v2.0' } }, 'Entra tenant'],
   [
     'a provider without a signing key',

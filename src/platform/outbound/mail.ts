@@ -86,7 +86,8 @@ const hints: Readonly<Record<string, string>> = {
 
 function mailError(server: string, cause: SmtpConnection.SMTPError): OffshoreError {
   const { response, command = '', code } = cause;
-  const step = command.split(' ')[0] ?? '';
+  // Microsoft 365 refuses a sender only after the message.
+  const step = response?.includes('SendAsDenied') ? 'MAIL' : (command.split(' ')[0] ?? '');
   if (response !== undefined) {
     const message = `${server} refused ${step === 'AUTH' ? 'the login' : 'the mail'} (${oneLine(response)})`;
     return new OffshoreError('remote-refused', { hint: hints[step] }, { cause, message });

@@ -66,12 +66,14 @@ export async function redeemCode(
       options,
     ),
   );
-  const tokens = await oauth.processAuthorizationCodeResponse(provider, client, response, {
+  const signer = await asNamedInToken(provider, response);
+  const tokens = await oauth.processAuthorizationCodeResponse(signer, client, response, {
     expectedNonce: flow.nonce,
     requireIdToken: true,
   });
   await oauth.validateApplicationLevelSignature(provider, response, options);
-  const claims = mustExist(oauth.getValidatedIdTokenClaims(tokens), 'an ID token was required');
+  const validated = mustExist(oauth.getValidatedIdTokenClaims(tokens), 'an ID token was required');
+  const claims = { ...validated, iss: provider.issuer };
   if (provider.userinfo_endpoint === undefined) return claims;
   try {
     const userInfo = await oauth.userInfoRequest(provider, client, tokens.access_token, options);
@@ -139,6 +141,16 @@ async function requestTokens(
     first ??= response;
   }
   return mustExist(first, 'a method was tried');
+}
+
+/** Google's ID tokens may name the issuer without its scheme. They are still verified with the keys of `provider`. */
+async function asNamedInToken(
+  provider: oauth.AuthorizationServer,
+  response: Response,
+): Promise<oauth.AuthorizationServer> {
+  const [, payload = ''] = /"id_token"\s*:\s*"[\w-]+\.([\w-]+)/.exec(await response.clone().text()) ?? [];
+  const issuer = provider.issuer.replace(/^https?:\/\//, '');
+  return Buffer.from(payload, 'base64url').includes(`"iss":"${issuer}"`) ? { ...provider, issuer } : provider;
 }
 
 function requestOptions({ issuer }: OpenIdSettings, signal: AbortSignal) {

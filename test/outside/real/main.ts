@@ -1,6 +1,8 @@
 // `npm run prove -- outside`: logs in through two real OpenID providers, and sends alarms through a real Postfix.
-// Requires root and the Debian packages glewlwyd, postfix and sqlite3.
+// Requires root and the Debian packages ca-certificates, glewlwyd, postfix and sqlite3.
 
+import { execFileSync, spawnSync } from 'node:child_process';
+import { copyFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { until } from '../../cluster/cluster-status.ts';
 import { withCluster } from '../../cluster/live-cluster.ts';
@@ -15,8 +17,23 @@ import { startPostfix } from './postfix.ts';
 toldOptions({ name: 'outside', about: 'Uses real OpenID providers and a real mail server.' }, {});
 
 const say = (line: string) => process.stdout.write(`${line}\n`);
+// In a mount namespace, so that the system's real store of certificates stays as it is.
+if (process.env['OFFSHORE_OWN_MOUNTS'] === undefined) {
+  const script = 'for d in /etc/ssl/certs /usr/local/share/ca-certificates; do mount -t tmpfs none $d; done; exec "$@"';
+  const command = [
+    '--mount',
+    'sh',
+    '-ec',
+    script,
+    'sh',
+    process.execPath,
+    ...process.execArgv,
+    ...process.argv.slice(1),
+  ];
+  const env = { ...process.env, OFFSHORE_OWN_MOUNTS: '1', NODE_EXTRA_CA_CERTS: '', SSL_CERT_FILE: '' };
+  process.exit(spawnSync('unshare', command, { env, stdio: 'inherit' }).status ?? 1);
+}
 const certificate = await makeCertificate();
-process.env['SSL_CERT_FILE'] = certificate.path;
 
 await withCluster({ trackers: 1, gateways: 1 }, async (cluster) => {
   const gateway = new DavUser(cluster.url('gateway-1'));
@@ -60,6 +77,9 @@ await withCluster({ trackers: 1, gateways: 1 }, async (cluster) => {
     recipients,
   } as const;
   await root.call('setAlarms', { name: 'Büro', delayMs: 1000, mail });
+  assert.match(JSON.stringify(await root.call('testAlarms', {})), /not trusted.*the system's store/);
+  copyFileSync(certificate.path, '/usr/local/share/ca-certificates/home.crt');
+  execFileSync('/usr/sbin/update-ca-certificates', ['--hooksdir', '/nonexistent']);
   const result = JSON.stringify(await root.call('testAlarms', {}));
   say(`Postfix, with one wrong recipient: ${result}`);
   assert.match(result, /typo@example\.test \(550 .*User unknown/);
