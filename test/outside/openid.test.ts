@@ -37,7 +37,7 @@ async function logIn(change: Partial<typeof usual>): Promise<string> {
     const iss = (change.inToken ?? usual.inToken)(issuer);
     const payload = { iss, aud: clientId, sub: '1', nonce: 'n', iat: now, nbf: now, exp: now + 60, ...claims };
     const text = [{ alg: algorithm }, payload]
-      .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+      .map((part) => Buffer.from(JSON.stringify(part, undefined, 1)).toString('base64url'))
       .join('.');
     const signature =
       algorithm === 'HS256'

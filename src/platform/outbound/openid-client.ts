@@ -150,7 +150,13 @@ async function asNamedInToken(
 ): Promise<oauth.AuthorizationServer> {
   const [, payload = ''] = /"id_token"\s*:\s*"[\w-]+\.([\w-]+)/.exec(await response.clone().text()) ?? [];
   const issuer = provider.issuer.replace(/^https?:\/\//, '');
-  return Buffer.from(payload, 'base64url').includes(`"iss":"${issuer}"`) ? { ...provider, issuer } : provider;
+  try {
+    const claims = JSON.parse(Buffer.from(payload, 'base64url').toString()) as { readonly iss?: unknown };
+    return claims.iss === issuer ? { ...provider, issuer } : provider;
+  } catch {
+    // The library reports what is wrong with the token.
+    return provider;
+  }
 }
 
 function requestOptions({ issuer }: OpenIdSettings, signal: AbortSignal) {
