@@ -57,6 +57,9 @@ export const uploadLimits = {
   bundlesMergedMax: 16,
   /** Shorter bundles are merged with their neighbours once they have been left alone. */
   bundleSmallBytes: 512 * KiB,
+  /** Merging waits while clients write more files than this, measured over the window. */
+  bundleBusyFilesPerSecond: 50,
+  bundleRateWindowMs: 10 * second,
   bundleSearchPauseMs: 1 * minute,
   bundleSearchPauseMsWhenFull: 10 * second,
   /**

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ChunkId } from '../../../base/ids.ts';
 import { KiB, limits } from '../../../base/limits.ts';
-import { type FileInChunk, planBundle, withoutGrowth } from './bundle-plan.ts';
+import { type FileInChunk, planBundle, filesOfFirstChunks } from './bundle-plan.ts';
 
 function fileIn(chunk: string, length: number, offset: number, bytes: number): FileInChunk {
   return { chunk: { chunk: chunk as ChunkId, bytes: length }, offset, bytes };
@@ -39,7 +39,9 @@ test('files beyond the size or file limit of a bundle are left out of the plan',
 
 test('on a full disk only small chunks are merged', () => {
   const selected = (...lengths: number[]): string =>
-    withoutGrowth(lengths.flatMap((length, at) => [0, 10].map((offset) => fileIn(`${at}`, length * KiB, offset, 10))))
+    filesOfFirstChunks(
+      lengths.flatMap((length, at) => [0, 10].map((offset) => fileIn(`${at}`, length * KiB, offset, 10))),
+    )
       .map(({ chunk }) => chunk.chunk)
       .join('');
   assert.is(selected(1920, 1920), '00');

@@ -48,10 +48,10 @@ export function planBundle<File extends FileInChunk>(candidates: readonly File[]
 }
 
 /**
- * The files of the first chunk, and of the next ones while together they are small. On a full disk a bundle must not be
- * larger than the chunk that it replaces: it would take the reserve, and fit nowhere else once that chunk is deleted.
+ * The files of the first chunk, and of the next ones while together they are small. On a full disk, a large bundle must
+ * not outgrow the chunk that it replaces: it would take the reserve, and fit nowhere else once that chunk is deleted.
  */
-export function withoutGrowth<File extends FileInChunk>(files: readonly File[]): readonly File[] {
+export function filesOfFirstChunks<File extends FileInChunk>(files: readonly File[]): readonly File[] {
   const chunks = new Set<string>();
   let bytes = 0;
   const end = files.findIndex(({ chunk }) => {

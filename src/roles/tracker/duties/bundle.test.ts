@@ -130,8 +130,8 @@ test('when disks are full and history is already pruned, a bundle with little ga
   );
 });
 
-test('while space is short, large bundles are rewritten one at a time, and small files are not merged', async () => {
-  const { world, reclaimer, requests, round } = await setUp();
+test('while space is short, large bundles are rewritten one at a time, and small files wait', async () => {
+  const { world, reclaimer, requests, round, locationOf } = await setUp();
   for (const name of ['a', 'b']) {
     const content = bundled(name, 0, world.state.index);
     const bundle = { ...content.bundle, bytes: limits.bundleSmallBytes };
@@ -149,6 +149,37 @@ test('while space is short, large bundles are rewritten one at a time, and small
     requests.map(({ chunks }) => chunks.length),
     [1, 1],
   );
+  reclaimer.pressure = 'ample';
+  await round();
+  assert.is.not(await locationOf('/c'), 'chunked');
+});
+
+test('while clients write many files, merging waits, but the bytes of a rejected file are still dropped', async () => {
+  const { world, round, locationOf } = await setUp();
+  for (const name of ['a', 'b']) await world.state.run([chunkedFile(`/${name}`, entriesOf(name), world.state.index)]);
+  await world.state.run([bundledFile('/kept', bundled('kept', 0, world.state.index))]);
+  await round();
+  const writeQuickly = async (prefix: string) => {
+    for (let i = 0; i < 1100; i += 100)
+      await world.state.run(
+        Array.from({ length: 100 }, (_, at) =>
+          chunkedFile(`/${prefix}${i + at}`, entriesOf(`${prefix}${i + at}`), world.state.index),
+        ),
+      );
+    await world.clock.advance(limits.bundleRateWindowMs);
+    await round();
+  };
+  for (const prefix of ['c', 'd']) {
+    await world.clock.advance(limits.bundleQuietMs - limits.bundleRateWindowMs);
+    await round();
+    await writeQuickly(prefix);
+  }
+  assert.is(await locationOf('/a'), 'chunked');
+  assert.is.not(await locationOf('/kept'), chunkNamed('kept'));
+  await world.clock.advance(limits.bundleRateWindowMs);
+  await round();
+  assert.is.not(await locationOf('/a'), 'chunked');
+  assert.equal(audit(await StateRows.of(world.state.machine)), []);
 });
 
 test('half-empty bundles are merged, and a fuller bundle is left alone', async () => {

@@ -8,16 +8,16 @@ import type { PageId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { errorFields, type Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { spanOf } from '../../../storage/meta/core/content/bundles.ts';
 import type { ClassPage } from '../../../storage/meta/core/records/records-content.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { filesToMerge, type SmallFile } from '../../../storage/meta/query-bundles.ts';
 import { BundleBuilder, type BundleBuilderDeps } from '../bundle-builder.ts';
-import { withoutGrowth } from '../core/bundle-plan.ts';
+import { filesOfFirstChunks } from '../core/bundle-plan.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
 import { readStored } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
+import { MergeSchedule } from './merge-schedule.ts';
 import type { SpaceReclaimer } from './reclaim-space.ts';
 
 export type BundlerDeps = BundleBuilderDeps & {
@@ -44,15 +44,7 @@ export class Bundler implements Duty {
   #nextSearchMs = 0;
   /** The usage threshold of that search. */
   #searchThreshold: number = limits.bundleInUseMax;
-  /**
-   * The next content number at an earlier time. Spans before `#idleSpans` are old enough to merge, and spans before
-   * `#span` are done.
-   */
-  #checkpoint: { readonly atMs: number; readonly next: number } | undefined;
-  #idleSpans = 0;
-  /** When more spans become old enough. */
-  #nextIdleMs = 0;
-  #span = 0;
+  readonly #merges = new MergeSchedule();
   /** Drops to one after a failure, so that an unreadable bundle does not keep others from being rewritten. */
   #mergeLimit: number = limits.bundlesMergedMax;
   /** Until when each failed bundle is skipped. */
@@ -85,24 +77,26 @@ export class Bundler implements Duty {
       const files = await this.#move(candidates, signal);
       if (files > 0) log.info('files.bundled', { files });
       // Recent rewrites free space as soon as seeders have deleted the old bundles.
-      else if (this.#deps.reclaimer.pressure !== 'ample') return this.restMs;
+      else if (this.#isSpaceShort) return this.restMs;
       const pauseMs = files === 0 ? limits.conversionRestMsMax : restFactor * (clock.monotonicMs() - startMs);
       await sleep(Math.min(limits.conversionRestMsMax, pauseMs), clock, signal);
     }
     return this.restMs;
   }
 
+  get #isSpaceShort(): boolean {
+    return this.#deps.reclaimer.pressure !== 'ample';
+  }
+
   /** Even without a new entry, there is work when a search is unfinished or files have been idle for long enough. */
   #nextMs(): number {
-    if (this.#deps.reclaimer.pressure !== 'ample') return this.restMs;
-    if (this.#cursor !== undefined || this.#span < this.#idleSpans) return this.restMs;
-    return Math.max(this.restMs, Math.min(this.#nextSearchMs, this.#nextIdleMs) - this.#deps.clock.monotonicMs());
+    if (this.#isSpaceShort || this.#cursor !== undefined) return this.restMs;
+    return Math.max(this.restMs, Math.min(this.#nextSearchMs, this.#merges.dueMs) - this.#deps.clock.monotonicMs());
   }
 
   async #move(candidates: Candidates, signal: AbortSignal): Promise<number> {
     try {
-      const isShort = this.#deps.reclaimer.pressure !== 'ample';
-      const { files } = await this.#builder.move(isShort ? withoutGrowth(candidates.files) : candidates.files, signal);
+      const { files } = await this.#builder.move(candidates.files, signal);
       this.#mergeLimit = limits.bundlesMergedMax;
       return files;
     } catch (error) {
@@ -112,7 +106,7 @@ export class Bundler implements Duty {
       // A full disk is not the fault of any bundle.
       if (error.code === 'disk-full' && candidates.bundles.length > 0) return 0;
       const [only, ...more] = candidates.bundles;
-      if (only === undefined) this.#span += 1;
+      if (only === undefined) this.#merges.finishSpan();
       else if (more.length === 0) this.#failed.set(only.page, this.#deps.clock.monotonicMs() + limits.passRestMsMax);
       this.#mergeLimit = 1;
       return 0;
@@ -135,11 +129,19 @@ export class Bundler implements Duty {
   /** The files of the first few bundles that have the same class. */
   async #filesOf(all: readonly ClassPage[], queries: MetaQueries): Promise<Candidates | undefined> {
     const eligible = all.filter(({ page }) => !this.#failed.has(page));
-    const bundles = eligible.filter(({ classCode }) => classCode === eligible[0]?.classCode).slice(0, this.#mergeLimit);
-    if (bundles.length === 0) return undefined;
+    const bundles: ClassPage[] = [];
     const files: SmallFile[] = [];
-    for (const bundle of bundles) files.push(...(await queries.filesOfBundle(bundle)));
-    return { files, bundles };
+    for (const bundle of eligible.filter(({ classCode }) => classCode === eligible[0]?.classCode)) {
+      const more = await queries.filesOfBundle(bundle);
+      if (this.#limitBySpace([...files, ...more]).length < files.length + more.length) break;
+      files.push(...more);
+      if (bundles.push(bundle) === this.#mergeLimit) break;
+    }
+    return bundles.length === 0 ? undefined : { files, bundles };
+  }
+
+  #limitBySpace(files: readonly SmallFile[]): readonly SmallFile[] {
+    return this.#isSpaceShort ? filesOfFirstChunks(files) : files;
   }
 
   async #findSparse(queries: MetaQueries, nowMs: number): Promise<Candidates | undefined> {
@@ -180,7 +182,7 @@ export class Bundler implements Duty {
 
   /**
    * Files that were published together have adjacent numbers and are read together. A lone small file among larger ones
-   * is left as it is, and so are all while space is short, unless their bundle contains orphaned bytes.
+   * is left as it is.
    */
   async #findMergeable(queries: MetaQueries, nowMs: number): Promise<Candidates | undefined> {
     // Capped by the grace period, so that chunks of short-lived files are not kept longer than other chunks.
@@ -188,27 +190,23 @@ export class Bundler implements Duty {
       limits.bundleQuietMs,
       (await queries.facts())?.settings.collectGraceMs ?? limits.bundleQuietMs,
     );
-    if (this.#checkpoint === undefined || nowMs - this.#checkpoint.atMs >= idleMs) {
-      const next = await queries.nextContent();
-      const old = this.#checkpoint?.next ?? 0;
-      if (old !== next) this.#span = Math.min(this.#span, spanOf(old));
-      // The last span qualifies once it stops growing.
-      this.#idleSpans = spanOf(old) + (old === next ? 1 : 0);
-      this.#checkpoint = { atMs: nowMs, next };
-    }
-    this.#nextIdleMs = this.#checkpoint.atMs + idleMs;
-    for (let scanned = 0; this.#span < this.#idleSpans && scanned < limits.bundleSpansMax; scanned += 1) {
-      const bundled = await queries.pinned((view) => filesToMerge(view, this.#span));
+    const merges = this.#merges;
+    merges.update({ atMs: nowMs, next: await queries.nextContent() }, idleMs, this.#isSpaceShort);
+    for (let scanned = 0; scanned < limits.bundleSpansMax; scanned += 1) {
+      const { span } = merges;
+      if (span === undefined) break;
+      const bundled = await queries.pinned((view) => filesToMerge(view, span));
       const all =
-        this.#deps.reclaimer.pressure === 'ample'
-          ? [...(await queries.lonelyFiles(this.#span)), ...bundled]
+        merges.scope === 'all'
+          ? [...(await queries.lonelyFiles(span)), ...bundled]
           : bundled.filter(({ hasOrphans }) => hasOrphans);
       for (const code of new Set(all.map(({ classCode }) => classCode))) {
         const files = all.filter(({ classCode }) => classCode === code);
         const hasOrphans = bundled.some((each) => each.hasOrphans && each.classCode === code);
-        if (hasOrphans || new Set(files.map(({ page }) => page)).size > 1) return { files, bundles: [] };
+        if (hasOrphans || new Set(files.map(({ page }) => page)).size > 1)
+          return { files: this.#limitBySpace(files), bundles: [] };
       }
-      this.#span += 1;
+      merges.finishSpan();
     }
     return undefined;
   }
