@@ -45,6 +45,10 @@ test('a name cannot become a mention, a link or a header', () => {
     text: 'a\r\nClick: b\n&lt;!channel&gt; @everyone [a](b)',
     mrkdwn: false,
   });
+  const mattermost = { url: 'https://chat.example.org/hooks/abc', format: 'slack' } as const;
+  assert.equal(JSON.parse(webhookRequest(mattermost, message).body), {
+    text: 'a\r\nClick: b\n\\<!channel\\> \\@\u200beveryone \\[a\\](b)',
+  });
   assert.equal(JSON.parse(webhookRequest({ url, format: 'discord' }, message).body), {
     content: 'a\r\nClick: b\n\\<!channel\\> \\@everyone \\[a\\](b)',
     allowed_mentions: { parse: [] },

@@ -72,13 +72,16 @@ export function webhookRequest(
         body: text,
       };
     case 'slack':
+      // Mattermost takes Slack's format, but renders Markdown and finds mentions even after a backslash.
+      if (new URL(url).pathname.includes('/hooks/'))
+        return json({ text: escapeMarkdown(`${title}\n${text}`).replaceAll('@', '@\u200b') });
       return json({
         text: `${title}\n${text}`.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
         mrkdwn: false,
       });
     case 'discord':
       return json({
-        content: `${title}\n${text}`.replace(/[\\*_~`|<>[\]#@]/g, '\\$&'),
+        content: escapeMarkdown(`${title}\n${text}`),
         allowed_mentions: { parse: [] },
       });
     case 'json':
@@ -88,4 +91,8 @@ export function webhookRequest(
     default:
       return unreachable(format);
   }
+}
+
+function escapeMarkdown(text: string): string {
+  return text.replace(/[\\*_~`|<>[\]#@]/g, '\\$&');
 }
