@@ -162,7 +162,9 @@ skipGroupIf(missingForMount(), () => {
     await two.bash('rmdir volumes/crash');
     await two.startMounter();
     assert.is(await two.bash(waitFor('cat stays/mount/f')), 'synced');
-    assert.is(await two.bash(waitFor(`stat -c %s ${subPath}`)), '0', 'the dead subPath mount is gone');
+    // The kernel may answer `stat` on a dead mount from its cache, but opening the file fails.
+    const size = await two.bash(`${waitFor(`cat ${subPath}`)}; stat -c %s ${subPath}`);
+    assert.is(size, '0', 'the dead subPath mount is gone');
     await two.unpublish('crash', 'stays');
     assert.is(await two.bash('ls stays; ls volumes/crash'), 'vol_data.json\nf');
   });
