@@ -131,17 +131,14 @@ export class Bundler implements Duty {
     const eligible = all.filter(({ page }) => !this.#failed.has(page));
     const bundles: ClassPage[] = [];
     const files: SmallFile[] = [];
-    for (const bundle of eligible.filter(({ classCode }) => classCode === eligible[0]?.classCode)) {
+    const sameClass = eligible.filter(({ classCode }) => classCode === eligible[0]?.classCode);
+    for (const bundle of sameClass.slice(0, this.#mergeLimit)) {
       const more = await queries.filesOfBundle(bundle);
-      if (this.#limitBySpace([...files, ...more]).length < files.length + more.length) break;
+      if (this.#isSpaceShort && filesOfFirstChunks([...files, ...more]).length < files.length + more.length) break;
       files.push(...more);
-      if (bundles.push(bundle) === this.#mergeLimit) break;
+      bundles.push(bundle);
     }
     return bundles.length === 0 ? undefined : { files, bundles };
-  }
-
-  #limitBySpace(files: readonly SmallFile[]): readonly SmallFile[] {
-    return this.#isSpaceShort ? filesOfFirstChunks(files) : files;
   }
 
   async #findSparse(queries: MetaQueries, nowMs: number): Promise<Candidates | undefined> {
@@ -204,7 +201,7 @@ export class Bundler implements Duty {
         const files = all.filter(({ classCode }) => classCode === code);
         const hasOrphans = bundled.some((each) => each.hasOrphans && each.classCode === code);
         if (hasOrphans || new Set(files.map(({ page }) => page)).size > 1)
-          return { files: this.#limitBySpace(files), bundles: [] };
+          return { files: this.#isSpaceShort ? filesOfFirstChunks(files) : files, bundles: [] };
       }
       merges.finishSpan();
     }
