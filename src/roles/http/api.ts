@@ -97,7 +97,7 @@ function matches(pattern: string, path: string): boolean {
   return (isOpen ? wanted.length <= actual.length : wanted.length === actual.length) && wanted.every((segment, i) => segment.startsWith(':') || segment === '*' || segment === actual[i]);
 }
 
-/** Any error as a problem. What no code stands for is `internal` to the peer and logged here with its stack. */
+/** Any error as a problem. What no code stands for is `internal` to the peer and logged here with its stack, unless the peer has hung up. */
 async function problemAnswer(c: Context, error: unknown, deps: ApiDeps): Promise<Response> {
   if (isOffshoreError(error)) {
     const problem = toProblemAnswer(error);
@@ -108,7 +108,7 @@ async function problemAnswer(c: Context, error: unknown, deps: ApiDeps): Promise
   if (error instanceof AssertionError) {
     deps.log.error('bug', errorFields(error));
     deps.onBug(error);
-  } else {
+  } else if (!c.req.raw.signal.aborted) {
     deps.log.error('request.failed', { method: c.req.method, path: c.req.path, ...errorFields(error) });
   }
   return response;
