@@ -26,6 +26,7 @@ export interface Input {
 export type Pull = (signal: AbortSignal) => Promise<Uint8Array | undefined>;
 
 const newline = 10;
+const carriageReturn = 13;
 
 export class ByteInput implements Input {
   readonly isTerminal = false;
@@ -38,7 +39,8 @@ export class ByteInput implements Input {
   }
 
   async nextLine(options: LineRequest): Promise<string | undefined> {
-    if (!this.#hasBegun) await this.#beginText(options.signal);
+    const isFirst = !this.#hasBegun;
+    if (isFirst) await this.#beginText(options.signal);
     const parts: Uint8Array[] = [];
     let total = 0;
     for (;;) {
@@ -58,8 +60,12 @@ export class ByteInput implements Input {
         throw lineTooLong();
       }
       const next = await this.#pull(options.signal);
-      if (next === undefined) return parts.length === 0 ? undefined : decode(parts);
-      this.#rest = next;
+      if (next !== undefined) this.#rest = next;
+      // As in `normalizeText`, a lone CR ends a line only in a text without LF.
+      else if (isFirst && parts.some((part) => part.includes(carriageReturn))) {
+        this.#rest = concatBytes(parts.splice(0)).map((byte) => (byte === carriageReturn ? newline : byte));
+        total = 0;
+      } else return parts.length === 0 ? undefined : decode(parts);
     }
   }
 
