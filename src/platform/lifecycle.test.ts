@@ -74,4 +74,16 @@ test('stopping twice stops once', async () => {
   assert.is(count, 1);
 });
 
+test('a stop before a restart waits for a slow resource beyond the usual limits', async () => {
+  const clock = new ManualClock();
+  const lifecycle = new Lifecycle({ clock }, 7, 10);
+  const stopped: string[] = [];
+  for (const name of ['a', 'b']) lifecycle.own(name, name, (it) => new Promise<void>((resolve) => clock.schedule(30, () => resolve(void stopped.push(it)))));
+
+  const stopping = lifecycle.stop(35).then((failures) => [failures, [...stopped]]);
+  await clock.advance(100);
+
+  assert.equal(await stopping, [[], ['b', 'a']]);
+});
+
 test.run();

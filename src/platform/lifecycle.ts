@@ -35,17 +35,17 @@ export class Lifecycle {
     return resource;
   }
 
-  /** Stops everything, newest first; later calls wait for the first. What did not stop cleanly is returned, never thrown. */
-  stop(): Promise<readonly StopFailure[]> {
-    this.#stopping ??= this.#stopAll();
+  /** Stops everything, newest first; later calls wait for the first. What did not stop cleanly is returned, never thrown. `stepMs` replaces both limits. */
+  stop(stepMs?: number): Promise<readonly StopFailure[]> {
+    this.#stopping ??= this.#stopAll(stepMs);
     return this.#stopping;
   }
 
-  async #stopAll(): Promise<readonly StopFailure[]> {
+  async #stopAll(stepMs: number | undefined): Promise<readonly StopFailure[]> {
     const failures: StopFailure[] = [];
     const endMs = this.#clock.monotonicMs() + this.#allMsMax;
     for (let each = this.#owned.pop(); each !== undefined; each = this.#owned.pop()) {
-      const reason = await this.#stopOne(each, Math.min(this.#stepMsMax, Math.max(0, endMs - this.#clock.monotonicMs())));
+      const reason = await this.#stopOne(each, stepMs ?? Math.min(this.#stepMsMax, Math.max(0, endMs - this.#clock.monotonicMs())));
       if (reason !== undefined) failures.push({ resource: each.name, reason });
     }
     return failures;

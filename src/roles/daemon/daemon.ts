@@ -227,7 +227,8 @@ async function finish(end: End, { lifecycle, log, clock, startMs, machine }: Fin
   if (end.kind === 'failed' && end.error instanceof AssertionError) return exitFailed;
   log.info('process.stopping', end.kind === 'signal' ? { signal: end.signal } : { reason: end.kind === 'restart' ? end.reason : 'a role failed' });
   if (end.kind === 'restart') (await import('../../platform/http-server.ts')).cutAllConnections();
-  const failures = await lifecycle.stop();
+  // Nothing waits for a restart, and a role that is still stopping would keep its port.
+  const failures = await lifecycle.stop(end.kind === 'restart' ? limits.roleStopMsMax : undefined);
   for (const failure of failures) log.error('process.stop-failed', { resource: failure.resource, error: failure.reason });
   log.info('process.stopped', { ms: Math.round(clock.monotonicMs() - startMs) });
   // The owner of a machine reads its last lines, and no JSON.

@@ -51,6 +51,18 @@ export async function findPeers(
   return found.filter(({ name, url }) => name !== machine.name && url !== ownUrl);
 }
 
+/**
+ * Adds the trackers that were seen before a restart, newest first, unless their name or address is taken. Such a tracker
+ * may be restarting too, and if each machine forgot the other, they would keep restarting each other.
+ */
+export function withEarlierPeers(
+  current: readonly TrackerAddress[],
+  earlier: readonly TrackerAddress[],
+): readonly TrackerAddress[] {
+  const all = [...current, ...earlier];
+  return all.filter(({ name, url }, at) => all.findIndex((other) => other.name === name || other.url === url) === at);
+}
+
 /** Resolves with the trackers that were found, when the roles must restart. Rejects when `signal` aborts. */
 export async function watchNetwork(
   machine: MachineLayout,

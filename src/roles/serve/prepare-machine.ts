@@ -34,7 +34,7 @@ import {
   formerNameOf,
 } from './machine-directory.ts';
 import { readMachineInvitation, redeem, type MachineNode } from './machine-join.ts';
-import { listedTrackersOf, findPeers } from './machine-network.ts';
+import { listedTrackersOf, findPeers, withEarlierPeers } from './machine-network.ts';
 import { checkRestore, pendingRestoreOf, stageRestore, recoverMachine } from './machine-restore.ts';
 import { type MachineLayout, machineRoles } from './machine-roles.ts';
 import { serveError, type ServeOptions } from './serve-options.ts';
@@ -105,10 +105,18 @@ export async function prepareMachine(options: ServeOptions, found: readonly Foun
     if (node.role === 'seeder') await repairSeederIdentities(node.data, node.name).catch(() => undefined);
 
   const expected = recovery?.isRecovered ? [] : join ? others(next.trackers) : known;
-  const current =
+  const responding =
     expected.length === 0 || join
       ? []
       : await findPeers({ ...base, trust, urls: [...found, ...expected].map(({ url }) => url) }, options, expected);
+  const current = withEarlierPeers(
+    responding,
+    found.filter(
+      (each) =>
+        expected.some((peer) => peer.name === each.name) &&
+        !planned.some((role) => role.options.advertise === each.url),
+    ),
+  );
   const peers = [...current, ...expected.filter((each) => !current.some((other) => other.name === each.name))];
   const hasTracker = ['identity', 'invitation', 'node.key'].some((each) => existsSync(`${trackerData}/${each}`));
   const layout: MachineLayout = {

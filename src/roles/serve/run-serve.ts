@@ -51,9 +51,14 @@ async function runMachine(machine: Machine, options: ServeOptions, provision: S3
   let restart:
     | { readonly found: readonly FoundTracker[]; readonly unlockSecret: ClusterSecret | undefined }
     | undefined;
+  // Until the roles are ready, the cluster may not have recorded these addresses.
+  let unrecorded = machine.found ?? [];
   const hooks: MachineHooks = {
     provisioned,
-    onReady: () => announce().catch(warnOf),
+    onReady: () => {
+      unrecorded = [];
+      return announce().catch(warnOf);
+    },
     background: (log, signal) => runMachineBackups(machine, log, signal),
     advise: (role, error) => withMachineAdvice(error, { role, name: machine.name, options }),
     // LevelDB reports a compaction that found no space with the next write, which may come long after space was freed.
@@ -65,7 +70,7 @@ async function runMachine(machine: Machine, options: ServeOptions, provision: S3
     },
     watch: async (tracker, log, signal) => {
       const found = await watchNetwork(machine, { options, tracker, log }, signal);
-      restart = { found, unlockSecret: tracker?.secret() ?? machine.unlockSecret };
+      restart = { found: [...found, ...unrecorded], unlockSecret: tracker?.secret() ?? machine.unlockSecret };
     },
   };
   const { roles, unlockSecret } = machine;
