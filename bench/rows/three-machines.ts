@@ -162,7 +162,7 @@ function command(place: Place, ...args: readonly string[]): string {
   return execFileSync(process.execPath, ['dist/offshore', ...args], {
     env: environmentOf(place),
     encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'ignore'],
+    stdio: ['ignore', 'pipe', 'pipe'],
   });
 }
 
