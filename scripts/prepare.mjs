@@ -3,7 +3,9 @@
 // npm runs it too, with --for-npm: after `npm ci` in a clone, before `npm pack`, and in the copy that `npm install git+URL` makes.
 
 import { spawnSync } from 'node:child_process';
+import { utimesSync } from 'node:fs';
 import { join } from 'node:path';
+import { installFfiAddons } from './build/ffi-addon.mjs';
 import { maybeUnlinkCopy } from './build/global-copy.mjs';
 import { isBuildCurrent, mtimeOf } from './build-inputs.mjs';
 import { installLocked, markInstalled, stampOf } from './locked-packages.mjs';
@@ -14,6 +16,7 @@ const isForNpm = process.argv.includes('--for-npm');
 checkNode();
 if (hasJustInstalled()) markInstalled(root);
 else maybeInstall();
+if (isForNpm && process.env.npm_command === 'pack' && installFfiAddons()) utimesSync(stampOf(root), new Date(), new Date());
 maybeBuild();
 if (isForNpm) maybeUnlinkCopy();
 

@@ -10,18 +10,19 @@ import type { KernelDevice, KernelMessage } from '../mount/device.ts';
 import { errnoCodeOf } from './errno-code.ts';
 import { maybeDeviceCalls } from './fuse/device-calls.ts';
 import { readRequests } from './fuse/read-requests.ts';
-import { mountDevice, mountedAt, mountType, unmount, unmountNow } from './mount-table.ts';
+import { disconnectDevice, mountAsUser } from './fuse/user-mount.ts';
+import { isLocalRoot, mountDevice, mountedAt, mountType, unmount, unmountNow } from './mount-table.ts';
 
 export interface FuseOptions {
   readonly access: 'read' | 'write';
-  /** Who may use it: the kernel compares modes and owners in any case. */
+  /** Who may use it: only the user who mounts it, or all. */
   readonly users: 'root' | 'all';
   /**
    * What files may do to this machine: programs run as their owners (suid), and device nodes lead to devices (dev). Every machine that reaches the cluster
    * can store both, so nothing is usual.
    */
   readonly powers?: readonly ('suid' | 'dev')[];
-  /** The one local user that it is for, unless it is for all; absent: root. */
+  /** The one local user that it is for, unless it is for all; absent: the user of this process. */
   readonly owner?: { readonly uid: number; readonly gid: number };
 }
 
@@ -34,19 +35,27 @@ const statusHead = Buffer.alloc(KiB);
 /** Throws what keeps this directory from being mounted, with the cure. */
 export async function mountFuse(directory: string, options: FuseOptions): Promise<FuseDevice> {
   await makeReady(directory);
-  const file = openDevice();
+  // The kernel must not refuse an ordinary user what root's key allows, unless other users can enter too.
+  const isChecked = isLocalRoot() || options.owner !== undefined || options.users === 'all';
+  const flags = [
+    ...(isChecked ? ['default_permissions'] : []), `max_read=${limits.mountRequestBytesMax}`, ...(options.access === 'read' ? ['ro'] : []), ...(options.users === 'all' ? ['allow_other'] : []),
+    ...(['suid', 'dev'] as const).map((power) => (options.powers?.includes(power) === true ? power : `no${power}`)),
+  ];
+  const file = isLocalRoot() ? await mountAsRoot(directory, [`user_id=${options.owner?.uid ?? 0}`, `group_id=${options.owner?.gid ?? 0}`, ...flags]) : await mountAsUser(directory, flags);
   const device = new FuseDevice(file, directory);
+  device.begin();
+  return device;
+}
+
+async function mountAsRoot(directory: string, flags: readonly string[]): Promise<number> {
+  const file = openDevice();
   try {
-    await mountDevice(file, directory, [
-      `user_id=${options.owner?.uid ?? 0}`, `group_id=${options.owner?.gid ?? 0}`, 'default_permissions', `max_read=${limits.mountRequestBytesMax}`, ...(options.access === 'read' ? ['ro'] : []), ...(options.users === 'all' ? ['allow_other'] : []),
-      ...(['suid', 'dev'] as const).map((power) => (options.powers?.includes(power) === true ? power : `no${power}`)),
-    ]);
+    await mountDevice(file, directory, flags);
+    return file;
   } catch (error) {
     closeSync(file);
     throw error;
   }
-  device.begin();
-  return device;
 }
 
 export class FuseDevice implements KernelDevice {
@@ -55,6 +64,7 @@ export class FuseDevice implements KernelDevice {
   readonly #joined = new Uint8Array(joinedBytesMax);
   readonly #calls = maybeDeviceCalls();
   readonly #onExit: () => void;
+  readonly #disconnected = new AbortController();
   #state: 'mounted' | 'ended' = 'mounted';
   /** Processes by thread, until `#processesUntilMs`. */
   readonly #processes = new Map<number, number>();
@@ -63,7 +73,10 @@ export class FuseDevice implements KernelDevice {
   constructor(file: number, directory: string) {
     this.#file = file;
     this.#directory = directory;
-    this.#onExit = () => unmountNow(directory);
+    this.#onExit = () => {
+      this.#maybeDisconnect();
+      unmountNow(directory);
+    };
   }
 
   begin(): void {
@@ -71,7 +84,7 @@ export class FuseDevice implements KernelDevice {
   }
 
   async receive(take: (message: KernelMessage) => void): Promise<void> {
-    await readRequests(this.#file, take, this.#calls);
+    await readRequests(this.#file, take, this.#calls, this.#disconnected.signal);
     this.#state = 'ended';
     process.off('exit', this.#onExit);
   }
@@ -115,12 +128,19 @@ export class FuseDevice implements KernelDevice {
 
   /** Waits for nobody: who still uses the directory gets errors. */
   async end(): Promise<void> {
-    if (this.#state === 'mounted') await unmount(this.#directory, 'abort');
+    if (this.#state === 'mounted') await unmount(this.#directory, 'abort').finally(() => this.#maybeDisconnect());
   }
 
   /** When nothing of it is in use; throws `busy` otherwise. */
   async endIdle(): Promise<void> {
     if (this.#state === 'mounted') await unmount(this.#directory, 'idle');
+  }
+
+  /** fusermount3 cannot abort a busy mount, but closing the device does. */
+  #maybeDisconnect(): void {
+    if (isLocalRoot() || this.#disconnected.signal.aborted) return;
+    this.#disconnected.abort();
+    disconnectDevice(this.#file);
   }
 
   #writeJoined(parts: readonly Uint8Array[]): void {
@@ -149,7 +169,6 @@ function readProcessOf(thread: number): number {
 
 /** Throws what keeps the directory from being mounted; takes away what a killed process left there. */
 async function makeReady(directory: string): Promise<void> {
-  if (process.getuid?.() !== 0) throw new OffshoreError('permission-denied', { hint: 'Mounting requires root. Use sudo, and add -o allow_other to give other users access.' });
   try {
     const names = readdirSync(directory);
     if (mountedAt(directory) === mountType) throw new OffshoreError('busy', { hint: `To unmount it: offshore umount ${shellWord(directory)}` }, { message: 'A cluster is already mounted here' });
@@ -157,7 +176,9 @@ async function makeReady(directory: string): Promise<void> {
   } catch (error) {
     switch (errnoCodeOf(error)) {
       case 'ENOENT': throw new OffshoreError('not-found', { hint: `Create it first: mkdir -p ${shellWord(directory)}` });
-      case 'EACCES': throw new OffshoreError('busy', { hint: `To unmount it: offshore umount ${shellWord(directory)}` }, { message: 'Already mounted for another user' });
+      case 'EACCES':
+        if (mountedAt(directory) === undefined) throw new OffshoreError('permission-denied', { hint: 'Use a directory that you own.' });
+        throw new OffshoreError('busy', { hint: `To unmount it: offshore umount ${shellWord(directory)}` }, { message: 'Already mounted for another user' });
       case 'ENOTDIR': throw new OffshoreError('not-a-directory');
       case 'ENOTCONN':
         await unmount(directory, 'detach');

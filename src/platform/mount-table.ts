@@ -1,4 +1,4 @@
-// What is mounted on this machine, as the kernel says it, and the two programs that mount(2) and umount2(2) need, because Node has neither.
+// What is mounted on this machine, as the kernel says it, and the programs that mount(2) and umount2(2) need, because Node has neither.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,6 +7,9 @@ import { OffshoreError } from '../base/errors.ts';
 
 /** How mounts of ours are told from others. */
 export const mountType = 'fuse.offshore';
+
+/** Mounts and unmounts for users other than root. */
+export const userMountTool = 'fusermount3';
 
 export interface MountRow {
   readonly path: string;
@@ -41,26 +44,32 @@ export async function mountDevice(device: number, directory: string, options: re
   await runTool('mount', ['-i', '-t', mountType, '-o', all.join(','), 'offshore', directory], device);
 }
 
-/** `detach`: out of sight at once, and gone when nobody uses it any more. `abort`: whoever uses it gets errors from now on. */
+/** `detach`: out of sight at once, and gone when nobody uses it any more. `abort`: whoever uses it gets errors from now on, but only root can do that; for others it is `detach`. */
 export async function unmount(directory: string, how: 'idle' | 'detach' | 'abort'): Promise<void> {
-  await runTool('umount', umountArguments(directory, how));
+  await runTool(...unmountCommand(directory, how));
 }
 
 /** For the last moment of a process. */
 export function unmountNow(directory: string): void {
-  spawnSync('umount', umountArguments(directory, 'abort'), { stdio: 'ignore' });
+  spawnSync(...unmountCommand(directory, 'abort'), { stdio: 'ignore' });
 }
 
-function umountArguments(directory: string, how: 'idle' | 'detach' | 'abort'): string[] {
-  return ['-i', ...(how === 'idle' ? [] : how === 'detach' ? ['-l'] : ['-f', '-l']), directory];
+export function isLocalRoot(): boolean {
+  return process.getuid?.() === 0;
 }
 
+function unmountCommand(directory: string, how: 'idle' | 'detach' | 'abort'): [string, string[]] {
+  if (!isLocalRoot()) return [userMountTool, [how === 'idle' ? '-u' : '-uz', '--', directory]];
+  return ['umount', ['-i', ...(how === 'idle' ? [] : how === 'detach' ? ['-l'] : ['-f', '-l']), directory]];
+}
+
+/** `device` becomes descriptor 3 of the program. */
 export async function runTool(tool: string, args: readonly string[], device?: number): Promise<void> {
-  const child = spawn(tool, args, { stdio: ['ignore', 'ignore', 'pipe', ...(device === undefined ? [] : [device])], env: { ...process.env, LC_ALL: 'C' } });
+  const child = spawn(tool, args, { stdio: ['ignore', 'ignore', 'pipe', ...(device === undefined ? [] : [device])], env: { ...process.env, LC_ALL: 'C', _FUSE_COMMFD: '3' } });
   let said = '';
   child.stderr?.on('data', (part: Buffer) => { said += part.toString(); });
   const ended = await once(child, 'close').catch((cause: unknown) => {
-    throw new OffshoreError('local-io', { tool }, { cause, message: `cannot run ${tool}: install util-linux` });
+    throw new OffshoreError('local-io', { tool }, { cause, message: `cannot run ${tool}: install ${tool === userMountTool ? 'fuse3' : 'util-linux'}` });
   });
   if (ended[0] === 0) return;
   const reason = said.trim().split('\n')[0] ?? '';

@@ -35,17 +35,18 @@ export async function readRequests(
   file: number,
   onMessage: MessageHandler,
   calls: DeviceCalls | undefined,
+  disconnected: AbortSignal,
 ): Promise<void> {
   const buffers = new RequestBuffers();
   const handle = maybeOpenAsPipe(file);
   try {
     if (handle !== undefined)
-      await readInEventLoop(handle, buffers, withInlinePolling(onMessage, { file, buffers, calls }));
+      await readInEventLoop(handle, buffers, withInlinePolling(onMessage, { file, buffers, calls }), disconnected);
     else await Promise.all(Array.from({ length: limits.mountReceivers }, () => readInThread(file, buffers, onMessage)));
   } catch (error) {
     const code = errnoCodeOf(error);
     const isUnmounted = code === 'ENODEV' || code === 'ECONNABORTED';
-    if (!isUnmounted) throw error;
+    if (!isUnmounted && !disconnected.aborted) throw error;
   }
 }
 
@@ -60,7 +61,12 @@ function maybeOpenAsPipe(file: number): PipeHandle | undefined {
   }
 }
 
-function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, onMessage: MessageHandler): Promise<never> {
+function readInEventLoop(
+  handle: PipeHandle,
+  buffers: RequestBuffers,
+  onMessage: MessageHandler,
+  disconnected: AbortSignal,
+): Promise<never> {
   const onread = {
     buffer: () => buffers.take(),
     callback: (length: number, buffer: Uint8Array): boolean => {
@@ -74,6 +80,7 @@ function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, onMessage:
       handle.readStop();
       reject(error);
     };
+    disconnected.addEventListener('abort', () => socket.destroy());
   });
 }
 
@@ -106,6 +113,7 @@ async function readInThread(file: number, buffers: RequestBuffers, onMessage: Me
     const buffer = buffers.take();
     try {
       const { bytesRead } = await readInto(file, buffer, 0, buffer.length, null);
+      if (bytesRead === 0) throw new Error('the device is disconnected');
       onMessage(buffers.toMessage(buffer, bytesRead));
     } catch (error) {
       const code = errnoCodeOf(error);

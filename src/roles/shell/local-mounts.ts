@@ -18,7 +18,7 @@ import { type FuseDevice, mountFuse } from '../../platform/fuse-device.ts';
 import { maybeRaisePriority } from '../../platform/fuse/raise-priority.ts';
 import { machineTag } from '../../platform/machine-tag.ts';
 import { collectGarbage } from '../../platform/memory/garbage.ts';
-import { mountedAt, mountType, unmount } from '../../platform/mount-table.ts';
+import { isLocalRoot, mountedAt, mountType, unmount } from '../../platform/mount-table.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { tuneCompiler } from '../../platform/tune-compiler.ts';
@@ -35,6 +35,7 @@ import { CallerClients } from './caller-clients.ts';
 export function localMounts({ onServe }: { readonly onServe: () => void }): LocalMounts {
   return {
     serve: async (wish, remote, { mounted, warn, connectAs }, signal) => {
+      mustBeAllowedLocally(wish);
       // A cluster that does not answer is told before there is a directory that hangs.
       const root = await statRoot(wish, remote, signal);
       const me = await remote.access.me(signal);
@@ -67,11 +68,19 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       const path = realPath(directory);
       if (mountedAt(path) !== mountType) throw new OffshoreError('bad-request', { hint: 'To list the mounts: findmnt -t fuse.offshore' }, { message: 'No cluster is mounted there' });
       await unmount(path, how).catch((error: unknown) => {
-        if (!(error instanceof OffshoreError) || error.code !== 'busy') throw error;
+        if (!(error instanceof OffshoreError)) throw error;
+        if (/not found in/.test(error.message)) throw new OffshoreError('permission-denied', { hint: 'Use sudo.' }, { message: 'It was mounted by another user' });
+        if (error.code !== 'busy') throw error;
         throw new OffshoreError('busy', { hint: `To see which processes are using it: fuser -vm ${path}. Use --lazy to detach it now and unmount it once it is no longer busy.` });
       });
     },
   };
+}
+
+/** fusermount3 would ignore `suid` and `dev`, and only root may let the processes of other users act under their names. */
+function mustBeAllowedLocally({ as, powers = [] }: MountWish): void {
+  const refused = isLocalRoot() ? [] : [...powers, ...(as === undefined ? [] : ['as=caller'])];
+  if (refused.length > 0) throw new OffshoreError('permission-denied', { hint: 'Use sudo.' }, { message: `-o ${refused.join(',')} requires root on this machine` });
 }
 
 /** Leases and watches need a path without symbolic links. */
@@ -88,7 +97,7 @@ function ownerOf({ as, powers = [] }: MountWish, me: MeAnswer['user']): MountUse
   if (me === undefined || me.uid === 0) return undefined;
   if (powers.length > 0) throw new OffshoreError('permission-denied', {}, { message: `-o ${powers.join(',')} requires root's key` });
   const idOf = (name: string): number => (/^\d{1,10}$/.test(process.env[name] ?? '') ? Number(process.env[name]) : 0);
-  return { user: me, mounter: { uid: idOf('SUDO_UID'), gid: idOf('SUDO_GID') } };
+  return { user: me, mounter: isLocalRoot() ? { uid: idOf('SUDO_UID'), gid: idOf('SUDO_GID') } : { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 } };
 }
 
 /** A folder below the mounted directory would be read by asking this very mount. */

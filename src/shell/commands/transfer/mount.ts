@@ -15,16 +15,16 @@ export class Mount extends ShellCommand {
   static readonly help = {
     category: 'Transfer',
     description: 'Mount the cluster on a local directory',
-    details: `Requires root, Linux and /dev/fuse. Runs until Ctrl-C or umount, in the foreground unless --detach is given.
+    details: `Requires Linux and /dev/fuse; users other than root also need fusermount3 (package fuse3). Runs until Ctrl-C or umount, in the foreground unless --detach is given.
 -o accepts a comma-separated list of these options:
 ro  mount read-only
 root=PATH  mount only this directory of the cluster; the path must be absolute
-allow_other  allow access by users other than root
+allow_other  allow access by other local users
 cache=TIME  cache names and attributes for TIME (default: 30s; 0 disables the cache)
-suid, dev  enable set-id bits and device nodes; use only if you trust every machine that can access the cluster
+suid, dev  enable set-id bits and device nodes; requires root; use only if you trust every machine that can access the cluster
 locks=here  keep file locks local to this mount instead of cluster-wide
 sync  commit each change before its system call returns; by default, changes are committed within a second, or on fsync
-as=caller  authorize each process as the cluster user with its uid, and root as nobody; requires root's key and implies allow_other
+as=caller  authorize each process as the cluster user with its uid, and root as nobody; requires root and root's key, and implies allow_other
 cache-dir=DIR  cache file data in a local directory, which persists across mounts
 cache-size=SIZE  limit the size of that cache (default: 10G)
 With a key other than root's, all processes act as the key's user, whose files appear to belong to the user who ran mount.
