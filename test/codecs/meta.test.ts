@@ -37,7 +37,7 @@ for (const { name, table, rows } of tables) codecLaws(test, { name: `row ${name}
 const settings = plain<Settings>({
   defaultClass: fc.constantFrom('copies=2', 'ec=4+2'), inlineBytes: fc.nat(1024), historyAgeMs: fc.nat(2 ** 31), historyVersions: fc.nat(2 ** 20).map((count) => count + 1), historyThinning: fc.constantFrom('off', '10m/1m,1h/1h,1d/1d', '1m/1s'), collectGraceMs: fc.nat(2 ** 31), quarantineMs: fc.nat(2 ** 31),
   downMs: fc.integer({ min: 10_000, max: day }), maintenanceMs: fc.integer({ min: minute, max: day }), scrubMs: fc.integer({ min: minute, max: day }),
-  restFactor: fc.nat(1000), balance: fc.constantFrom('on', 'off'), consoleHttp: fc.constantFrom('on', 'off'), thumbnails: fc.constantFrom('on', 'off'), compression: fc.constantFrom('on', 'off'), degradedWrites: fc.constantFrom('on', 'off'), s3Cors: fc.constantFrom('none', '*', 'https://a.test,http://b.test:81'), s3Public: fc.constantFrom('on', 'off'), gateway: fc.constantFrom('none', 'http://g:1', 'https://files.example.org/of/us'),
+  restFactor: fc.nat(1000), balance: fc.constantFrom('on', 'off'), consoleHttp: fc.constantFrom('on', 'off'), thumbnails: fc.constantFrom('on', 'off'), compression: fc.constantFrom('on', 'off'), degradedWrites: fc.constantFrom('on', 'off'), tunnels: fc.constantFrom('on', 'off'), s3Cors: fc.constantFrom('none', '*', 'https://a.test,http://b.test:81'), s3Public: fc.constantFrom('on', 'off'), gateway: fc.constantFrom('none', 'http://g:1', 'https://files.example.org/of/us'),
 });
 
 test('settings come back, and an older row of fewer names is read as the same settings ever after', () => {

@@ -23,7 +23,8 @@ export function tlsDial(context: () => SecureContext): Dial {
       ALPNProtocols: [alpnProtocol, 'http/1.1'],
       rejectUnauthorized: false,
     });
-    socket.setNoDelay(true).setKeepAlive(true, options.keepAliveInitialDelay);
+    // Under Wine, a socket that has keep-alive before it is connected fails.
+    socket.setNoDelay(true).once('connect', () => socket.setKeepAlive(true, options.keepAliveInitialDelay));
     return { socket, peer: new Promise((resolve) => socket.once('secureConnect', () => resolve(peerOf(socket)))) };
   };
 }

@@ -7,6 +7,7 @@ export const keyVariables: readonly string[] = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FI
 export const startVariables: readonly string[] = [
   ...keyVariables,
   'OFFSHORE_TRACKER',
+  'OFFSHORE_GATEWAY',
   'OFFSHORE_PROFILE',
   'OFFSHORE_DISCOVERY',
   'OFFSHORE_DISKS',

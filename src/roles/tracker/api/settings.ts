@@ -17,8 +17,8 @@ import { proposeAccessChange as changeAccess, auditCommand } from '../access/rou
 import { lossBySettings } from '../../../storage/meta/history/loss.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 
-/** They shorten the past, lead links elsewhere, or take encryption away. */
-const rootsSettings: ReadonlySet<string> = new Set(['history-age', 'history-versions', 'history-thinning', 'collect-grace', 'quarantine', 'gateway', 's3-public', 's3-cors', 'console-http', levelName, transportName]);
+/** They shorten the past, lead links elsewhere, expose the nodes, or take encryption away. */
+const rootsSettings: ReadonlySet<string> = new Set(['history-age', 'history-versions', 'history-thinning', 'collect-grace', 'quarantine', 'gateway', 's3-public', 's3-cors', 'console-http', 'tunnels', levelName, transportName]);
 
 export function mountSettingsApi(app: Hono, deps: LevelDeps): void {
   mount(app, 'settings', async (c, signal) => {

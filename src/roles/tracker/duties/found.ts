@@ -6,6 +6,7 @@ import { mustExist } from '../../../base/assert.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import type { ConfigSetting } from '../../../storage/meta/core/command.ts';
 import { firstLevel } from '../../../storage/meta/core/levels.ts';
+import { levelOfSetting } from '../../../storage/meta/core/settings.ts';
 import type { Proposer } from '../proposer.ts';
 import { readLocal } from '../tracker-raft.ts';
 import { levelOf, seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
@@ -38,7 +39,8 @@ export class Founder implements Duty {
       // The next round asks again.
       if (level === undefined) return this.restMs;
       const cluster = mustExist(this.#deps.raft.status().cluster, 'a leader knows its cluster');
-      await this.#deps.proposer.one({ kind: 'found', cluster, level, settings: this.#settings }, signal);
+      const tunnels = level >= levelOfSetting('tunnels') ? [{ name: 'tunnels', value: 'on' } as const] : [];
+      await this.#deps.proposer.one({ kind: 'found', cluster, level, settings: [...tunnels, ...this.#settings] }, signal);
     }
     this.#founded = true;
     return undefined;

@@ -42,6 +42,8 @@ export interface Settings {
   readonly compression: 'on' | 'off';
   /** Whether a cluster of two disks stores files on one while the other is absent. */
   readonly degradedWrites: 'on' | 'off';
+  /** Whether gateways relay connections to trackers and seeders. A new cluster is founded with it on. */
+  readonly tunnels: 'on' | 'off';
 }
 
 /** Stands for the missing address, so that every setting has a word. */
@@ -68,6 +70,7 @@ export const defaultSettings: Settings = {
   thumbnails: 'on',
   compression: 'off',
   degradedWrites: 'off',
+  tunnels: 'off',
 };
 
 /** What a setting takes: a whole number between two bounds, one of some words, a storage class, or a base URL that may be missing. */
@@ -112,6 +115,7 @@ export const settingRows = {
   'compression': { field: 'compression', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether seeders compress new data', level: 5 },
   'degraded-writes': { field: 'degradedWrites', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether a cluster of two disks stores one copy while the other disk is down', level: 6 },
   's3-cors': { field: 's3Cors', form: { kind: 'origins' }, about: 'web origins that may use S3 buckets without CORS rules of their own', level: 6 },
+  'tunnels': { field: 'tunnels', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the shell, the library and mounts can connect through a gateway', level: 6 },
 } as const satisfies Record<string, SettingRow>;
 
 export type ConfigName = keyof typeof settingRows;
