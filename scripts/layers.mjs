@@ -68,7 +68,6 @@ export const packageHomes = {
   saxes: ['src/s3/read-xml.ts', 'src/dav/read-xml.ts'],
   oauth4webapi: ['src/platform/outbound/openid-client.ts', 'src/platform/outbound/openid-errors.ts'],
   'multicast-dns': ['src/platform/multicast.ts'],
-  ws: ['src/platform/tunnel/'],
   nodemailer: ['src/platform/outbound/mail.ts'],
   preact: ['src/console/page/'],
   '@preact/signals': ['src/console/page/'],

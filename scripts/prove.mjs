@@ -66,6 +66,7 @@ const proofs = {
   outside: { folder: 'outside/real', on: 'executable', about: 'logins through real OpenID providers, and alarms through Postfix' },
   'bad-days': { folder: 'bad-days', on: 'executable', about: 'whether the printed advice leads out of failures of machines, disks, networks and clocks' },
   survivor: { folder: 'bad-days/survivor', on: 'executable', about: 'a recovery under load, a new router, and idle machines' },
+  laptops: { folder: 'laptops', on: 'executable', about: 'shell, library and mount from another network, through nginx and Caddy' },
   'three-pcs': { folder: 'three-pcs', about: 'the commands of docs/three-pcs.md' },
   recipes: { folder: 'recipes', on: 'executable', about: 'the commands of docs/operations.md, security.md and repair.md' },
   'planted-bugs': { folder: 'planted', about: 'whether the tests detect deliberate bugs' },

@@ -8,6 +8,7 @@ const programs = {
   'chromium-headless-shell': ['chromium-headless-shell', 'fonts-dejavu-core'],
   curl: ['curl'],
   fish: ['fish'],
+  fusermount3: ['fuse3'],
   getfattr: ['attr'],
   litmus: ['litmus'],
   'mkfs.ext4': ['e2fsprogs'],

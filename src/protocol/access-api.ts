@@ -71,6 +71,8 @@ export const trust = objectOf<Trust>({
 export const authorityAnswer = v.object({
   authority: v.exactOptional(authority),
   certificate: v.exactOptional(v.string()),
+  /** The CA that devices install to trust gateways and S3 roles, in PEM, with its SHA-256. */
+  devices: v.exactOptional(v.object({ certificate: v.string(), fingerprint: v.string() })),
 });
 export type AuthorityAnswer = TypeOf<typeof authorityAnswer>;
 
@@ -280,6 +282,8 @@ export const passAnswer = v.object({
   ticket: v.string(),
   /** One proof for each node that the caller may present the ticket to, identified by the node's key. */
   proofs: v.array(v.object({ node: v.string(), proof: v.string() })),
+  /** The `gateway` setting, if clients can tunnel through it. */
+  gateway: v.exactOptional(v.string()),
   /**
    * For seeders and gateways: the data to verify tickets and metrics keys, and a new certificate if the secret was
    * rotated.

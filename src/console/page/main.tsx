@@ -3,6 +3,7 @@
 import { type FunctionComponent, render } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { Login, OpenIdReturn } from './account/login.tsx';
+import { approvalRequest } from './account/approval-request.ts';
 import { Browse } from './files/browse.tsx';
 import { Dialogs } from './parts/dialog.tsx';
 import { Frame } from './parts/frame.tsx';
@@ -27,6 +28,8 @@ const pages: Readonly<Record<string, FunctionComponent>> = {
   cluster: lazy(async () => (await import('./cluster/cluster.tsx')).Cluster),
 };
 
+const Approval = lazy(async () => (await import('./account/approval.tsx')).Approval);
+
 function Home() {
   const { item: home, failure } = useQuery('home', {});
   useEffect(() => {
@@ -40,6 +43,7 @@ function Console() {
   const Content = (Object.hasOwn(pages, page) && pages[page]) || Browse;
   if (page === 'openid') return <OpenIdReturn />;
   if (currentUser.value === undefined || route.value.code !== undefined) return <Login />;
+  if (approvalRequest.value !== undefined) return <Approval {...approvalRequest.value} />;
   return (
     <>
       <Frame>
