@@ -62,7 +62,12 @@ const caKeyUsage = Buffer.of(1, 0x06);
 const spkiPrefix = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
 
 /** Returns the certificate as DER. */
-export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer: Issuer): Buffer {
+export function issueCertificate(
+  subject: Subject,
+  publicKey: KeyObject,
+  issuer: Issuer,
+  moreExtensions: readonly Buffer[] = [],
+): Buffer {
   const algorithm = der(tags.sequence, oid(oids.ecdsaWithSha256));
   const derTrue = der(tags.boolean, Buffer.of(0xff));
   const extension = (type: string, value: Buffer, ...critical: readonly Buffer[]): Buffer =>
@@ -95,7 +100,7 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
     ),
     distinguishedName(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(tags.extensions, der(tags.sequence, ...extensions)),
+    der(tags.extensions, der(tags.sequence, ...extensions, ...moreExtensions)),
   );
   return der(tags.sequence, body, algorithm, der(tags.bits, Buffer.of(0), sign('sha256', body, issuer.privateKey)));
 }
