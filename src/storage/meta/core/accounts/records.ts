@@ -75,7 +75,11 @@ export const purgedFact = fact(22, count<LogIndex>());
 export const removedUsersFact = fact(32, listOf(struct<NamedId>({ name: text, id: count() })));
 
 export type VaultName =
-  'alarms' | 'openid' | `${'password' | 'former account' | 'link' | 'backup' | 'webhook'} ${string}`;
+  | 'alarms'
+  | 'openid'
+  | 'device authority'
+  | `${'password' | 'second factor' | 'former account' | 'link' | 'backup' | 'webhook' | 'domain'} ${string}`
+  | 'domain';
 
 /** Secrets, encrypted with the same key as the secrets of S3 keys. */
 export const vaultTable = table<VaultName, string>(tableNumbers.vault, utf8, text);
