@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import { type BackupHealth, backupRisks } from '../model/backup.ts';
 import type { Survival } from '../model/survival.ts';
+import { domainStatus } from './domain-api.ts';
 import { encryptionStatus } from './encryption-api.ts';
 import { storeCondition, upkeepReport } from './heartbeat-api.ts';
 import { seederState } from './layout-api.ts';
@@ -136,6 +137,8 @@ export const clusterStatus = v.object({
   clock: v.exactOptional(v.object({ wallMs: finite, doubted: v.boolean(), leapMs: finite })),
   /** Absent while encryption at rest is off. */
   encryption: v.exactOptional(encryptionStatus),
+  /** Absent if the cluster has no domain. Only the leader reports it. */
+  domain: v.exactOptional(domainStatus),
   /** The whole tree, the root excluded. */
   bytes: whole,
   inodes: whole,

@@ -11,6 +11,8 @@ export interface Subject {
   readonly name: string;
   /** From `certifiedAddressOf`. */
   readonly address?: string | undefined;
+  /** A name that root has chosen. It replaces `serverName`. */
+  readonly hostName?: string;
 }
 
 export interface Issuer {
@@ -44,6 +46,7 @@ const tags = {
   hostName: 0x82,
   address: 0x87,
   version: 0xa0,
+  attributes: 0xa0,
   extensions: 0xa3,
 } as const;
 const oids = {
@@ -55,6 +58,7 @@ const oids = {
   subjectKeyId: '551d0e',
   authorityKeyId: '551d23',
   keyUsage: '551d0f',
+  extensionRequest: '2a864886f70d01090e',
 } as const;
 /** A bit string with one unused bit: keyCertSign and cRLSign. */
 const caKeyUsage = Buffer.of(1, 0x06);
@@ -74,6 +78,7 @@ export function issueCertificate(
     der(tags.sequence, oid(type), ...critical, der(tags.octets, value));
   const addresses =
     subject.address === undefined ? [] : [der(tags.address, Buffer.from(subject.address.split('.').map(Number)))];
+  const hostName = der(tags.hostName, Buffer.from(subject.hostName ?? serverName));
   // Strict verifiers require both key identifiers, and the key usage of an authority (RFC 5280, 4.2.1.1 to 4.2.1.3).
   const extensions = [
     extension(oids.subjectKeyId, der(tags.octets, keyIdOf(publicKey))),
@@ -83,9 +88,7 @@ export function issueCertificate(
           extension(oids.basicConstraints, der(tags.sequence, derTrue), derTrue),
           extension(oids.keyUsage, der(tags.bits, caKeyUsage), derTrue),
         ]
-      : [
-          extension(oids.subjectAltName, der(tags.sequence, der(tags.hostName, Buffer.from(serverName)), ...addresses)),
-        ]),
+      : [extension(oids.subjectAltName, der(tags.sequence, hostName, ...addresses))]),
   ];
   const body = der(
     tags.sequence,
@@ -103,6 +106,21 @@ export function issueCertificate(
     der(tags.extensions, der(tags.sequence, ...extensions, ...moreExtensions)),
   );
   return der(tags.sequence, body, algorithm, der(tags.bits, Buffer.of(0), sign('sha256', body, issuer.privateKey)));
+}
+
+/** A request for a certificate for one host name, as DER (RFC 2986). */
+export function certificateRequest(hostName: string, privateKey: KeyObject): Buffer {
+  const names = der(tags.sequence, der(tags.hostName, Buffer.from(hostName)));
+  const extensions = der(tags.sequence, der(tags.sequence, oid(oids.subjectAltName), der(tags.octets, names)));
+  const body = der(
+    tags.sequence,
+    der(tags.integer, Buffer.of(0)),
+    der(tags.sequence),
+    createPublicKey(privateKey).export({ type: 'spki', format: 'der' }),
+    der(tags.attributes, der(tags.sequence, oid(oids.extensionRequest), der(tags.set, extensions))),
+  );
+  const algorithm = der(tags.sequence, oid(oids.ecdsaWithSha256));
+  return der(tags.sequence, body, algorithm, der(tags.bits, Buffer.of(0), sign('sha256', body, privateKey)));
 }
 
 /** Checks the first certificate of a chain. False for certificates of older releases, which strict verifiers reject. */

@@ -1,8 +1,10 @@
-// Port for grants, accounts, machines, and the settings of alarms, webhooks and OpenID Connect, and its implementation.
+// Port for grants, accounts, machines, and the settings of alarms, webhooks, the domain and OpenID Connect, and
+// its implementation.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import type { DomainStatus } from '../../model/domain.ts';
 import type { SharedDirectoryInfo, SharedDirectoryPage } from '../../model/grant.ts';
 import { type InviteAnswer, inviteAnswer, linkTokenAnswer } from '../../protocol/access-api.ts';
 import {
@@ -17,6 +19,7 @@ import {
   setOpenIdAnswer,
 } from '../../protocol/account-api.ts';
 import { alarmSettings, type AlarmSettings } from '../../protocol/alarm-api.ts';
+import { domainAnswer, type SetDomainRequest } from '../../protocol/domain-api.ts';
 import {
   gatewayUrlAnswer,
   type InviteMachineRequest,
@@ -52,6 +55,8 @@ export interface AccountAdmin {
   beginOpenId(redirectUri: string, signal: AbortSignal): Promise<BeginOpenIdAnswer>;
   alarms(signal: AbortSignal): Promise<AlarmSettings>;
   setAlarms(settings: AlarmSettings, signal: AbortSignal): Promise<void>;
+  domain(signal: AbortSignal): Promise<DomainStatus | undefined>;
+  setDomain(request: SetDomainRequest, signal: AbortSignal): Promise<void>;
   webhooks(signal: AbortSignal): Promise<readonly WebhookInfo[]>;
   setWebhook(request: SetWebhookRequest, signal: AbortSignal): Promise<void>;
 }
@@ -96,6 +101,11 @@ export function clusterAccounts(trackers: TrackerClient): AccountAdmin {
       trackers.ask('beginOpenId', { redirectUri }, beginOpenIdAnswer, signal, limits.outboundMsMax),
     alarms: (signal) => trackers.read('alarms', {}, alarmSettings, signal, 'lead'),
     setAlarms: change('setAlarms'),
+    domain: async (signal) =>
+      (await trackers.read('domain', {}, domainAnswer, signal, 'lead').catch(explainOldLeader)).domain,
+    async setDomain(request, signal) {
+      await trackers.ask('setDomain', request, empty, signal, limits.outboundMsMax).catch(explainOldLeader);
+    },
     webhooks: async (signal) =>
       (await trackers.read('webhooks', {}, webhooksAnswer, signal, 'lead').catch(explainOldLeader)).webhooks,
     setWebhook: change('setWebhook'),

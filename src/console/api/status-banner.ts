@@ -2,6 +2,7 @@
 // verdict of `status`, so the two never disagree.
 
 import { hasNamesOnOneDisk } from '../../client/admin/usable-space.ts';
+import { domainText } from '../../model/domain.ts';
 import { machineNameOf } from '../../model/machine-name.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
 import { countText, durationText, listText, sizeText } from '../../base/human-format.ts';
@@ -24,7 +25,9 @@ export const unreachableBanner: StatusBanner = {
 
 export function statusBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {
   const banner = storageBannerOf(status, verdict);
-  const text = [...machineProblemTexts(status), overdueBackupText(status) ?? []].flat().join(' ');
+  const text = [...machineProblemTexts(status), overdueBackupText(status) ?? [], domainProblemText(status) ?? []]
+    .flat()
+    .join(' ');
   if (text === '') return banner;
   return banner.alarm === 'none' ? { alarm: 'look', text } : { ...banner, text: `${banner.text} ${text}` };
 }
@@ -52,6 +55,10 @@ export function overdueBackupText({ backups = [], restoring, leader }: ClusterSt
   return texts.length === 0 || restoring || leader === undefined
     ? undefined
     : `${texts.join(' ')} The Backups page shows why.`;
+}
+
+function domainProblemText({ domain }: ClusterStatus): string | undefined {
+  return domain?.needsAttention ? `The domain ${domain.name} needs attention: ${domainText(domain)}.` : undefined;
 }
 
 function storageBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {

@@ -4,6 +4,7 @@
 // 6761, 6762, 8375, and ICANN's `internal`).
 
 const allowedNames = new Set<string>();
+let clusterName: string | undefined;
 const localName = /^(?:[^.]+|.+\.(?:localhost|local|internal|home\.arpa))$/;
 const address = /^(?:\d{1,3}(?:\.\d{1,3}){3}|\[[0-9a-f:.]+\])$/;
 
@@ -12,10 +13,15 @@ export function allowHostNames(names: Iterable<string>): void {
   for (const name of names) allowedNames.add(hostOf(name.replace(/^[a-z]+:\/\//i, '')));
 }
 
+/** Called when the name in the cluster's certificate changes. */
+export function allowClusterName(name: string | undefined): void {
+  clusterName = name;
+}
+
 /** `host` is the value of the Host header, with or without a port. */
 export function isAllowedHost(host: string): boolean {
   const name = hostOf(host);
-  return address.test(name) || localName.test(name) || allowedNames.has(name);
+  return address.test(name) || localName.test(name) || allowedNames.has(name) || name === clusterName;
 }
 
 function hostOf(host: string): string {

@@ -1,5 +1,5 @@
-// Starts and stops an S3 role: its key, its cluster clients and its public HTTP server. It stores nothing but its key,
-// so any number of instances may run.
+// Starts and stops an S3 role: its key, its cluster clients and its public HTTP server. It stores nothing but its key
+// and its certificates, so any number of instances may run.
 
 import type { IncomingMessage } from 'node:http';
 import { OffshoreError } from '../../base/errors.ts';
@@ -14,6 +14,7 @@ import { NodeAccess } from '../access/node-access.ts';
 import { NodeIdentity } from '../access/node-identity.ts';
 import { AccessLog } from '../gateway/access-log.ts';
 import { CustomCertificate } from '../gateway/custom-certificate.ts';
+import { DomainCertificate } from '../gateway/domain-certificate.ts';
 import { createApi } from '../http/api.ts';
 import { answer, mount } from '../http/exchange.ts';
 import { pipelineListener, pipelineServerOptions } from '../http/pipeline-listener.ts';
@@ -67,10 +68,10 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
     accessLog,
     onBug: fail,
   });
-  const tls =
-    options.certificate === undefined
-      ? identity.serverTls
-      : new CustomCertificate(options.certificate, { ...deps, identity });
+  const custom = options.certificate && new CustomCertificate(options.certificate, { ...deps, identity });
+  const tls = lifecycle.own('domain certificate', new DomainCertificate(options, { ...deps, access, custom }), (each) =>
+    each.close(),
+  );
   const server = lifecycle.own(
     'http',
     await startHttpServer({ ...options.listen, ...pipelineServerOptions, app, first, tls }, { clock }),
@@ -79,6 +80,7 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   log.info('role.listening', { role: 's3', url: server.url });
   const startMs = clock.monotonicMs();
   const { joined, failed } = access.run({ incarnation: '', url: options.advertise });
+  tls.follow(joined).catch(fail);
   return {
     name,
     url: options.advertise,

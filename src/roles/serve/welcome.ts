@@ -4,18 +4,22 @@
 import { X509Certificate } from 'node:crypto';
 import { sleep } from '../../async/sleep.ts';
 import { mustExist } from '../../base/assert.ts';
-import { isOffshoreError } from '../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { countText } from '../../base/human-format.ts';
 import { limits } from '../../base/limits.ts';
 import { ClusterAccess } from '../../client/admin/access-admin.ts';
+import { ClusterSettings } from '../../client/admin/settings-admin.ts';
 import { publicUrlOf, toBaseUrl } from '../../config/core/address.ts';
 import { invitationString } from '../../model/access-strings.ts';
 import { isLocalUrl, nobody, rootUser } from '../../model/access.ts';
 import { toLoginCode } from '../../model/console.ts';
+import { domainNameOf } from '../../model/domain.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
+import type { NamedCertificate } from '../../protocol/domain-api.ts';
 import { certifiedAddressOf, lacksAddress } from '../../security/certificate.ts';
 import { readTrustFile } from '../access/node-identity.ts';
 import { readTrackerSecret } from '../access/tracker-secret.ts';
+import { readSavedCertificate } from '../gateway/domain-certificate.ts';
 import { updateGatewaySetting } from '../local-cluster/gateway-setting.ts';
 import { storeRootKey } from '../local-cluster/node-keys.ts';
 import { userKeyStore } from '../shell/find-key.ts';
@@ -39,12 +43,16 @@ export async function updatePublicUrl(machine: Machine, options: ServeOptions): 
 
 export async function welcomeText(machine: Machine, options: ServeOptions): Promise<string> {
   const url = machinePublicUrl(machine, options);
+  const named = await certificateOfName(machine, options);
   const code = options.unattended ? undefined : await prepareOwner(machine);
   const s3 = publicUrlOf({ host: machine.address, port: options['base-port'] + 100 }, options);
   const lines = [
     `OFFSHORE is running on ${machine.name}, with ${countText(machine.disks.length, 'disk')}.`,
     '',
     `  Console  ${url}/`,
+    ...(named?.key === undefined || named.name === domainNameOf(url)
+      ? []
+      : [`           ${publicUrlOf({ host: named.name, port: options['base-port'] + 200 }, {})}/`]),
     `  WebDAV   ${url}/dav/`,
     `  S3       ${s3}`,
     `  Shell    offshore shell --tracker ${trackerUrlsOf(machine)[0]}`,
@@ -59,13 +67,14 @@ export async function welcomeText(machine: Machine, options: ServeOptions): Prom
       `  ${url}/cluster/setup#${code}`,
       '',
     );
+  const shown = named?.name === domainNameOf(url) ? named : undefined;
   if (isLocalUrl(url))
     lines.push('These links work on this machine only. For other devices, start again with --address IP.');
-  else if (options.certificate === undefined)
+  else if (options.certificate === undefined && shown?.key === undefined)
     lines.push(
-      "Your browser will warn about the certificate, which is the cluster's own. Continue if its SHA-256 fingerprint is:",
+      `${named?.key === undefined ? 'Your' : 'Without the name, your'} browser will warn about the certificate, which is the cluster's own. Continue if its SHA-256 fingerprint is:`,
       '',
-      `  ${await gatewayFingerprint(machine)}`,
+      `  ${shown ? new X509Certificate(shown.chain).fingerprint256 : await gatewayFingerprint(machine)}`,
     );
   return `${lines.join('\n').trimEnd()}\n`;
 }
@@ -90,6 +99,20 @@ async function prepareOwner(machine: Machine): Promise<string | undefined> {
     );
     return toLoginCode(mustExist(invitationString.parse(invitation), 'the leader formats invitations'));
   });
+}
+
+/** If `--domain` is the name of the cluster's links, the gateway gets a certificate for it a moment after it starts. */
+async function certificateOfName(machine: Machine, options: ServeOptions): Promise<NamedCertificate | undefined> {
+  const name = options.certificate === undefined ? domainNameOf(machinePublicUrl(machine, options)) : undefined;
+  const saved = (): NamedCertificate | undefined => readSavedCertificate(`${machine.home}/gateway`).certificate;
+  if (name === undefined || saved()?.name === name) return saved();
+  const settings = await asRoot(machine, (trackers, signal) => new ClusterSettings({ trackers }).list(signal)).catch(
+    ignoreOffshoreError,
+  );
+  const isExpected = domainNameOf(settings?.find((each) => each.name === 'gateway')?.value ?? '') === name;
+  for (let waitedMs = 0; isExpected && saved()?.name !== name && waitedMs < limits.requestTimeoutMs; waitedMs += 20)
+    await sleep(20, nodeClock, new AbortController().signal);
+  return saved();
 }
 
 /** A gateway that is new or has moved gets its certificate from the leader a moment after it starts. */

@@ -43,10 +43,16 @@ export function observe(status: ClusterStatus | undefined): Observation | undefi
   const overdue =
     (overdueBackupText(status) && status.backups?.flatMap(({ name, isOverdue }) => (isOverdue ? [name] : [])).join()) ??
     '';
+  const domain = status.domain?.needsAttention ? ` ${status.domain.name}` : '';
   if (isHealthy && overdue !== '')
     return {
-      condition: `BACKUP OVERDUE ${crc32(overdue)}`,
+      condition: `BACKUP OVERDUE ${crc32(overdue + domain)}`,
       message: { severity: 'warning', title: 'A backup is overdue', text: banner.text },
+    };
+  if (isHealthy && domain !== '')
+    return {
+      condition: `DOMAIN ${crc32(domain)}`,
+      message: { severity: 'warning', title: 'The domain needs attention', text: banner.text },
     };
   if (isHealthy)
     return { condition: 'OK', message: { severity: 'resolved', title: 'Storage is healthy again', text: banner.text } };
@@ -68,7 +74,7 @@ export function observe(status: ClusterStatus | undefined): Observation | undefi
     .map(({ name }) => name)
     .sort()
     .join();
-  return { condition: `${word === 'CHECKING' ? 'DEGRADED' : word} ${crc32(names + overdue)}`, message };
+  return { condition: `${word === 'CHECKING' ? 'DEGRADED' : word} ${crc32(names + overdue + domain)}`, message };
 }
 
 export class ConditionTimer {

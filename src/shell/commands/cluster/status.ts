@@ -10,6 +10,7 @@ import { wrapWords } from '../../../base/wrap-words.ts';
 import { fitTable } from '../../core/fit-table.ts';
 import { counted, formatSize } from '../../core/format.ts';
 import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
+import { domainText } from '../../../model/domain.ts';
 import { backupLines, classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
 import { adviceLines } from '../../reports/machine-advice.ts';
 import { byName, trackerRow } from '../../reports/tracker-rows.ts';
@@ -21,8 +22,8 @@ export class Status extends ShellCommand {
     category: 'Cluster',
     description: 'Show the leader, all nodes, and how safe the data is',
     details: `The headline reports the most serious problem. If the cluster does not require authentication, an OPEN warning precedes it.
-Exit status: 0 if the cluster is healthy, 1 if a node is down, a backup is overdue, or data has fewer
-copies than its storage class requires, 5 if there is no leader, 9 if data is lost.`,
+Exit status: 0 if the cluster is healthy, 1 if a node is down, a backup is overdue, the domain needs attention,
+or data has fewer copies than its storage class requires, 5 if there is no leader, 9 if data is lost.`,
     examples: [
       ['refresh every two seconds', 'status --watch'],
     ],
@@ -40,7 +41,7 @@ copies than its storage class requires, 5 if there is no leader, 9 if data is lo
       const status = await remote.status(this.signal);
       if (this.json) await this.jsonLine(status);
       else await this.#show(status);
-      if (!this.watch) return headlineOf(status).exit || (status.backups?.some(({ isOverdue }) => isOverdue) ? exitStatus.failed : exitStatus.ok);
+      if (!this.watch) return headlineOf(status).exit || (status.backups?.some(({ isOverdue }) => isOverdue) || status.domain?.needsAttention ? exitStatus.failed : exitStatus.ok);
       await this.run.stdout.flush();
       await this.session.sleep(2 * second, this.signal);
     }
@@ -63,6 +64,7 @@ copies than its storage class requires, 5 if there is no leader, 9 if data is lo
     for (const line of adviceLines(status)) await tell(this.safe(line));
     if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
     for (const line of backupLines(status)) await tell(line);
+    if (status.domain !== undefined) await tell(this.safe(`${status.domain.needsAttention ? 'DOMAIN NEEDS ATTENTION' : 'domain'} ${status.domain.name}: ${domainText(status.domain)}`));
     if (status.encryption !== undefined) for (const line of [`encryption: ${encryptionText(status.encryption)}`, ...status.encryption.notes.map((note) => `  ${note}`)]) await tell(this.safe(line));
     const repair = repairLine(status.repair);
     if (repair !== undefined) await tell(repair);

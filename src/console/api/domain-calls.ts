@@ -1,0 +1,11 @@
+// The API calls for the cluster's domain name.
+
+import { setDomainRequest } from '../../protocol/domain-api.ts';
+import { unaryCall } from './call.ts';
+
+export const domainCalls = {
+  domain: unaryCall('root', {}, async (_, { files, signal }) => ({ domain: await files.accounts.domain(signal) })),
+  setDomain: unaryCall('root', setDomainRequest.entries, (request, { files, signal }) =>
+    files.accounts.setDomain(request, signal),
+  ),
+};
