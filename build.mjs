@@ -17,6 +17,7 @@ import { libraryFiles } from './scripts/build/library.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
 import { withPlainWrappers } from './scripts/build/plain-wrappers.mjs';
 import { withQuickSpreads } from './scripts/build/quick-spreads.mjs';
+import { thumbnailerBundle, thumbnailerBundleName } from './scripts/build/thumbnailer.mjs';
 import { compiledWat } from './scripts/compiled-wat.mjs';
 import { root } from './scripts/source-files.mjs';
 
@@ -50,7 +51,9 @@ export async function build(outDir = join(root, 'dist'), plugins = []) {
   const others = [[addons.attributes, attributesPackage], [addons.ffi, ffiPackage]].flatMap(([names, folder]) => (Object.keys(names).length === 0 ? [] : [partOf(folder)]));
   const kubernetes = await kubernetesBundle();
   replace(join(outDir, kubernetesBundleName), kubernetes.text);
-  const inputs = [...Object.keys(metafile.inputs), ...page.inputs, ...kubernetes.inputs];
+  const thumbnailer = await thumbnailerBundle();
+  replace(join(outDir, thumbnailerBundleName), thumbnailer.text);
+  const inputs = [...Object.keys(metafile.inputs), ...page.inputs, ...kubernetes.inputs, ...thumbnailer.inputs];
   const bundle = nameBundle(outDir, temporary);
   replace(join(outDir, compiledName(bundle, process)), compiledForm({ folder: outDir, bundle, node: process.execPath }));
   replace(join(outDir, 'LICENCES.txt'), licenceText(inputs, others));

@@ -17,6 +17,7 @@ const namesForTests = [
 const roots = [
   'src/main.ts',
   'src/kubernetes/run.ts',
+  'src/platform/thumbnails/worker.ts',
   'src/library/connect.ts',
   'src/library/abort-controller.ts',
   'src/platform/bundled-file.ts',

@@ -11,6 +11,7 @@ import { kubernetesBundleName } from './kubernetes.mjs';
 import { binaryLauncher, compiledForm } from './launcher.mjs';
 import { licenceText } from './licences.mjs';
 import { installedRuntime, putProgramInto, withoutSymbols } from './runtime.mjs';
+import { thumbnailerBundleName } from './thumbnailer.mjs';
 
 const dist = join(root, 'dist');
 const name = 'offshore-linux-x64';
@@ -21,7 +22,8 @@ mkdirSync(work, { recursive: true });
 const runtime = installedRuntime();
 const { addons: bySystem, bundle, inputs, others } = await build();
 const addons = Object.values(bySystem).flatMap((names) => names['linux-x64'] ?? []);
-for (const file of [...addons, bundle, kubernetesBundleName]) copyFileSync(join(dist, file), join(work, file));
+const assets = [...addons, kubernetesBundleName, thumbnailerBundleName];
+for (const file of [...assets, bundle]) copyFileSync(join(dist, file), join(work, file));
 const node = write('node', withoutSymbols(readFileSync(runtime.executable)), 0o755);
 write('launcher.cjs', binaryLauncher);
 write('compiled', compiledForm({ folder: work, bundle, node }));
@@ -33,7 +35,7 @@ write('config.json', JSON.stringify({
   disableExperimentalSEAWarning: true,
   // Its own form would hold what is compiled before anything ran, which is little.
   useCodeCache: false,
-  assets: { bundle, compiled: 'compiled', [kubernetesBundleName]: kubernetesBundleName, ...Object.fromEntries(addons.map((addon) => [addon, addon])), 'LICENCES.txt': 'LICENCES.txt' },
+  assets: { bundle, compiled: 'compiled', ...Object.fromEntries(assets.map((file) => [file, file])), 'LICENCES.txt': 'LICENCES.txt' },
 }));
 const { status, stdout, stderr } = spawnSync(node, ['--experimental-sea-config', 'config.json'], { cwd: work, encoding: 'utf8' });
 if (status !== 0) throw new Error(`Node.js could not build the single executable: ${stdout}${stderr}`);

@@ -5,12 +5,15 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../source-files.mjs';
 
-/** C++ libraries that a package's addon was compiled with: they are inside, and no import shows it. */
+/** Libraries that a package's addon or WebAssembly was compiled with: they are inside, and no import shows it. */
 const compiledInto = {
   'node_modules/classic-level': [
     { name: 'leveldb', version: '1.20', licence: 'BSD-3-Clause', file: 'deps/leveldb/leveldb-1.20/LICENSE' },
     { name: 'snappy', version: '', licence: 'BSD-3-Clause', file: 'deps/snappy/snappy/COPYING' },
   ],
+  'node_modules/@jsquash/jpeg': [{ name: 'mozjpeg', version: '', licence: 'IJG AND BSD-3-Clause AND Zlib', file: 'codec/LICENSE.codec.md', notice: 'This software is based in part on the work of the Independent JPEG Group.\n\n' }],
+  'node_modules/@jsquash/png': [{ name: 'image-png', version: '', licence: 'MIT and others, see its text', file: 'codec/LICENSE.codec.md' }],
+  'node_modules/@jsquash/webp': [{ name: 'libwebp', version: '', licence: 'BSD-3-Clause', file: 'codec/LICENSE.codec.md' }],
 };
 
 /** `inputs`: the files of esbuild's metafile. `others`: what is inside besides, as `{ name, version, licence, text }`. */
@@ -24,7 +27,7 @@ export function licenceText(inputs, others = []) {
 }
 
 function librariesOf(folder) {
-  return (compiledInto[folder] ?? []).map(({ file, ...part }) => ({ ...part, text: readFileSync(join(root, folder, file), 'utf8') }));
+  return (compiledInto[folder] ?? []).map(({ file, notice = '', ...part }) => ({ ...part, text: notice + readFileSync(join(root, folder, file), 'utf8') }));
 }
 
 /** What a package's folder says about itself. */

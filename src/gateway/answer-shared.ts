@@ -9,7 +9,7 @@ import { headerNames } from '../protocol/headers.ts';
 import { toProblemAnswer } from '../protocol/problem.ts';
 import { errorPage } from './core/page.ts';
 import { type FormDeps, showForm, handleFormPost } from './shared-forms.ts';
-import { readShared } from './shared-reads.ts';
+import { type ReadDeps, readShared } from './shared-reads.ts';
 import { isAboutLink, prefersPages, type SharedRequest, toldToStranger } from './shared-request.ts';
 import { type UploadShare, writeShared } from './shared-uploads.ts';
 
@@ -19,13 +19,13 @@ const guards = { 'referrer-policy': 'no-referrer', 'cache-control': 'private, no
 export const linkMethods: readonly string[] = ['GET', 'HEAD', 'PUT', 'POST'];
 
 /** `share`: what the trackers say that the token allows. */
-export async function answerShared(request: SharedRequest, share: Share, deps: FormDeps, signal: AbortSignal): Promise<HttpReply> {
+export async function answerShared(request: SharedRequest, share: Share, deps: FormDeps & ReadDeps, signal: AbortSignal): Promise<HttpReply> {
   const reply = share.kind === 'read' ? await read(request, share, deps, signal) : await write(request, share, deps, signal);
   return { ...reply, headers: { ...guards, ...reply.headers } };
 }
 
-async function read(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, { files }: FormDeps, signal: AbortSignal): Promise<HttpReply> {
-  if (request.method === 'GET' || request.method === 'HEAD') return readShared(request, share, files, signal);
+async function read(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, deps: ReadDeps, signal: AbortSignal): Promise<HttpReply> {
+  if (request.method === 'GET' || request.method === 'HEAD') return readShared(request, share, deps, signal);
   throw new OffshoreError('link-refused', { hint: 'Open it in a browser, or run: curl --remote-name LINK' }, { message: 'This link is for downloads only' });
 }
 

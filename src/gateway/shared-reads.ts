@@ -8,6 +8,7 @@ import { limits } from '../base/limits.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { OpenedShare } from '../model/share.ts';
+import { isHeicName } from '../model/thumbnail.ts';
 import { headerNames } from '../protocol/headers.ts';
 import { evaluatePreconditions } from '../http/conditions.ts';
 import { type NamesInUrl, referenceTo } from '../http/core/names-in-url.ts';
@@ -16,12 +17,17 @@ import type { HttpReply } from '../http/reply.ts';
 import { viewerScript } from './core/guest-viewer.ts';
 import { listingEnd, listingHead, type ListingRow, listingRow } from './core/page.ts';
 import { mustMean, prefersPages, type SharedRequest } from './shared-request.ts';
-import { thumbnailReply } from './thumbnails.ts';
+import { type CallerThumbnails, thumbnailReply } from './thumbnails.ts';
 import { zipOf } from './zip.ts';
 import { isOsMetadataFile } from '../model/console.ts';
 
 const plainType = 'text/plain; charset=utf-8';
 const galleryPolicy = `default-src 'none'; img-src 'self'; style-src 'unsafe-inline'; script-src 'sha256-${hash('sha256', viewerScript, 'base64')}'; base-uri 'none'`;
+
+export interface ReadDeps {
+  readonly files: RemoteFiles;
+  readonly thumbnails: CallerThumbnails;
+}
 
 interface ListedFolder {
   readonly path: string;
@@ -29,7 +35,7 @@ interface ListedFolder {
   readonly owner: string | undefined;
 }
 
-export async function readShared(request: SharedRequest, share: Extract<OpenedShare, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
+export async function readShared(request: SharedRequest, share: Extract<OpenedShare, { kind: 'read' }>, { files, thumbnails }: ReadDeps, signal: AbortSignal): Promise<HttpReply> {
   const found = await find(share.path, request.place, files, signal);
   if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { directory: found.path, names: [], title: baseName(found.path) || 'files' }, request);
   if (found.node.kind === 'directory') return request.place.means === 'directory' ? list(request, { ...found, owner: share.displayName }, files, signal) : toFolder(request);
@@ -37,8 +43,11 @@ export async function readShared(request: SharedRequest, share: Extract<OpenedSh
   // What was looked at may have made room for a link that leads elsewhere.
   if (file.node.ino !== found.node.ino) throw new OffshoreError('changed');
   if (share.contentId !== undefined && file.node.contentId !== share.contentId) throw new OffshoreError('link-over', {}, { message: 'This file has changed since the link was created' });
-  const thumbnail = request.query.has('thumbnail') ? await thumbnailReply(request, { picture: file, path: found.path }, files) : undefined;
-  return thumbnail ?? download(request, found.path, file);
+  if (!request.query.has('thumbnail')) return download(request, found.path, file);
+  const thumbnail = await thumbnails({ file, path: found.path }, files, signal);
+  // Browsers display some formats that the gateway does not decode, such as GIF.
+  const isOwnTile = thumbnail.kind === 'unsupported' && !isHeicName(found.path);
+  return isOwnTile ? download(request, found.path, file) : thumbnailReply(request, file, thumbnail);
 }
 
 /**

@@ -91,6 +91,7 @@ function assertOnlyProgramFiles(files: readonly string[]): void {
     'dist/kubernetes.cjs',
     'dist/library.cjs',
     'dist/library.d.cts',
+    'dist/thumbnailer.cjs',
     'package.json',
   ]);
   assert.ok(files.includes('dist/offshore'));

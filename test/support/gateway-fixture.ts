@@ -13,6 +13,7 @@ import { shareUrl } from '../../src/protocol/share-api.ts';
 import { Gateway } from '../../src/roles/gateway/gateway.ts';
 import { gatewayRouter } from '../../src/roles/gateway/gateway-router.ts';
 import { LinkService } from '../../src/roles/gateway/link-service.ts';
+import { openThumbnails } from '../../src/roles/gateway/open-thumbnails.ts';
 import { pipelineListener, pipelineServerOptions } from '../../src/roles/http/pipeline-listener.ts';
 import { fileOf } from './fake-client.ts';
 import { MemoryRemoteFiles } from './memory-remote-files.ts';
@@ -55,10 +56,13 @@ export async function withGateway(run: (fixture: GatewayFixture) => Promise<void
     send: () => Promise.reject(new Error('unused')),
   };
   const gateway = new Gateway({ id: 'gateway-1' as NodeName, advertise: 'http://g:1', trackers: ['http://t:1'] }, deps);
-  const first = pipelineListener(gatewayRouter({ links: new LinkService(deps) }), {
-    ...deps,
-    onBug: (error) => gateway.fail(error),
-  });
+  const first = pipelineListener(
+    gatewayRouter({ links: new LinkService({ ...deps, thumbnails: openThumbnails(deps) }) }),
+    {
+      ...deps,
+      onBug: (error) => gateway.fail(error),
+    },
+  );
   const server = await startHttpServer(
     { host: '127.0.0.1', port: 0, ...pipelineServerOptions, app: gateway.app, first },
     { clock: nodeClock },

@@ -13,9 +13,10 @@ import type { TreeFile } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import { mustBeDone } from '../../client/wire/session.ts';
 import { inMemory, joinedSource } from '../../client/write/joined-source.ts';
-import { isJpeg } from '../../gateway/core/camera-thumbnail.ts';
 import { piecesPath, thumbnailsPath } from '../../model/console.ts';
+import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, Outcome } from '../../model/operation.ts';
+import { isJpeg } from '../../model/thumbnail.ts';
 import { type ConsoleCall, type ConsoleCallContext, count, hexId, parseParams, unaryCall, path } from './call.ts';
 import { prepareUpload } from './root-privacy.ts';
 
@@ -158,34 +159,34 @@ export const binaryCalls = {
     },
   ),
 
-  /** Stores a thumbnail only for the picture's owner, and only if none exists. */
+  /** For the formats that only a browser decodes, such as videos. */
   thumbnail: binaryCall({ path, content: v.string() }, async (params, body, context) => {
-    const { files, me, signal } = context;
-    const node = await files.stat(params.path, 'final-symlink', signal);
-    const isEnabled = (await files.settings.list(signal)).some(
-      ({ name, value }) => name === 'thumbnails' && value === 'on',
-    );
-    if (
-      !isEnabled ||
-      node.uid !== me.uid ||
-      node.contentId !== params.content ||
-      !isJpeg(body) ||
-      body.length > Math.min(limits.thumbnailBytesMax, node.bytes)
-    )
-      return;
-    await ensurePrivateFolder(context, `${thumbnailsPath}/${me.uid}`);
-    await files
-      .upload(inMemory(body), `${thumbnailsPath}/${me.uid}/${node.contentId}`, {
-        signal,
-        follow: 'none',
-        attributes: { mode: 0o600 },
-        expect: { kind: 'absent' },
-      })
-      .catch((error: unknown) => {
-        if (!isOffshoreError(error, 'exists')) throw error;
-      });
+    const node = await context.files.stat(params.path, 'final-symlink', context.signal);
+    if (node.contentId === params.content && isJpeg(body)) await maybeStoreThumbnail(context, node, body);
   }),
 };
+
+/** Stores a thumbnail only for the picture's owner, and only if none exists. */
+export async function maybeStoreThumbnail(
+  context: ConsoleCallContext,
+  picture: NodeInfo,
+  jpeg: Uint8Array,
+): Promise<void> {
+  const { files, me, signal } = context;
+  if (picture.uid !== me.uid || jpeg.length > Math.min(limits.thumbnailBytesMax, picture.bytes)) return;
+  if (!(await files.settings.list(signal)).some(({ name, value }) => name === 'thumbnails' && value === 'on')) return;
+  await ensurePrivateFolder(context, `${thumbnailsPath}/${me.uid}`);
+  await files
+    .upload(inMemory(jpeg), `${thumbnailsPath}/${me.uid}/${picture.contentId}`, {
+      signal,
+      follow: 'none',
+      attributes: { mode: 0o600 },
+      expect: { kind: 'absent' },
+    })
+    .catch((error: unknown) => {
+      if (!isOffshoreError(error, 'exists')) throw error;
+    });
+}
 
 function binaryCall<const Entries extends v.ObjectEntries, Line>(
   entries: Entries,

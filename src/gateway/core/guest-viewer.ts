@@ -28,6 +28,9 @@ tiles.forEach((tile, at) => {
     show(at);
   };
 });
+picture.onerror = () => {
+  if (picture.src === download.href) picture.src = tiles[position].firstChild.src;
+};
 exit.onclick = () => dialog.close();
 previous.onclick = () => show(position - 1);
 next.onclick = () => show(position + 1);

@@ -4,6 +4,7 @@ import { referenceTo } from '../../http/core/names-in-url.ts';
 import { sizeText } from '../../base/human-format.ts';
 import { mediaTypeOf } from '../../http/core/media-type.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
+import { isHeicName } from '../../model/thumbnail.ts';
 import { viewerMarkup, viewerScript, viewerStyle } from './guest-viewer.ts';
 
 /** The colours are those of the console. */
@@ -17,7 +18,8 @@ button,.button{display:inline-block;padding:10px 18px;border:0;border-radius:8px
 input{width:100%;margin-top:6px;padding:10px 12px;border:1px solid var(--edge);border-radius:8px;background:none;color:var(--ink);font:inherit}
 .files{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(11rem,30%),1fr));gap:6px;margin:24px 0;padding:0;list-style:none}
 .row{grid-column:1/-1;order:1}.row a{display:flex;gap:16px;justify-content:space-between;padding:12px 16px;border:1px solid var(--line);border-radius:10px;background:var(--card);color:inherit;font-weight:500}.row span{flex:none;color:var(--soft);font-weight:400}
-.tile img{display:block;width:100%;aspect-ratio:1;border-radius:10px;object-fit:cover;background:var(--line)}`;
+.tile a{display:block;position:relative;aspect-ratio:1;overflow:hidden;border-radius:10px;background:var(--line)}.tile img{position:absolute;width:100%;height:100%;object-fit:cover;color:var(--ink)}
+.tile img::before{content:attr(alt);position:absolute;inset:0;display:grid;place-items:center;padding:8px;background:var(--line);font-size:.8125rem;text-align:center}`;
 
 const logo = '<svg width="28" height="28" viewBox="0 0 32 32" aria-hidden="true"><rect width="32" height="32" rx="9" fill="#0b5fd9"/><path d="M7 11q3-3 6 0t6 0 6 0M7 16q3-3 6 0t6 0 6 0M7 21q3-3 6 0t6 0 6 0" fill="none" stroke="#fff" stroke-width="2" stroke-linecap="round"/></svg>';
 
@@ -40,7 +42,7 @@ export function listingRow({ name, ...node }: ListingRow): string {
   const slash = node.kind === 'directory' ? '/' : '';
   const [link, text] = [escapeHtml(referenceTo(name) + slash), escapeHtml(name + slash)];
   const { type, use } = mediaTypeOf(name + slash);
-  if (use === 'show' && type.startsWith('image/')) return `<li class="tile"><a href="${link}"><img src="${link}?thumbnail" alt="${text}" loading="lazy"></a>\n`;
+  if ((use === 'show' && type.startsWith('image/')) || isHeicName(name + slash)) return `<li class="tile"><a href="${link}"><img src="${link}?thumbnail" alt="${text}" loading="lazy"></a>\n`;
   return `<li class="row"><a href="${link}"><bdi>${text}</bdi><span>${slash === '' ? sizeText(node.bytes) : ''}</span></a>\n`;
 }
 

@@ -1,4 +1,5 @@
-// Browsers generate the thumbnails, once for all users: the cluster's machines never decode an image.
+// Generates thumbnails of what the gateway does not decode: videos, SVG, GIF, AVIF, and in Safari HEIC. The owner's
+// browser stores them for all users.
 
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { sendBytes } from '../state/api.ts';

@@ -2,6 +2,7 @@
 // for clicks.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { refusedThumbnailHeader } from '../../../model/thumbnail.ts';
 import type { FolderEntry } from '../../api/file-calls.ts';
 import { FileIcon } from '../parts/icon.tsx';
 import { href } from '../state/router.ts';
@@ -74,6 +75,7 @@ async function drainQueue(): Promise<void> {
 async function load({ path, at, entry }: ThumbnailProps): Promise<Blob | undefined> {
   const stored = await fetch(href('files', path, { at, thumbnail: entry.content }));
   if (stored.status !== 204) return stored.ok ? stored.blob() : undefined;
+  if (stored.headers.has(refusedThumbnailHeader)) return undefined;
   const isMetered = (navigator as { connection?: { saveData?: boolean } }).connection?.saveData === true;
   if (isMetered || (kindOf(entry) === 'picture' && entry.bytes > originalBytesMax)) return undefined;
   const generated = await generateThumbnail(href('files', path, { at }), entry);

@@ -5,6 +5,7 @@ import { signal } from '@preact/signals';
 import { countText, listText, sizeText } from '../../../base/human-format.ts';
 import { findExisting, freeNames } from '../files/actions.tsx';
 import { kindOf } from '../files/kinds.ts';
+import { isDecodedName } from '../../../model/thumbnail.ts';
 import { storeThumbnail, generateThumbnail, originalBytesMax } from '../files/generate-thumbnail.ts';
 import { closePrompt, showPrompt } from '../parts/dialog.tsx';
 import { Button } from '../parts/page.tsx';
@@ -191,7 +192,10 @@ async function mustHaveSpace(folder: string, files: readonly PlannedFile[], prog
 /** Uses the local files, because this device may be the only one that can decode their format. */
 async function generateThumbnails(files: readonly UploadFile[]): Promise<void> {
   const pictures = files.filter(
-    ({ file }) => kindOf({ name: file.name, kind: 'file' }) === 'picture' && file.size <= originalBytesMax,
+    ({ file }) =>
+      kindOf({ name: file.name, kind: 'file' }) === 'picture' &&
+      !isDecodedName(file.name) &&
+      file.size <= originalBytesMax,
   );
   for (const [folder, group] of byFolder(pictures)) {
     const { entries } = await findExisting(folder, namesOf(group));
