@@ -106,6 +106,8 @@ export interface ShellDeps extends ProgramVersion {
   readonly mounts: LocalMounts;
   readonly logins: Logins;
   backupTools(): Promise<BackupTools>;
+  /** Returns the IP addresses of a host name, or none if they are unknown. */
+  readonly lookUpHost?: (host: string) => Promise<readonly string[]>;
   importBuckets(options: ImportOptions, deps: Pick<ImportDeps, 'files' | 'listener'> & { readonly trackers: readonly string[] }, signal: AbortSignal): Promise<void>;
   /** Calls `onInterrupt` at every SIGINT until the returned function is called. */
   interrupts(onInterrupt: () => void): () => void;

@@ -17,11 +17,15 @@ async function desk() {
   return { remote, share, opened };
 }
 
+/** The host of the links has no dot. */
+const atHome = `This link works only at home: its address belongs to a private network.
+For links that work anywhere, see docs/anywhere.md and: offshore domain set NAME --public\n`;
+
 test('the output is the link alone, and ends with the name for whoever saves it', async () => {
   const { share, opened, remote } = await desk();
   const read = await share('/d/a b');
   assert.match(read.stdout, /^http:\/\/gateway:1\/shared\/[\w-]+\/a%20b\n$/);
-  assert.equal([read.stderr, await opened(read)], ['The link is valid until 2023-11-14 23:13\n', { kind: 'read', path: '/d/a b' }]);
+  assert.equal([read.stderr, await opened(read)], [`The link is valid until 2023-11-14 23:13\n${atHome}`, { kind: 'read', path: '/d/a b' }]);
   assert.equal(await opened(await share('/d')), { kind: 'read', path: '/d' });
   const { contentId, version } = await remote.stat('/d/a b', 'never', signal);
   assert.equal(await opened(await share('--pin', '/d/a b')), { kind: 'read', path: '/d/a b', contentId });
@@ -37,7 +41,7 @@ test('a length of time has a unit, and the end is told beside the link', async (
   const bare = await share('--expires', '7', '/d');
   assert.equal([bare.status, bare.stdout], [2, '']);
   assert.match(bare.stderr, '--expires 7: add a unit, such as 7m, 7h or 7d');
-  assert.is((await share('--expires', '7d', '/d')).stderr, 'The link is valid until 2023-11-21 22:13\n');
+  assert.is((await share('--expires', '7d', '/d')).stderr, `The link is valid until 2023-11-21 22:13\n${atHome}`);
   assert.is((await share('-q', '/d')).stderr, '');
   assert.is((await share('--json', '/d')).stderr, '');
 });

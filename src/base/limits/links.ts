@@ -16,4 +16,8 @@ export const linkLimits = {
   gatewayFormHeadBytesMax: 8 * KiB,
   /** Files and folders in one zip; more is refused with `too-many` before the first byte. Their list counts against the caller's share of memory. */
   zipEntriesMax: 100_000,
+  /** A host name that takes longer to resolve counts as public. */
+  linkLookupMsMax: 2000,
+  /** How long the creation of the CA for devices waits for the URL of links. It then omits that name. */
+  gatewayUrlWaitMs: 3000,
 } as const;

@@ -2,11 +2,12 @@
 
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { invitationString } from '../../../model/access-strings.ts';
-import { isLocalUrl } from '../../../model/access.ts';
 import { toLoginCode } from '../../../model/console.ts';
+import { reachOfLink } from '../../../model/link-reach.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { Option } from '../../framework/base-command.ts';
+import { reachNotes } from '../../reports/link-notes.ts';
 import { AccessCommand } from './access-command.ts';
 
 export class Console extends AccessCommand {
@@ -29,7 +30,8 @@ export class Console extends AccessCommand {
     const invited = isClosed ? await files.access.inviteSelf(this.signal) : undefined;
     const url = await consoleUrl(files, invited?.invitation, this.signal);
     if (url === undefined) throw new OffshoreError('no-gateway');
-    if (this.json) await this.jsonLine({ type: 'console', url, endsMs: invited?.endsMs });
+    const reach = await reachOfLink(url, this.session.deps.lookUpHost);
+    if (this.json) await this.jsonLine({ type: 'console', url, endsMs: invited?.endsMs, reach });
     else await this.line(url);
     if (this.qr && !this.json) await this.print(`${(await import('uqr')).renderUnicodeCompact(url)}\n`);
     if (!this.json)
@@ -38,8 +40,7 @@ export class Console extends AccessCommand {
           ? 'Open this link in a browser. It can be used once and expires in 5 minutes.'
           : 'This cluster is open, so its gateway serves the console only if started with --serve all.',
       );
-    if (!this.json && isLocalUrl(url))
-      await this.note('It works on this machine only. For other devices, see: offshore serve --help');
+    for (const note of this.json ? [] : reachNotes(reach)) await this.note(note);
     return exitStatus.ok;
   }
 }

@@ -5,13 +5,14 @@ import { baseName } from '../../../base/fs-path.ts';
 import { limits } from '../../../base/limits.ts';
 import { exactMillis } from '../../../base/units.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
-import { isLocalUrl } from '../../../model/access.ts';
+import { reachOfLink } from '../../../model/link-reach.ts';
 import type { Share } from '../../../model/share.ts';
 import { shareUrl } from '../../../protocol/share-api.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
+import { reachNotes } from '../../reports/link-notes.ts';
 
 export class ShareCommand extends ShellCommand {
   static override readonly names = ['share'];
@@ -63,10 +64,11 @@ Links require a gateway (offshore --role=gateway).`,
       const { gateway, token, id, endsMs } = await shares.make(share, lastsMs, this.signal, password);
       if (gateway === undefined) throw new OffshoreError('no-gateway');
       const url = shareUrl({ gateway, token }, name);
-      if (this.json) await this.jsonLine({ type: 'share', path, method, url, id, ends: new Date(endsMs).toISOString() });
-      else await this.line(url);
+      const reach = await reachOfLink(url, this.session.deps.lookUpHost);
+      if (this.json) return this.jsonLine({ type: 'share', path, method, url, id, ends: new Date(endsMs).toISOString(), reach });
+      await this.line(url);
       // Beside the link, which is the output alone.
-      if (!this.json) await this.note(`The link is valid until ${this.timeText(endsMs)}${isLocalUrl(url) ? ', and works on this machine only' : ''}`);
+      for (const note of [`The link is valid until ${this.timeText(endsMs)}`, ...reachNotes(reach)]) await this.note(note);
     });
   }
 
