@@ -3,7 +3,7 @@
 
 import { OffshoreError } from '../base/errors.ts';
 import { countText, durationText, sizeText } from '../base/human-format.ts';
-import type { ChunkId } from '../base/ids.ts';
+import type { ChunkId, LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import { blob, count, hexOf, listOf, maybe, type Shape, struct } from '../base/shape.ts';
 import { type ClassCode, type StorageClass, widthOf } from './storage-class.ts';
@@ -217,4 +217,17 @@ export function seedersNeededFor(storageClass: StorageClass): number {
 /** The lock of a target's runner. Only root can lock a path whose directory does not exist. */
 export function backupLockPath(name: string): string {
   return `/.offshore/backups/${name}`;
+}
+
+/** `time`: the newest point at or before it. Complete points are preferred, except for `number`. */
+export type PointChoice =
+  { readonly kind: 'number'; readonly number: number } | { readonly kind: 'time'; readonly wallMs: number };
+
+export interface PointInfo {
+  readonly number: number;
+  readonly index: LogIndex;
+  readonly wallMs: number;
+  readonly missingBytes: number;
+  /** The bucket still has it, behind a delete marker. */
+  readonly isDeleted?: true;
 }

@@ -6,14 +6,12 @@ import { limits } from '../../base/limits.ts';
 import { LruCache } from '../../base/lru-cache.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import type { ChunkToRead } from '../../client/read/chunk-reader.ts';
-import type { StateBlock } from '../../model/backup.ts';
+import type { PointChoice, PointInfo, StateBlock } from '../../model/backup.ts';
 import { serialOf } from '../store/objects.ts';
 import { type BlockRef, listPointNames, type Point, readBlockRefs, readPoints } from '../store/points.ts';
 import type { Repository } from '../store/repository.ts';
 
-/** `time`: the newest point at or before it. Complete points are preferred, except for `number`. */
-export type PointChoice =
-  { readonly kind: 'number'; readonly number: number } | { readonly kind: 'time'; readonly wallMs: number };
+export type { PointChoice };
 
 export interface SelectedPoint {
   readonly point: Point;
@@ -21,6 +19,32 @@ export interface SelectedPoint {
   readonly newer: Point | undefined;
   /** The number of the newest point, if it cannot be read. */
   readonly unreadable: number | undefined;
+}
+
+export function pointInfoOf({ name, index, wallMs, missingBytes }: Point): PointInfo {
+  return { number: serialOf(name), index, wallMs, missingBytes };
+}
+
+/** Newest first. A binary search finds the start of a time, so that an old date does not cost a read of every point. */
+export async function* listPoints(
+  repository: Repository,
+  from: PointChoice | undefined,
+  signal: AbortSignal,
+): AsyncGenerator<PointInfo, void, undefined> {
+  const store = { cipher: repository.cipher, target: repository.target.originals ?? repository.target };
+  const current = new Set(await listPointNames(repository, signal));
+  const names = (await listPointNames(store, signal)).filter(
+    (name) => from?.kind !== 'number' || serialOf(name) <= from.number,
+  );
+  let [start, end] = [0, names.length];
+  while (from?.kind === 'time' && start < end) {
+    const middle = (start + end) >> 1;
+    const { value } = await readPoints(store, names.slice(middle), signal).next();
+    if (value !== undefined && value.wallMs > from.wallMs) start = middle + 1;
+    else end = middle;
+  }
+  for await (const point of readPoints(store, names.slice(start), signal))
+    yield { ...pointInfoOf(point), ...(!current.has(point.name) && { isDeleted: true }) };
 }
 
 export async function selectPoint(

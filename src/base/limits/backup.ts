@@ -65,6 +65,26 @@ export const backupLimits = {
   backupDiskBytesPerSecondMin: 64 * KiB,
   backupDiskStopMsMax: 5 * second,
 
+  /** The points that a gateway keeps open for the console, and for how long after their last use. */
+  backupOpenPointsMax: 3,
+  backupOpenPointIdleMs: 5 * minute,
+  /** The console refuses a point whose metadata takes longer to load, or is larger. The shell has no such limits. */
+  backupLoadMsMax: 15 * minute,
+  backupLoadedStateBytesMax: 2048 * MiB,
+  /** The console refuses a backup with a larger index, which the gateway would hold in memory. */
+  backupLoadedIndexBytesMax: 64 * MiB,
+  /** The restores that a gateway runs at once, at most one for each user, and the files that each has in flight. */
+  backupRestoresMax: 2,
+  backupRestoreTransfers: 2,
+  /** The finished restores that a gateway remembers, and the failed files that it names for each. */
+  backupRestoresKeptMax: 32,
+  backupRestoreFailuresShownMax: 20,
+  /** The names that a restore tries beside the original. After them, it keeps its temporary name. */
+  backupRestoredNamesMax: 100,
+  /** The points, and the entries of a folder, on one page of the console. */
+  backupPointsPerPage: 30,
+  backupEntriesPerPage: 200,
+
   /** A request to another S3 server fails if no byte moves for this long, and is attempted this often. */
   remoteIdleMsMax: 60 * second,
   remoteAttemptsMax: 6,

@@ -7,12 +7,11 @@ import {
   type OpenedBackup,
   openWithSecret,
 } from '../../backup/open-backup.ts';
-import { selectPoint } from '../../backup/restore/read-point.ts';
+import { listPoints, pointInfoOf, selectPoint } from '../../backup/restore/read-point.ts';
 import { refillCluster } from '../../backup/restore/refill.ts';
 import { RestoreRepository } from '../../backup/restore/restore-repository.ts';
 import { BackupRunner } from '../../backup/runner.ts';
-import { serialOf } from '../../backup/store/objects.ts';
-import { listPointNames, type Point, readPoints } from '../../backup/store/points.ts';
+import { listPointNames } from '../../backup/store/points.ts';
 import { Repository } from '../../backup/store/repository.ts';
 import { verifyBackup } from '../../backup/upkeep/verify.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
@@ -20,7 +19,8 @@ import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { isBucketUrl } from '../../model/backup.ts';
 import { expectBodies } from '../../platform/expect-bodies.ts';
 import { sharesDisk } from '../../platform/outbound/data-disk.ts';
-import type { BackupReader, BackupTools, PointInfo } from '../../shell/cluster/backup-tools.ts';
+import { tuneCompiler } from '../../platform/tune-compiler.ts';
+import type { BackupReader, BackupTools } from '../../shell/cluster/backup-tools.ts';
 import { backupDeps } from './targets.ts';
 
 /** A shell keeps its runner, and with it the index of each target, between commands. */
@@ -29,20 +29,13 @@ const runners = new WeakMap<RemoteFiles, BackupRunner>();
 export function backupTools(hasher: ChunkHasher): BackupTools {
   expectBodies();
   const readerOf = ({ repository, ...keys }: OpenedBackup): BackupReader => ({
-    async *points(signal) {
-      const {
-        cipher,
-        target: { originals: target = repository.target },
-      } = repository;
-      const current = new Set(await listPointNames(repository, signal));
-      for await (const point of readPoints({ target, cipher }, await listPointNames({ target }, signal), signal))
-        yield { ...pointInfoOf(point), ...(!current.has(point.name) && { isDeleted: true }) };
-    },
+    points: (signal) => listPoints(repository, undefined, signal),
     async load(choice, signal) {
       const [{ point, newer, unreadable }, { loadPoint }] = await Promise.all([
         selectPoint(repository, choice, signal),
         import('./load-point.ts'),
       ]);
+      tuneCompiler('late');
       return {
         ...pointInfoOf(point),
         newer: newer && pointInfoOf(newer),
@@ -79,8 +72,4 @@ export function backupTools(hasher: ChunkHasher): BackupTools {
     openDisks: async (request) => (await import('../recovery/read-disks.ts')).readDisks(request, hasher),
     installService: async (...call) => (await import('./backup-service.ts')).installBackupService(...call),
   };
-}
-
-function pointInfoOf({ name, index, wallMs, missingBytes }: Point): PointInfo {
-  return { number: serialOf(name), index, wallMs, missingBytes };
 }

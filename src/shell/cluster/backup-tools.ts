@@ -1,23 +1,15 @@
 // Port: the code for off-site backups, which only a few commands load. Implementation: roles/backup/backup-tools.ts.
 
-import type { PointChoice } from '../../backup/restore/read-point.ts';
 import type { RefillResult } from '../../backup/restore/refill.ts';
 import type { BackupRunner } from '../../backup/runner.ts';
 import type { VerifyResult } from '../../backup/upkeep/verify.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
-import type { BackupSettings, TargetAddress } from '../../model/backup.ts';
+import type { BackupSettings, PointChoice, PointInfo, TargetAddress } from '../../model/backup.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
 import type { BackupAccess } from '../../protocol/backup-target-api.ts';
 
-export interface PointInfo {
-  readonly number: number;
-  readonly index: LogIndex;
-  readonly wallMs: number;
-  readonly missingBytes: number;
-  /** The bucket still has it, behind a delete marker. */
-  readonly isDeleted?: true;
-}
+export type { PointInfo };
 
 export interface LoadedPoint extends PointInfo {
   /** A later point that is incomplete. */
