@@ -37,7 +37,9 @@ let embeddedAssets: Map<string, string> | undefined;
 const encodedCache = new Map<string, Buffer>();
 
 export function isPagePath(path: string): boolean {
-  return /^\/(?:$|(?:browse|shared|search|activity|trash|links|connect|account|openid|cluster)(?:\/|$))/.test(path);
+  return /^\/(?:$|(?:browse|shared|search|activity|trash|links|connect|account|openid|certificate|cluster)(?:\/|$))/.test(
+    path,
+  );
 }
 
 /** Undefined if the path is not an asset of the console. */
