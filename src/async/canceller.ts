@@ -1,6 +1,8 @@
 // A lightweight AbortController for short-lived work. Node's takes ten times as long to create, and each request needs
 // several. Its signal works for code that only listens to it, but not with `AbortSignal.any`: use `anySignal`.
 
+import type { Progress } from './progress.ts';
+
 type Listener = (event: Event) => void;
 
 const abortEvent = { type: 'abort' } as Event;
@@ -8,6 +10,7 @@ const abortEvent = { type: 'abort' } as Event;
 class Signal {
   aborted = false;
   reason: unknown = undefined;
+  progress: Progress | undefined = undefined;
   /** Most signals have one listener. It was added before all `others`. */
   first: Listener | undefined = undefined;
   others: Set<Listener> | undefined = undefined;
@@ -30,6 +33,11 @@ class Signal {
 
 export class Canceller {
   readonly #signal = new Signal();
+
+  /** The bytes that move under this signal are added to `progress`. */
+  constructor(progress?: Progress) {
+    this.#signal.progress = progress;
+  }
 
   get signal(): AbortSignal {
     return this.#signal as unknown as AbortSignal;

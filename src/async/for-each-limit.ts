@@ -3,6 +3,7 @@
 import { Canceller } from './canceller.ts';
 import { assert } from '../base/assert.ts';
 import { onAbort, toAbortError } from './abort.ts';
+import { progressOf } from './progress.ts';
 
 export type Items<T> = Iterable<T> | AsyncIterable<T>;
 
@@ -14,7 +15,7 @@ export async function forEachLimit<T>(
   items: Items<T>, limit: number, work: (item: T, signal: AbortSignal) => Promise<void>, signal: AbortSignal,
 ): Promise<void> {
   assert(limit > 0, 'at least one item is worked on at a time');
-  const controller = new Canceller();
+  const controller = new Canceller(progressOf(signal));
   const off = onAbort(signal, () => controller.abort(toAbortError(signal)));
   const running = new Set<Promise<void>>();
   // Not Promise.race: it adds a listener to every running task, for each item again.

@@ -1,15 +1,14 @@
 // Several answers that differ, from many who could give one each: as many are asked at once as are needed, another whenever one failed or said
 // what is known, and one more whenever the rest takes too long. Those still asked at the end are aborted. Only for questions that change nothing.
 
-import { Canceller } from './canceller.ts';
 import type { CancelTimer, Clock } from '../base/clock.ts';
-import { notNeeded, onAbort, toAbortError } from './abort.ts';
+import { onAbort, toAbortError } from './abort.ts';
 import type { Alternative } from './hedge.ts';
+import { Race, type RaceOptions } from './race.ts';
 
-export interface GatherOptions<T> {
+export interface GatherOptions<T> extends RaceOptions {
   /** How many different answers are wanted. */
   readonly needed: number;
-  readonly delayMs: number;
   /** Answers with equal keys count once. */
   readonly keyOf: (answer: T) => unknown;
 }
@@ -25,8 +24,7 @@ export function gather<T>(alternatives: readonly Alternative<T>[], options: Gath
   return new Promise((resolve, reject) => {
     const answers = new Map<unknown, T>();
     const failures: unknown[] = [];
-    const running = new Set<Canceller>();
-    let started = 0;
+    const race = new Race(alternatives.length, options, clock, signal);
     let settled = false;
     let cancelTimer: CancelTimer = () => {};
     let off = (): void => {};
@@ -36,38 +34,29 @@ export function gather<T>(alternatives: readonly Alternative<T>[], options: Gath
       cancelTimer();
       off();
       finish();
-      for (const controller of running) controller.abort(notNeeded);
-    };
-
-    const ask = (alternative: Alternative<T>): void => {
-      const controller = new Canceller();
-      running.add(controller);
-      alternative(controller.signal).then((answer) => {
-        const key = options.keyOf(answer);
-        if (!answers.has(key)) answers.set(key, answer);
-      }, (error: unknown) => {
-        failures.push(error);
-      }).finally(() => {
-        running.delete(controller);
-        goOn();
-      });
+      race.abort();
     };
 
     const askNext = (): void => {
-      const next = alternatives[started];
-      started += 1;
-      if (next !== undefined) ask(next);
+      const runner = race.startNext();
+      (alternatives[runner.alternative] as Alternative<T>)(runner.canceller.signal).then((answer) => {
+        const key = options.keyOf(answer);
+        if (race.finish(runner) && !answers.has(key)) answers.set(key, answer);
+      }, (error: unknown) => {
+        if (race.finish(runner)) failures.push(error);
+      }).finally(goOn);
     };
 
     const goOn = (): void => {
       if (settled) return;
-      while (started < alternatives.length && answers.size + running.size < options.needed) askNext();
-      if (answers.size >= options.needed || running.size === 0) settle(() => resolve({ answers: [...answers.values()].slice(0, options.needed), failures }));
+      while (race.hasNext && answers.size + race.running < options.needed) askNext();
+      if (answers.size >= options.needed || race.running === 0) settle(() => resolve({ answers: [...answers.values()].slice(0, options.needed), failures }));
     };
 
     const hurry = (): void => {
-      askNext();
-      if (started < alternatives.length) cancelTimer = clock.schedule(options.delayMs, hurry);
+      const { isShort, againMs } = race.review(options.needed - answers.size);
+      if (isShort && race.hasNext) askNext();
+      cancelTimer = clock.schedule(isShort ? options.delayMs : againMs, hurry);
     };
 
     if (!signal.aborted) {

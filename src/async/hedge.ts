@@ -1,17 +1,16 @@
 // One question to several who could answer: the next is asked when the ones before are slow or have failed (Dean & Barroso,
 // "The Tail at Scale", 2013). The first success wins and the others are aborted. Only for questions that change nothing.
 
-import { Canceller } from './canceller.ts';
 import { assert } from '../base/assert.ts';
 import type { CancelTimer, Clock } from '../base/clock.ts';
-import { notNeeded, onAbort, toAbortError } from './abort.ts';
+import { limits } from '../base/limits.ts';
+import { onAbort, toAbortError } from './abort.ts';
 import type { HedgeBudget } from './hedge-budget.ts';
+import { Race, type RaceOptions } from './race.ts';
 
 export type Alternative<T> = (signal: AbortSignal) => Promise<T>;
 
-export interface HedgeOptions {
-  /** When an answer is called slow. */
-  readonly delayMs: number;
+export interface HedgeOptions extends RaceOptions {
   readonly budget?: HedgeBudget;
 }
 
@@ -23,40 +22,39 @@ export async function hedge<T>(
   const { delayMs, budget } = options;
   budget?.earn();
   return new Promise<T>((resolve, reject) => {
-    const running = new Set<Canceller>();
-    let started = 0;
-    let settled = false;
+    const race = new Race(alternatives.length, options, clock, signal);
+    /** Set while the budget allows no further request: when one is made all the same. */
+    let lateAtMs: number | undefined;
     let cancelTimer: CancelTimer = () => {};
 
     const settle = (finish: () => void): void => {
-      settled = true;
       cancelTimer();
       off();
       finish();
-      for (const controller of running) controller.abort(notNeeded);
+      race.abort();
     };
 
-    const onSlow = (): void => {
-      if (budget === undefined || budget.spend()) startNext();
-      else cancelTimer = clock.schedule(budget.lateMs(delayMs) - delayMs, startNext);
+    const review = (): void => {
+      const { isShort, againMs } = race.review(1);
+      const nowMs = clock.monotonicMs();
+      if (!isShort || !race.hasNext) lateAtMs = undefined;
+      else if (budget === undefined || (lateAtMs === undefined ? budget.spend() : nowMs >= lateAtMs)) return startNext();
+      else lateAtMs ??= nowMs + budget.lateMs(delayMs) - delayMs;
+      cancelTimer = clock.schedule(Math.min(againMs, (lateAtMs ?? Infinity) - nowMs), review);
     };
 
     const startNext = (): void => {
       cancelTimer();
-      const alternative = alternatives[started] as Alternative<T>;
-      const controller = new Canceller();
-      running.add(controller);
-      started += 1;
-      if (started < alternatives.length) cancelTimer = clock.schedule(delayMs, onSlow);
-      alternative(controller.signal).then(
+      lateAtMs = undefined;
+      const runner = race.startNext();
+      if (alternatives.length > 1) cancelTimer = clock.schedule(race.running > 1 ? Math.min(delayMs, limits.raceMsMin) : delayMs, review);
+      (alternatives[runner.alternative] as Alternative<T>)(runner.canceller.signal).then(
         (value) => {
-          running.delete(controller);
-          if (!settled) settle(() => resolve(value));
+          if (race.finish(runner)) settle(() => resolve(value));
         },
         (error: unknown) => {
-          running.delete(controller);
-          if (settled || running.size > 0) return;
-          if (started < alternatives.length) startNext();
+          if (!race.finish(runner) || race.running > 0) return;
+          if (race.hasNext) startNext();
           else settle(() => reject(error));
         },
       );

@@ -3,12 +3,13 @@
 
 import { onAbort } from './abort.ts';
 import { Canceller } from './canceller.ts';
+import { progressOf } from './progress.ts';
 
 export function joinSignals(
   call: AbortSignal,
   lifetime: AbortSignal,
 ): { readonly signal: AbortSignal; readonly off: () => void } {
-  const controller = new Canceller();
+  const controller = new Canceller(progressOf(call));
   const offCall = onAbort(call, () => controller.abort(call.reason));
   const offLifetime = onAbort(lifetime, () => controller.abort(lifetime.reason));
   const off = (): void => {

@@ -8,7 +8,7 @@ import { OffshoreError } from '../base/errors.ts';
 import type { Rng } from '../base/rng.ts';
 import { toAbortError } from './abort.ts';
 import { backoffMs, type Backoff } from './backoff.ts';
-import { withTimeout } from './deadline.ts';
+import { withStallTimeout } from './deadline.ts';
 import { sleep } from './sleep.ts';
 
 export type RetryWay = Exclude<Retry, 'never'>;
@@ -16,7 +16,7 @@ export type RetryWay = Exclude<Retry, 'never'>;
 export interface RetryOptions {
   /** Attempts in all; at least 1. */
   readonly attemptsMax: number;
-  /** For all attempts and the waits between them. */
+  /** For all attempts and the waits between them. It starts again whenever bytes move. */
   readonly deadlineMs: number;
   readonly backoff: Backoff;
   /** Ways that the attempt function can go; an error that asks for another one is final. All of them when absent. */
@@ -41,7 +41,7 @@ export interface Attempt {
 export async function retry<T>(
   attempt: (attempt: Attempt) => Promise<T>, options: RetryOptions, deps: RetryDeps, signal: AbortSignal,
 ): Promise<T> {
-  const deadline = withTimeout(signal, options.deadlineMs, deps.clock);
+  const deadline = withStallTimeout(signal, options.deadlineMs, deps.clock);
   let previous: Attempt['previous'];
   try {
     for (let number = 1; ; number += 1) {

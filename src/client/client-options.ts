@@ -16,7 +16,7 @@ export interface OffshoreClientOptions {
   readonly trackers: readonly string[];
   /** Zone this client runs in: copies there are read first. */
   readonly zone?: string;
-  /** Longest time without success for one metadata request or one chunk (`--timeout`); default `limits.requestTimeoutMs`. */
+  /** Longest time without success or a moving byte for one metadata request or one chunk (`--timeout`); default `limits.requestTimeoutMs`. */
   readonly timeoutMs?: number;
   /** Rounds over all copies of a chunk, and repeats after `reupload` (`--retries`); default `limits.retriesDefault`. */
   readonly retries?: number;

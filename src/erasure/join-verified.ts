@@ -2,6 +2,7 @@
 // those are left out and others asked.
 
 import { gather } from '../async/gather.ts';
+import type { NodeRates } from '../async/node-rates.ts';
 import type { Clock } from '../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import type { ChunkId } from '../base/ids.ts';
@@ -17,6 +18,8 @@ export interface ShardSource {
   onWrong(): void;
   /** The one shard that it is asked for, if it is only one. */
   readonly shard?: number;
+  /** Its name in `rates`. */
+  readonly node?: unknown;
 }
 
 export interface JoinedChunk extends HashedChunk {
@@ -30,6 +33,7 @@ export interface JoinTask {
   readonly sources: readonly ShardSource[];
   /** When one more is asked. */
   readonly delayMs: number;
+  readonly rates?: NodeRates;
 }
 
 interface Given {
@@ -39,17 +43,19 @@ interface Given {
 
 /** Throws `chunk-corrupt` when what came was wrong, and what the sources said when they were too few. */
 export async function joinVerified(task: JoinTask, deps: { readonly hasher: ChunkHasher; readonly clock: Clock }, signal: AbortSignal): Promise<JoinedChunk> {
-  const { chunk, code, delayMs } = task;
+  const { chunk, code, delayMs, rates } = task;
   const wrong = new Set<ShardSource>();
   for (;;) {
     const known = new Set<number>();
-    const alternatives = task.sources.filter((source) => !wrong.has(source)).map((source) => async (inner: AbortSignal): Promise<Given> => {
+    const sources = task.sources.filter((source) => !wrong.has(source));
+    const peers = rates && { rates, nodeOf: (at: number) => sources[at]?.node };
+    const alternatives = sources.map((source) => async (inner: AbortSignal): Promise<Given> => {
       if (source.shard !== undefined && known.has(source.shard)) throw new OffshoreError('chunk-missing', { chunk, shard: source.shard, problem: 'shard already received from another seeder' });
       const shard = await source.ask(inner);
       known.add(shard.shard);
       return { source, shard };
     });
-    const { answers, failures } = await gather(alternatives, { needed: code.data, delayMs, keyOf: ({ shard }) => shard.shard }, deps.clock, signal);
+    const { answers, failures } = await gather(alternatives, { needed: code.data, delayMs, peers, keyOf: ({ shard }) => shard.shard }, deps.clock, signal);
     const [first] = answers;
     if (first === undefined || answers.length < code.data) throw whyTooFew(chunk, { found: answers.length, needed: code.data }, failures);
     const { chunkBytes } = first.shard;

@@ -4,6 +4,7 @@
 import { chunkBuffers } from '../async/chunk-buffers.ts';
 import { limits } from '../base/limits.ts';
 import { headerNames } from '../protocol/headers.ts';
+import { receiptBytesOf } from '../protocol/receipts.ts';
 import type { Answer, Headers, Message } from '../protocol/send.ts';
 import { ChunkedBody } from './http-chunked-body.ts';
 
@@ -25,7 +26,7 @@ export interface WholeAnswer {
   readonly connection: Head['connection'];
 }
 
-export type Progress = { readonly kind: 'more' } | WholeAnswer | { readonly kind: 'wrong'; readonly reason: string };
+export type Progress = { readonly kind: 'more'; readonly receiptBytes?: number } | WholeAnswer | { readonly kind: 'wrong'; readonly reason: string };
 
 const more: Progress = { kind: 'more' };
 const tooLarge = wrong('response too large');
@@ -81,7 +82,7 @@ export class AnswerReader {
     // An interim answer (100 Continue, 103 Early Hints) comes before the real one.
     if (head.status < 200 && head.status !== 101) {
       this.#buffer.set(rest);
-      return rest.length === 0 ? more : this.take(rest.length);
+      return afterReceipt(head.headers, rest.length === 0 ? more : this.take(rest.length));
     }
     this.#head = head;
     if (this.#method === 'HEAD' || head.status === 101 || head.status === 204 || head.status === 304) return this.#whole([], rest.length);
@@ -124,6 +125,11 @@ export class AnswerReader {
     this.#body = undefined;
     return { kind: 'answer', answer: { status, headers, body }, connection: ends ? 'ends' : connection };
   }
+}
+
+/** `next` is the result for the bytes that came with the receipt. */
+export function afterReceipt(headers: Headers, next: Progress): Progress {
+  return next.kind === 'more' ? { kind: 'more', receiptBytes: receiptBytesOf(headers) + (next.receiptBytes ?? 0) } : next;
 }
 
 /** Undefined when this is no head. */

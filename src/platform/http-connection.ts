@@ -2,6 +2,7 @@
 // parser in between (docs/decisions/0003). A busy connection switches to frames where the node offers them. Any failure ends it: nobody knows what the peer has got.
 
 import { connect, type Socket } from 'node:net';
+import type { Progress } from '../async/progress.ts';
 import { totalBytes } from '../base/bytes.ts';
 import type { Clock } from '../base/clock.ts';
 import { messageOf, OffshoreError } from '../base/errors.ts';
@@ -10,6 +11,7 @@ import { headerNames } from '../protocol/headers.ts';
 import type { Answer, Headers, Message } from '../protocol/send.ts';
 import { callsProtocol, encodeRequest } from '../protocol/call-frame.ts';
 import { pagesProtocol } from '../protocol/page-frame.ts';
+import { receiptHeader } from '../protocol/receipts.ts';
 import { routes } from '../protocol/routes.ts';
 import { FrameResponseReader } from './calls/frame-response.ts';
 import { SocketPageConnection } from './calls/socket-page-connection.ts';
@@ -56,6 +58,8 @@ export class HttpConnection {
   #next: Message | undefined;
   #admit: ((message: Message) => Headers | Promise<Headers>) | undefined;
   #pending: Settle | undefined;
+  /** Of the pending message. */
+  #progress: Progress | undefined;
   /** Long messages that the kernel has not taken yet. */
   #unsent = 0;
   /** The pending message was written. Before that, bytes of the peer are no answer to it: the peer is not judged yet. */
@@ -73,11 +77,15 @@ export class HttpConnection {
     this.#socket = dialled?.socket ?? connect(options);
     this.#admit = secured && (async (first) => {
       const peer = await dialled?.peer;
+      this.#noteHandshakeStep();
       this.#admit = (message) => secured.admit(peer, message);
       return this.#admit(first);
     });
     const cancel = clock.schedule(limits.connectTimeoutMs, () => this.#fail('unreachable', `no connection within ${limits.connectTimeoutMs} ms`));
-    this.#socket.once('connect', cancel);
+    this.#socket.once('connect', () => {
+      cancel();
+      this.#noteHandshakeStep();
+    });
     this.#socket.on('error', (error) => this.#fail('unreachable', reasonOf(error), error));
     this.#socket.on('end', () => this.#end());
     this.#socket.on('close', () => {
@@ -95,12 +103,15 @@ export class HttpConnection {
   }
 
   /** Fails with `unreachable`, `bad-answer`, and `bad-request` for what HTTP cannot carry. */
-  exchange(message: Message, settle: Settle): void {
+  exchange(message: Message, progress: Progress, settle: Settle): void {
     this.#pending = settle;
+    this.#progress = progress;
     this.#wantsLine = asksForLine(message);
     this.#socket.ref();
-    const send = (headers: Headers | undefined): void =>
+    const send = (credential: Headers | undefined): void => {
+      const headers = totalBytes(message.body) < limits.receiptBodyBytesMin ? credential : { ...credential, [receiptHeader]: '1' };
       this.#send(headers === undefined ? message : { to: message.to, method: message.method, path: message.path, headers: { ...message.headers, ...headers }, body: message.body });
+    };
     try {
       const headers = this.#admit?.(message);
       if (headers instanceof Promise) headers.then(send).catch((error: unknown) => this.#abort(error));
@@ -145,11 +156,19 @@ export class HttpConnection {
       this.#line.take(length);
       return true;
     }
+    const reader = this.#frames ?? this.#http;
     // Bytes that nobody asked for end it as well.
-    const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unsolicited response' } as const : (this.#frames ?? this.#http).take(length);
+    const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unsolicited response' } as const : reader.take(length);
     if (progress.kind === 'wrong') this.#fail('bad-answer', progress.reason);
     else if (progress.kind === 'answer') this.#answer(progress);
+    else this.#progress?.add(progress.receiptBytes ?? length, this.#clock.monotonicMs());
     return true;
+  }
+
+  /** A quick step is not progress: the kernel of a node that hangs still accepts connections. */
+  #noteHandshakeStep(): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - (this.#progress?.lastMs ?? nowMs) >= limits.slowHandshakeStepMs) this.#progress?.add(0, nowMs);
   }
 
   #answer({ answer, connection }: WholeAnswer): void {
@@ -157,6 +176,7 @@ export class HttpConnection {
     this.#isAsked = false;
     if (next !== undefined) {
       this.#next = undefined;
+      this.#noteHandshakeStep();
       if (answer.status === 101) this.#frames = new FrameResponseReader(this.#http.buffer);
       else this.#offers = Number.NEGATIVE_INFINITY;
       return connection === 'ends' ? this.#fail('unreachable', 'connection closed during the protocol upgrade') : this.#send(next);

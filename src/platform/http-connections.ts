@@ -1,5 +1,6 @@
 // The connections of this process to one node: kept and used again, the last one first. Messages beyond the bound wait in the order in which they came.
 
+import type { Progress } from '../async/progress.ts';
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { Message } from '../protocol/send.ts';
@@ -7,6 +8,7 @@ import { asksForLine, type ConnectionDeps, HttpConnection, type HttpNode, type S
 
 export interface Exchange {
   readonly message: Message;
+  readonly progress: Progress;
   readonly settle: Settle;
   /** Set while the message is under way. */
   connection: HttpConnection | undefined;
@@ -58,7 +60,7 @@ export class HttpConnections {
     try {
       const connection = asksForLine(exchange.message) ? this.#connect() : this.#take();
       exchange.connection = connection;
-      connection.exchange(exchange.message, (answer, error) => {
+      connection.exchange(exchange.message, exchange.progress, (answer, error) => {
         exchange.connection = undefined;
         this.#free(connection);
         exchange.settle(answer, error);

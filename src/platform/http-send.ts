@@ -1,6 +1,7 @@
 // The Send port over sockets: connections that are kept, bodies as whole buffers, never web streams. It maps what sockets do to codes of the
 // table. It must never send a message twice: whether that is safe is for async/retry to judge.
 
+import { Progress, progressOf } from '../async/progress.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Answer, Message, Send } from '../protocol/send.ts';
@@ -12,7 +13,7 @@ import { LocalConnections } from './calls/local-connections.ts';
 const portMax = 65_535;
 
 export interface HttpSendOptions {
-  /** Deadline of one message, from the call to the last byte of its answer. */
+  /** The longest time in which no byte of a message or of its answer moves. */
   readonly timeoutMs?: number;
 }
 
@@ -36,6 +37,7 @@ export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOption
     const connections = connectionsTo(node);
     const exchange: Exchange = {
       message,
+      progress: new Progress(deps.clock.monotonicMs(), progressOf(signal)),
       connection: undefined,
       settle: (answer, error) => {
         signal.removeEventListener('abort', onAbort);
@@ -50,7 +52,7 @@ export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOption
     };
     const onAbort = (): void => end('aborted', 'aborted');
     signal.addEventListener('abort', onAbort);
-    const cancel = deps.clock.schedule(timeoutMs, () => end('timeout', `no response within ${timeoutMs} ms`));
+    const cancel = exchange.progress.whenStalled(timeoutMs, deps.clock, () => end('timeout', `no response within ${timeoutMs} ms`));
     connections.start(exchange);
   });
   return Object.assign(send, { close: () => { for (const each of nodes.values()) each.close(); } });

@@ -29,7 +29,8 @@ export interface Answer {
 }
 
 /**
- * Throws OffshoreError `unreachable` when no answer can come, `timeout` past the message's deadline, `aborted` when `signal` says so.
+ * Throws OffshoreError `unreachable` when no answer can come, `timeout` when nothing has moved for too long, `aborted` when `signal` says so.
+ * Bytes that move before the answer is complete are added to the progress of `signal` (`async/progress.ts`).
  * Every status is an answer, errors included (`protocol/problem.ts` reads those).
  */
 export type Send = (message: Message, signal: AbortSignal) => Promise<Answer>;

@@ -4,6 +4,7 @@
 import { Canceller } from '../async/canceller.ts';
 import { notNeeded, onAbort } from '../async/abort.ts';
 import { Coalesce } from '../async/coalesce.ts';
+import { Progress, progressOf } from '../async/progress.ts';
 import { sleep } from '../async/sleep.ts';
 import type { Clock } from '../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
@@ -33,9 +34,10 @@ export class LeaderDoubt {
 
   /** What `work` answers. Its signal aborts with `unreachable` (details: leader) when a tracker other than `asked` turns out to lead; for `any-tracker`, only if `asked` led before. */
   async during<T>(asked: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>, needs: 'leader' | 'any-tracker' = 'leader'): Promise<T> {
-    const done = new Canceller();
+    const progress = new Progress(this.#deps.clock.monotonicMs(), progressOf(signal));
+    const done = new Canceller(progress);
     const off = onAbort(signal, () => done.abort(signal.reason));
-    const cancel = this.#deps.clock.schedule(limits.leaderDoubtMs, () => void this.#untilAnotherLeads(asked, needs, done.signal).catch((error: unknown) => done.abort(error)));
+    const cancel = progress.whenStalled(limits.leaderDoubtMs, this.#deps.clock, () => void this.#untilAnotherLeads(asked, needs, done.signal).catch((error: unknown) => done.abort(error)));
     try {
       return await work(done.signal);
     } finally {

@@ -1,14 +1,14 @@
 // One message with a deadline of its own. Tells "time was up" (`timeout`, worth another try) from "the caller stopped" (`aborted`).
 
 import { toAbortError } from '../async/abort.ts';
-import { withTimeout } from '../async/deadline.ts';
+import { withStallTimeout } from '../async/deadline.ts';
 import type { Clock } from '../base/clock.ts';
 import { fromProblemAnswer } from '../protocol/problem.ts';
 import type { Answer, Message, Send } from '../protocol/send.ts';
 
-/** The answer, whatever its status. */
+/** The answer, whatever its status. `ms` is the longest time without a moving byte. */
 export async function sendWithin(message: Message, ms: number, deps: { readonly send: Send; readonly clock: Clock }, signal: AbortSignal): Promise<Answer> {
-  const deadline = withTimeout(signal, ms, deps.clock);
+  const deadline = withStallTimeout(signal, ms, deps.clock);
   try {
     return await deps.send(message, deadline.signal);
   } catch (error) {

@@ -16,7 +16,7 @@ test('the window fills a long and fast link', () => {
 
 test('on a short link it stays near what the link holds', () => {
   const { bytes } = travel(firstWindow, { awayMs: 30, msPerMiB: 3 }, 500);
-  assert.ok(bytes >= limits.travelBytesMin && bytes <= 28 * MiB, String(bytes / MiB));
+  assert.ok(bytes >= limits.travelBytesFast && bytes <= 28 * MiB, String(bytes / MiB));
 });
 
 test('it shrinks when everything becomes slow, and grows again', () => {

@@ -45,8 +45,7 @@ export async function readBlocksFromCopies(
   const part = { offset: start, bytes: end - start };
   const readCopy = (copy: SeederInfo, inner: AbortSignal): Promise<Uint8Array | undefined> =>
     readVerifiedBlocks(copy, chunk, part, deps, inner);
-  const options = { delayMs: seeders.hedgeReadMs, budget: seeders.readHedges };
-  return askHedged(copies, readCopy, options, { client: seeders, clock }, signal);
+  return askHedged(copies, readCopy, seeders.readHedging, { client: seeders, clock }, signal);
 }
 
 /** The same for an erasure-coded chunk. Also throws if a shard's blocks cannot be verified. */

@@ -101,13 +101,7 @@ export class BundleReader {
         this.#readCopy(copy, location, inner);
       return copies.length === 0
         ? undefined
-        : await askHedged(
-            copies,
-            readPart,
-            { delayMs: seeders.hedgeReadMs, budget: seeders.readHedges },
-            { client: seeders, clock },
-            signal,
-          );
+        : await askHedged(copies, readPart, seeders.readHedging, { client: seeders, clock }, signal);
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
       return undefined;

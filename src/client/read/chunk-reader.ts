@@ -3,7 +3,7 @@
 
 import type { SharedRanges } from '../shared/shared-ranges.ts';
 import type { ChunkPart } from '../../model/chunk-parts.ts';
-import { within } from '../../async/deadline.ts';
+import { unlessStalled, within } from '../../async/deadline.ts';
 import { retry, type Attempt, type RetryOptions } from '../../async/retry.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
@@ -111,7 +111,7 @@ export class ChunkReader {
     const { layouts, seeders, clock } = this.#deps;
     const storageClass = parseStorageClass(chunk.storageClass);
     try {
-      return await within(signal, seeders.readHedges.lateMs(seeders.hedgeReadMs), clock, async (inner) => {
+      return await unlessStalled(signal, seeders.readHedges.lateMs(seeders.hedgeReadMs), clock, async (inner) => {
         if (storageClass?.kind === 'ec' && isCut(storageClass, chunk.bytes)) return readBlocksFromShards({ ...chunk, code: storageClass }, blocks, this.#deps, { signal, inner });
         return readBlocksFromCopies(chunk, blocks, this.copiesOf(chunk, layouts.peek() ?? (await layouts.current(inner))), this.#deps, inner);
       });
@@ -152,7 +152,7 @@ export class ChunkReader {
     if (copies.length === 0) throw new OffshoreError('chunk-missing', { chunk: chunk.chunk });
     const { seeders, clock } = this.#deps;
     const ask = (copy: SeederInfo, signal: AbortSignal): Promise<Uint8Array> => this.#fetch(copy, chunk, tries, signal);
-    return askHedged(copies, ask, { delayMs: seeders.hedgeReadMs, budget: seeders.readHedges }, { client: seeders, clock }, attempt.signal);
+    return askHedged(copies, ask, seeders.readHedging, { client: seeders, clock }, attempt.signal);
   }
 
   async #fetch(copy: SeederInfo, chunk: ChunkToRead, tries: Tries, signal: AbortSignal): Promise<Uint8Array> {
@@ -176,13 +176,14 @@ export class ChunkReader {
     const { first, further } = shardQuestions(layout, lists, code);
     const by = { nowMs: clock.monotonicMs(), healthOf: seeders.healthOf };
     const sources = [...rankShards(first, by), ...rankShards(further, by)].map((question) => this.#shardSource(question, chunk, tries, signal));
-    return (await joinVerified({ chunk: chunk.chunk, code, sources, delayMs: seeders.hedgeReadMs }, { hasher, clock }, signal)).bytes;
+    return (await joinVerified({ chunk: chunk.chunk, code, sources, delayMs: seeders.hedgeReadMs, rates: seeders.readRates }, { hasher, clock }, signal)).bytes;
   }
 
   #shardSource({ seeder, shard }: ShardQuestion, chunk: ChunkToRead & { readonly code: ErasureCode }, tries: Tries, signal: AbortSignal): ShardSource {
     const { seeders, clock } = this.#deps;
     return {
       ...(shard === undefined ? {} : { shard }),
+      node: seeder.id,
       ask: async (inner) => {
         const startedMs = clock.monotonicMs();
         try {

@@ -168,7 +168,7 @@ class ChunkedFile implements RemoteFile {
 
   async *read(range: ByteSpan, options: ReadOptions): AsyncGenerator<Uint8Array, void, undefined> {
     const { chunkBytes } = this.#pages;
-    const concurrency = this.#concurrency(options.chunksInFlight);
+    const concurrency = (): number => this.#concurrency(options.chunksInFlight ?? this.#deps.bandwidth.chunksAhead);
     const slices = slicesOfRange(range, { bytes: this.node.bytes, chunkBytes });
     const bytesTotal = Math.max(0, Math.min(range.end, this.node.bytes) - Math.max(0, range.start));
     let bytesDone = 0;
@@ -222,7 +222,7 @@ class ChunkedFile implements RemoteFile {
     const progress = { path: this.#path, bytesTotal, bytesDone: 0, bytesShared: 0, chunksDone: 0 };
     await forEachLimit(
       slicesOfRange({ start: 0, end: bytesTotal }, { bytes: bytesTotal, chunkBytes }),
-      this.#concurrency(options.chunksInFlight),
+      this.#concurrency(options.chunksInFlight ?? limits.chunksAheadDefault),
       async (slice, signal) => {
         const offset = slice.number * chunkBytes;
         const entry = await this.#pages.entry(slice.number, signal);
@@ -249,11 +249,8 @@ class ChunkedFile implements RemoteFile {
   }
 
   /** The number of chunks to process concurrently. */
-  #concurrency(requested: number | undefined): number {
-    return Math.max(
-      1,
-      Math.min(requested ?? limits.chunksAheadDefault, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)),
-    );
+  #concurrency(wanted: number): number {
+    return Math.max(1, Math.min(wanted, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)));
   }
 
   async #readSlice(

@@ -7,7 +7,7 @@ import { notNeeded, onAbort, toAbortError } from '../../async/abort.ts';
 type Settled<R> = { readonly kind: 'done'; readonly value: R } | { readonly kind: 'failed'; readonly error: unknown };
 
 export async function* inOrder<T, R>(
-  items: Iterable<T>, limit: number, work: (item: T, signal: AbortSignal) => Promise<R>, signal: AbortSignal,
+  items: Iterable<T>, limit: number | (() => number), work: (item: T, signal: AbortSignal) => Promise<R>, signal: AbortSignal,
 ): AsyncGenerator<R, void, undefined> {
   const controller = new Canceller();
   const off = onAbort(signal, () => controller.abort(toAbortError(signal)));
@@ -22,7 +22,7 @@ export async function* inOrder<T, R>(
   };
   try {
     for (;;) {
-      while (ahead.length < limit) {
+      while (ahead.length < (typeof limit === 'number' ? limit : limit())) {
         const next = rest.next();
         if (next.done === true) break;
         ahead.push(start(next.value));

@@ -2,12 +2,14 @@
 // that hangs is asked last for a while instead of costing every request its patience.
 
 import { hedge, type Alternative, type HedgeOptions } from '../../async/hedge.ts';
+import type { NodeRates } from '../../async/node-rates.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, type OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { SeederInfo } from '../../model/layout.ts';
 
-export interface AskOptions extends HedgeOptions {
+export interface AskOptions extends Omit<HedgeOptions, 'peers'> {
+  readonly rates: NodeRates;
   /** A seeder that is overtaken after this time is asked last for a while. */
   readonly overtakenMs?: number;
 }
@@ -35,13 +37,14 @@ export async function askHedged<T>(
         winner = Math.min(winner, rank);
         return { kind: 'changed', error };
       }
-      told = moreTelling(told, error);
+      if (!inner.aborted) told = moreTelling(told, error);
       const isOvertaken = inner.aborted && !signal.aborted && rank < winner && winner < seeders.length;
       if (isOvertaken && deps.clock.monotonicMs() - startedMs >= (options.overtakenMs ?? limits.overtakenMsMin)) deps.client.blame(seeder);
       throw error;
     }
   });
-  const heard = await firstHeard(alternatives, options, deps.clock, () => told, signal);
+  const peers = { rates: options.rates, nodeOf: (rank: number) => seeders[rank]?.id };
+  const heard = await firstHeard(alternatives, { ...options, peers }, deps.clock, () => told, signal);
   if (heard.kind === 'changed') throw heard.error;
   return heard.value;
 }

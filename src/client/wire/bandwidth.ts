@@ -12,10 +12,12 @@ export type Direction = 'up' | 'down';
 interface Lane {
   readonly room: Semaphore;
   window: TravelWindow;
+  /** Bytes in flight that did not wait for room. */
+  expressBytes: number;
 }
 
 function emptyLane(): Lane {
-  return { room: new Semaphore({ permits: limits.travelBytesMax, waitersMax: limits.uploadWaitersMax }), window: firstWindow };
+  return { room: new Semaphore({ permits: limits.travelBytesMax, waitersMax: limits.uploadWaitersMax }), window: firstWindow, expressBytes: 0 };
 }
 
 export class Bandwidth {
@@ -33,6 +35,11 @@ export class Bandwidth {
     return this.#limits.size > 0;
   }
 
+  /** How many chunks a download reads ahead. */
+  get chunksAhead(): number {
+    return this.#lanes.down.window.link === 'distant' ? limits.chunksAheadDistant : limits.chunksAheadDefault;
+  }
+
   /** Holds until the returned function is called; of several limits the lowest counts. */
   limit(bytesPerSecond: number): () => void {
     const limit = { bytesPerSecond };
@@ -43,6 +50,14 @@ export class Bandwidth {
   /** Runs `work`, which moves so many bytes, as soon as there is room for them. */
   async run<T>({ bytes, direction }: { readonly bytes: number; readonly direction: Direction }, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
     const lane = this.#lanes[direction];
+    if (this.#limits.size === 0 && lane.expressBytes + bytes <= limits.expressBytesMax) {
+      lane.expressBytes += bytes;
+      try {
+        return await work();
+      } finally {
+        lane.expressBytes -= bytes;
+      }
+    }
     // The smaller the window, the more room each takes.
     const room = Math.ceil((bytes * limits.travelBytesMax) / lane.window.bytes);
     return lane.room.run(signal, async () => {

@@ -2,6 +2,8 @@
 // and puts layout version and stamp on what it sends. It sends no checksums with a chunk, so that the seeder compares SHA-256 itself.
 
 import { HedgeBudget } from '../../async/hedge-budget.ts';
+import { NodeRates } from '../../async/node-rates.ts';
+import { progressOf } from '../../async/progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import { concatBytes } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
@@ -71,6 +73,8 @@ export class SeederClient {
   readonly localUrls: ReadonlySet<string> | undefined;
   readonly readHedges: HedgeBudget;
   readonly writeHedges: HedgeBudget;
+  readonly readRates = new NodeRates();
+  readonly #writeRates = new NodeRates();
   readonly #reads = new Latency();
   readonly #writes = new Latency();
   readonly #smallReads = new Latency();
@@ -97,15 +101,19 @@ export class SeederClient {
     return p95 === undefined ? limits.hedgeReadMsUnknown : Math.max(limits.hedgeReadMsMin, 1.5 * p95);
   }
 
+  get readHedging(): AskOptions {
+    return { delayMs: this.hedgeReadMs, budget: this.readHedges, rates: this.readRates };
+  }
+
   get hedgeWriteMs(): number {
     const p95 = this.#writes.p95();
     return p95 === undefined ? limits.hedgeWriteMsUnknown : Math.min(limits.hedgeWriteMsMax, Math.max(limits.hedgeWriteMsMin, 4 * p95));
   }
 
   writeHedging(pace: Pace): AskOptions {
-    if (pace === 'usual') return { delayMs: this.hedgeWriteMs, budget: this.writeHedges };
+    if (pace === 'usual') return { delayMs: this.hedgeWriteMs, budget: this.writeHedges, rates: this.#writeRates };
     const delayMs = smallLateMs(this.#smallWrites);
-    return { delayMs, overtakenMs: delayMs };
+    return { delayMs, overtakenMs: delayMs, rates: this.#writeRates };
   }
 
   /** How long one pack may take: it has no other seeder beside it, so a coordinator that hangs is given up earlier than elsewhere. */
@@ -235,7 +243,9 @@ export class SeederClient {
       this.#identity.check(answer, seeder.name);
       mustSucceed(answer, seeder.name);
       const tookMs = this.#clock.monotonicMs() - startedMs;
-      exchange.latency?.add(tookMs);
+      // Hedges wait for silence, so on a slow link their delay must not grow with the time that bytes need.
+      const { firstMs = 0, lastMs = 0 } = progressOf(signal) ?? {};
+      exchange.latency?.add(tookMs - Math.max(0, lastMs - Math.max(firstMs, startedMs) - limits.latencyMovingMsMax));
       const health = this.#health.get(seeder.id) ?? unknownHealth;
       // The first request also opens the connection, which must not make a local disk count as slow.
       const assumedMs = this.localUrls?.has(seeder.url) === true ? 0 : tookMs;

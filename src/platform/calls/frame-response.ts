@@ -4,7 +4,8 @@ import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { limits } from '../../base/limits.ts';
 import { framePrefixBytes, parseResponseHead, type ResponseHead } from '../../protocol/call-frame.ts';
 import { headerNames, jsonType } from '../../protocol/headers.ts';
-import type { Progress } from '../http-answer.ts';
+import { receiptStatus } from '../../protocol/receipts.ts';
+import { afterReceipt, type Progress } from '../http-answer.ts';
 
 const incomplete: Progress = { kind: 'more' };
 
@@ -38,6 +39,11 @@ export class FrameResponseReader {
       return { kind: 'wrong', reason: 'response too large' };
     if (this.#filled < headEnd) return incomplete;
     const head = parseResponseHead(buffer.toString('utf8', framePrefixBytes, headEnd));
+    if (head?.status === receiptStatus && bodyBytes === 0) {
+      const rest = buffer.copy(buffer, 0, headEnd, this.#filled);
+      this.#filled = 0;
+      return afterReceipt(head.headers, this.take(rest));
+    }
     if (head === undefined || this.#filled > headEnd + bodyBytes)
       return { kind: 'wrong', reason: 'malformed response frame' };
     // A JSON body is not retained, so it may use pooled memory.

@@ -5,6 +5,7 @@
 import { connect, type Socket } from 'node:net';
 import { Canceller } from '../../async/canceller.ts';
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
+import type { Progress } from '../../async/progress.ts';
 import { totalBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -90,8 +91,8 @@ export class LocalServer {
   }
 
   /** Returns a function that cancels the call. The message's body is not read after `settle` or that function. */
-  call({ to, method, path, headers, body, isHashed }: Message, settle: Settle): () => void {
-    const canceller = new Canceller();
+  call({ to, method, path, headers, body, isHashed }: Message, settle: Settle, progress?: Progress): () => void {
+    const canceller = new Canceller(progress);
     const end = (answer?: Answer): void => {
       if (!this.#calls.delete(end)) return;
       if (this.#calls.size === 0) this.#deps.onIdle(true);

@@ -61,7 +61,11 @@ export class LocalConnections {
     const call = (credential: Headers | undefined): void => {
       if (!connection?.server.isOpen) this.#sendOrdinarily(exchange);
       if (connection === undefined || !this.#pending.has(exchange)) return;
-      const cancel = connection.server.call({ ...message, headers: { ...message.headers, ...credential } }, settle);
+      const cancel = connection.server.call(
+        { ...message, headers: { ...message.headers, ...credential } },
+        settle,
+        exchange.progress,
+      );
       if (this.#pending.has(exchange)) this.#pending.set(exchange, cancel);
     };
     // The server may have a new certificate by the next handshake.

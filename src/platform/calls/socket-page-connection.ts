@@ -4,7 +4,7 @@
 import type { Socket } from 'node:net';
 import type { CancelTimer, Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import { limits } from '../../base/limits.ts';
+import { limits, second } from '../../base/limits.ts';
 import {
   encodePagesRequest,
   type PageConnection,
@@ -15,7 +15,7 @@ import {
 
 interface PendingRead {
   readonly bytes: number;
-  readonly dueMs: number;
+  dueMs: number;
   readonly resolve: (pages: Uint8Array | undefined) => void;
   readonly reject: (error: OffshoreError) => void;
 }
@@ -58,7 +58,10 @@ export class SocketPageConnection implements PageConnection {
     const pending = this.#pending;
     this.#filled += length;
     const pages = pending === undefined ? 'wrong' : parsePages(this.#buffer, this.#filled);
-    if (pages === 'incomplete') return;
+    if (pages === 'incomplete') {
+      if (pending !== undefined) pending.dueMs += (length * second) / limits.pageBytesPerSecondMin;
+      return;
+    }
     this.#filled = 0;
     if (pages === 'wrong' || (pages.length > 0 && pages.length !== pending?.bytes)) {
       this.#fail('bad-answer');

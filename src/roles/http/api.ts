@@ -2,6 +2,7 @@
 // No error of a handler ends the process; a failed assertion does, after it was answered and logged.
 
 import { Hono, type Context } from 'hono';
+import { Progress, progressOf } from '../../async/progress.ts';
 import { AssertionError } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -10,12 +11,14 @@ import { errorFields, type Logger } from '../../observe/log.ts';
 import type { Metrics } from '../../observe/metrics.ts';
 import { headerNames, protocolVersion } from '../../protocol/headers.ts';
 import { toProblemAnswer } from '../../protocol/problem.ts';
+import { receiptHeader } from '../../protocol/receipts.ts';
 import type { Headers } from '../../protocol/send.ts';
 import { BodyBudget, BodyPool } from './body-budget.ts';
 import { answer, frameKey, knockOf, type Serving, servings, socketOf, type Frame } from './exchange.ts';
 import { refuseWebPages } from './web-pages.ts';
 import { type Gate, openGate, unauthenticatedCaller } from './gate.ts';
 import { RefusalLog } from './refusal-log.ts';
+import { sendReceipts } from './send-receipts.ts';
 
 export interface ApiDeps {
   readonly log: Logger;
@@ -52,7 +55,9 @@ function frameRequests(deps: ApiDeps, bodies: BodyPool): Serving['serve'] {
     if (common[headerNames.cluster] !== cluster || common[headerNames.trust] !== trust) {
       common = { ...unfounded, ...(cluster === undefined ? {} : { [headerNames.cluster]: cluster }), ...(trust === undefined ? {} : { [headerNames.trust]: trust }) };
     }
-    const frame: Frame = { common, gate, caller: unauthenticatedCaller, wallMs, budget: new BodyBudget(bodies), moved: { in: 0, out: 0 }, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
+    const relayed = new Progress(startMs, progressOf(c.req.raw.signal));
+    const stopReceipts = c.req.header(receiptHeader) === undefined ? undefined : sendReceipts(socketOf(c), relayed, deps.clock);
+    const frame: Frame = { common, gate, caller: unauthenticatedCaller, wallMs, budget: new BodyBudget(bodies), moved: { in: 0, out: 0 }, relayed, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
     c.set(frameKey, frame);
     let response: Response;
     try {
@@ -63,6 +68,7 @@ function frameRequests(deps: ApiDeps, bodies: BodyPool): Serving['serve'] {
       response = await problemAnswer(c, error, deps);
       refusals.note(error, { route, address: knockOf(c).connection.address, user: frame.caller.user });
     } finally {
+      stopReceipts?.();
       frame.budget.release();
     }
     const { framed, outgoing } = socketOf(c);

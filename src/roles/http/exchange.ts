@@ -5,6 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Context, Hono } from 'hono';
 import { getDotPath, safeParse, type GenericSchema, type InferOutput } from 'valibot';
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
+import type { Progress } from '../../async/progress.ts';
 import { mustExist } from '../../base/assert.ts';
 import { concatBytes, emptyBytes, totalBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -31,6 +32,8 @@ export interface Frame {
   readonly wallMs: () => number;
   /** Bytes of the request's body, and of the answer's. */
   readonly moved: { in: number; out: number };
+  /** What has moved to other nodes on behalf of this request. Its sender counts that as progress. */
+  readonly relayed: Progress;
   /** Time since the request's head came. */
   readonly nodeMs: () => number;
   /** Of that, time that the log took. */

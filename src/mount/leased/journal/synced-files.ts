@@ -2,7 +2,7 @@
 // lease is released.
 
 import { onAbort } from '../../../async/abort.ts';
-import { within } from '../../../async/deadline.ts';
+import { unlessStalled } from '../../../async/deadline.ts';
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
@@ -71,7 +71,7 @@ export class SyncedFiles {
     const { ino } = file;
     const stream = this.#files.get(ino)?.stream ?? lease.journalStream();
     if (!this.has(ino)) this.#files.set(ino, { owner, stream, waiters: new Set(), cancelTimer: this.#flushLater(ino) });
-    return within(leaseSignal, limits.requestTimeoutMs, clock, (signal) => stream.append(record, signal, file));
+    return unlessStalled(leaseSignal, limits.requestTimeoutMs, clock, (signal) => stream.append(record, signal, file));
   }
 
   /** The file was published. */

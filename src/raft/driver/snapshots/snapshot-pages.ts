@@ -2,7 +2,7 @@
 // again. It outlasts short failures; what it throws means that this fetch is over for now.
 
 import { backoffMs } from '../../../async/backoff.ts';
-import { within } from '../../../async/deadline.ts';
+import { unlessStalled } from '../../../async/deadline.ts';
 import { sleep } from '../../../async/sleep.ts';
 import { concatBytes, toHex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -43,7 +43,7 @@ export class SnapshotPages {
   async after(source: PageSource, last: Uint8Array | undefined, signal: AbortSignal): Promise<SnapshotPage> {
     for (let failures = 0; ; failures += 1) {
       try {
-        return await within(signal, limits.requestTimeoutMs, this.#deps.clock, (within) => this.#ask(source, last, within));
+        return await unlessStalled(signal, limits.requestTimeoutMs, this.#deps.clock, (inner) => this.#ask(source, last, inner));
       } catch (error) {
         if (signal.aborted || failures >= limits.snapshotPageRetries || !passing.some((code) => isOffshoreError(error, code))) throw error;
         await sleep(backoffMs(backoff, failures, this.#deps.rng), this.#deps.clock, signal);
