@@ -13,6 +13,7 @@ const programs = {
   litmus: ['litmus'],
   'mkfs.ext4': ['e2fsprogs'],
   openssl: ['openssl'],
+  pebble: ['pebble'],
   rsync: ['rsync'],
   sqlite3: ['sqlite3'],
   strace: ['strace'],

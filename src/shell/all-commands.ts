@@ -2,6 +2,7 @@
 
 import { Encrypt, Unlock } from './commands/access/encrypt.ts';
 import { GrantCommand } from './commands/access/grant.ts';
+import { Domain } from './commands/access/domain.ts';
 import { Webhook } from './commands/access/webhook.ts';
 import { Backup } from './commands/backup/backup.ts';
 import type { ShellCommandClass } from './framework/base-command.ts';
@@ -95,7 +96,7 @@ export function allCommands(): Registry {
     Put, Get, Sync, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
     Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Backup, Locate, Doctor, Metrics, Logs, Events, Trace,
-    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, MachineCommand, ClockCommand, Secret, Secure, Encrypt, Unlock, S3, Webhook, Console,
+    Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, MachineCommand, ClockCommand, Secret, Secure, Encrypt, Unlock, S3, Webhook, Domain, Console,
     helpClass(() => classes), Exit, Ping, Pwd, Cd, Lpwd, Lcd, Lls, History, SetCommand, Unset, Env, Alias, Unalias, Echo, Time, Lock, Sleep, Test, True, False, Source, LocalShell, Completion, Clear, Version,
   ];
   return new Registry(classes);

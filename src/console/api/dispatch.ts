@@ -9,10 +9,11 @@ import { accountCalls } from './account-calls.ts';
 import { backupCalls } from './backup-calls.ts';
 import { type ConsoleCall, type ConsoleCallContext, type CurrentUser, invalidFieldText } from './call.ts';
 import { clusterCalls } from './cluster-calls.ts';
+import { domainCalls } from './domain-calls.ts';
 import { fileCalls } from './file-calls.ts';
 import { binaryCalls, parseJson, uploadCalls } from './uploads.ts';
 
-export const calls = { ...fileCalls, ...accountCalls, ...clusterCalls, ...backupCalls, ...uploadCalls };
+export const calls = { ...fileCalls, ...accountCalls, ...clusterCalls, ...domainCalls, ...backupCalls, ...uploadCalls };
 
 export interface ApiProblem {
   readonly code: string;
@@ -26,7 +27,7 @@ export type ResponseLine = { readonly item?: unknown } | { readonly end: true } 
 /** Logs an error that is not the caller's fault, and returns the error that the caller may see. */
 export type ErrorReporter = (error: unknown) => OffshoreError;
 
-const ranks: readonly CurrentUser['rank'][] = ['user', 'operator', 'root'];
+const ranks: readonly CurrentUser['rank'][] = ['user', 'operator', 'admin', 'root'];
 /** nginx buffers responses without `x-accel-buffering`. */
 const headers = { 'content-type': 'application/x-ndjson', 'x-accel-buffering': 'no', 'cache-control': 'no-store' };
 
