@@ -49,6 +49,8 @@ export interface Actor {
   readonly scopes: readonly Scope[];
   /** The further restriction that a link imposes. */
   readonly link?: Scope;
+  /** Set for an administrator whose key has no scopes and no fixed expiry. It grants no access to files. */
+  readonly isAdmin?: true;
   /** When the link was created. */
   readonly linkMade?: LogIndex;
 }

@@ -224,6 +224,12 @@ export function isUnrestrictedRoot({ uid, scopes, link }: Actor): boolean {
   return uid === 0 && scopes.length === 0 && link === undefined;
 }
 
-export function isOperator({ uid, groups, scopes, link }: Actor): boolean {
-  return (uid === 0 || groups.includes(operators.gid)) && scopes.length === 0 && link === undefined;
+export function isAdmin(actor: Actor): boolean {
+  return actor.isAdmin === true || isUnrestrictedRoot(actor);
+}
+
+export function isOperator(actor: Actor): boolean {
+  return (
+    isAdmin(actor) || (actor.groups.includes(operators.gid) && actor.scopes.length === 0 && actor.link === undefined)
+  );
 }

@@ -90,6 +90,8 @@ export const meAnswer = v.object({
       scopes: v.array(scopeInfo),
       /** This key is derived from the cluster secret, so rotating the secret revokes it. */
       isFirstKey: flag,
+      /** The user is an administrator, and this key may administer. */
+      isAdmin: v.exactOptional(flag),
       clusterAccess: v.exactOptional(accessState),
     }),
   ),
@@ -105,11 +107,14 @@ export const usersAnswer = v.object({
       state: v.picklist(['on', 'off']),
       keys: whole,
       displayName: v.exactOptional(v.string()),
+      role: v.exactOptional(v.literal('admin')),
       /** The remaining fields are only for the user and for operators. `usedBytes` is absent until it is counted. */
       usedBytes: v.exactOptional(whole),
       quotaBytes: v.exactOptional(whole),
       mayPurge: v.exactOptional(flag),
       hasPassword: v.exactOptional(flag),
+      /** Present if the user has a second factor. */
+      recoveryCodesLeft: v.exactOptional(whole),
       /** The OpenID provider that the user is connected to. */
       issuer: v.exactOptional(v.string()),
     }),
@@ -138,7 +143,9 @@ export const userChangeRequest = v.variant('kind', [
     quotaBytes: v.exactOptional(whole),
     purge: v.exactOptional(v.picklist(['allowed', 'denied'])),
   }),
-  /** Removes the user's password and OpenID connection. */
+  /** Requires format level 6. */
+  v.object({ kind: v.literal('role'), name: mixedCaseName, role: v.picklist(['admin', 'user']) }),
+  /** Removes the user's password, second factor and OpenID connection. */
   v.object({ kind: v.literal('reset'), name: mixedCaseName }),
   /** `heir`: the user who got the files. `movedTo`: the home's new path. Both are ignored below format level 6. */
   v.object({

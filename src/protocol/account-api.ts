@@ -39,6 +39,17 @@ export const accountChangeRequest = v.variant('kind', [
   v.object({ kind: v.literal('name'), displayName }),
   v.object({ kind: v.literal('password'), password: v.exactOptional(password), user: v.exactOptional(userName) }),
   v.object({ kind: v.literal('disconnect') }),
+  /** The client generates `secret` and `recoveryCodes`, so that it can retry. Both kinds require format level 6. */
+  v.object({
+    kind: v.literal('second-factor-on'),
+    secret: v.pipe(text, v.regex(/^[A-Z2-7]{32}$/, 'must be 32 characters of base32')),
+    recoveryCodes: v.pipe(
+      v.array(v.pipe(text, v.regex(/^[a-z2-7]{5}-[a-z2-7]{5}$/, 'must be two groups of five characters of base32'))),
+      v.length(limits.recoveryCodes, `must be ${limits.recoveryCodes}`),
+    ),
+    code: shortText,
+  }),
+  v.object({ kind: v.literal('second-factor-off'), code: shortText }),
 ]);
 export type AccountChangeRequest = TypeOf<typeof accountChangeRequest>;
 
@@ -47,8 +58,14 @@ export const purgeRequest = v.object({ ino });
 const newKey = v.omit(loginRequest, ['user', 'token']).entries;
 export type NewLoginKey = Omit<LoginRequest, 'user' | 'token'>;
 
-/** `address`: the client's, for throttling. */
-export const passwordLoginRequest = v.object({ ...newKey, user: shortText, password: shortText, address: shortText });
+/** `address`: the client's, for throttling. `code`: of the second factor, or a recovery code. */
+export const passwordLoginRequest = v.object({
+  ...newKey,
+  user: shortText,
+  password: shortText,
+  code: v.exactOptional(shortText),
+  address: shortText,
+});
 
 export const unlockLinkRequest = v.object({ token: shortText, password: shortText, address: shortText });
 /** A token that needs no password. */

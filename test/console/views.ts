@@ -66,6 +66,17 @@ export const views: readonly ConsoleView[] = [
     steps: (tab) => tab.choose('Account of anna', 'Add a device'),
   },
   { name: 'account', path: '/account', text: 'This browser' },
+  {
+    name: 'second-factor',
+    path: '/account',
+    text: 'Or enter this key',
+    steps: async (tab) => {
+      await tab.button(/^(?:Set a|Change) password$/).click();
+      await tab.fill({ 'New password': 'correct horse', 'Repeat the password': 'correct horse' });
+      await tab.button('Save').click();
+      await tab.button('Turn on').click();
+    },
+  },
   { name: 'overview', path: '/cluster/', text: /of 5(?:\.0)? GB/ },
   {
     name: 'machines',
@@ -88,7 +99,7 @@ export const views: readonly ConsoleView[] = [
   { name: 'audit', path: '/cluster/audit', text: /invite|key add/ },
   ...(
     [
-      { name: 'setup', path: '/cluster/setup', text: 'Log in on your phone' },
+      { name: 'setup', path: '/cluster/setup', text: 'For your own files, log in as anna' },
       {
         name: 'add',
         path: '/cluster/add',

@@ -31,7 +31,13 @@ export async function createOwner(tab: BrowserTab, fullName: string, password: s
   await tab.button('Create account').click();
   await tab.fill({ 'Full name': fullName, 'New password': password, 'Repeat the password': password });
   await tab.button('Create').click();
-  await tab.page.getByRole('dialog').waitFor({ state: 'detached' });
+  await tab.waitForText('You are an administrator');
+}
+
+export async function encryptDisks(tab: BrowserTab): Promise<void> {
+  await tab.button('Turn on encryption').click();
+  await tab.button('Encrypt', tab.page.getByRole('dialog')).click();
+  await tab.waitForText('The secret has changed');
 }
 
 /** Returns the person's login link. */

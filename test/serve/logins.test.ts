@@ -7,6 +7,7 @@ import { rootOf, ShellUser } from '../access/shell-user.ts';
 import { BrowserTab, launch, missingBrowser } from '../console/browser.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { ConsoleClient } from '../interfaces/clients/console.ts';
+import { newFactorChange } from '../support/authenticator-app.ts';
 import { skipIf } from '../support/skip.ts';
 import { logOut } from './console-steps.ts';
 import { IdentityProvider } from './identity-provider.ts';
@@ -286,6 +287,26 @@ test('in Chromium, root carries users over to the new address of the provider', 
     await browser.close();
   }
   assert.is(await logInAs('greta'), 'greta2');
+});
+
+test('the provider cannot be a way around a second factor', async () => {
+  const connect = async (own: ConsoleClient): Promise<string> => {
+    provider.account = { sub: 'guarded' };
+    const [{ url = '', flow } = {}] = await own.call('connectOpenId', { redirectUri: `${gateway.url}/openid` });
+    return (await post('login/openid-finish', { flow, query: await provider.authorize(url) })).text;
+  };
+  const own = await ConsoleClient.logIn(await (await ShellUser.add(cluster, 'guarded')).script('console'));
+  const factor = newFactorChange();
+  await own.call('changeAccount', { change: factor });
+  assert.match(await connect(own), 'would bypass the second factor');
+
+  await own.call('changeAccount', { change: { kind: 'second-factor-off', code: factor.recoveryCodes[0] } });
+  assert.match(await connect(own), 'connected');
+  const turnOn = () => own.call('changeAccount', { change: newFactorChange() }).catch((error: Error) => error.message);
+  assert.is(await turnOn(), 'precondition-failed');
+
+  await own.call('changeAccount', { change: { kind: 'disconnect' } });
+  assert.equal(await turnOn(), []);
 });
 
 test('user reset removes the password, and user remove hands over the files', async () => {

@@ -17,6 +17,7 @@ import { MountClient } from '../interfaces/clients/mount.ts';
 import { S3Client } from '../interfaces/clients/s3.ts';
 import { ShellClient } from '../interfaces/clients/shell.ts';
 import { S3User } from '../s3/s3-user.ts';
+import { codeOf } from '../support/authenticator-app.ts';
 import { missingForMount } from '../support/mounted-cluster.ts';
 import { skipGroupIf, skipIf } from '../support/skip.ts';
 import {
@@ -27,6 +28,7 @@ import {
   logOut,
   openLoginLink,
   saveSecret,
+  takeLink,
 } from './console-steps.ts';
 import { ServedCluster } from './served-cluster.ts';
 
@@ -54,10 +56,14 @@ function declareBrowserTests(): void {
 
   test.after(async () => void (await Promise.all([browser?.close(), cluster?.down()])));
 
-  test('the owner saves the secret, creates an account and invites people; root returns with the secret', async () => {
+  test('the setup leaves the owner in her own account, where she invites people; root returns with the secret', async () => {
     await openLoginLink(anna, /http\S+setup#\S+/.exec(cluster.machine().welcome)?.[0] ?? '');
     await saveSecret(anna, cluster.path('secret'));
     await createOwner(anna, 'Anna Berg', 'correct horse');
+    await anna.button('Account of anna').waitFor();
+    assert.not.match(await rootOf(cluster).script('key ls'), 'Chrome');
+    for (const [name, tab] of Object.entries({ ben, clara, dan }))
+      await openLoginLink(tab, await invitePerson(anna, name));
     await logOut(anna);
     await anna.page.getByText('Log in as root').click();
     await anna.page
@@ -67,12 +73,12 @@ function declareBrowserTests(): void {
     // As Notepad saves it.
     const buffer = Buffer.from(`\ufeff${readFileSync(cluster.path('secret'), 'utf8').trim()}\r\n`);
     await anna.page.locator('[type=file]').setInputFiles({ name: 'secret', mimeType: 'text/plain', buffer });
-    await anna.page.getByRole('link', { name: 'People' }).click();
-    for (const [name, tab] of Object.entries({ ben, clara, dan }))
-      await openLoginLink(tab, await invitePerson(anna, name));
+    await anna.button('Account of root').waitFor();
+    await logOut(anna);
+    await logInWithPassword(anna, 'Anna', 'correct horse');
   });
 
-  test('root adds a backup, which the server makes by itself, and pauses it', async () => {
+  test('the owner adds a backup, which the server makes by itself, and pauses it', async () => {
     await addUsbBackup(anna, cluster.path('usb'));
     await anna.button('Pause').click();
     await anna.waitForText('Paused: nothing new is backed up');
@@ -90,7 +96,7 @@ function declareBrowserTests(): void {
     );
   });
 
-  test('root sets a quota, allows purging, and sends a test alarm', async () => {
+  test('the owner sets a quota, allows purging, and sends a test alarm', async () => {
     await anna.button('Edit clara').click();
     await anna.fill({ 'Quota in GB': '2', 'New group': 'family' });
     await anna.page.getByLabel(/May delete/).check();
@@ -122,16 +128,14 @@ function declareBrowserTests(): void {
       assert.is(await anna.page.getByPlaceholder('Unchanged').count(), 0);
       assert.is(await anna.page.getByLabel('Encryption').inputValue(), 'none');
       await anna.button('Send a test').click();
-      await receivers.waitFor(/root sent this test/);
+      await receivers.waitFor(/anna sent this test/);
       await anna.page.getByPlaceholder('Unchanged').waitFor();
     } finally {
       receivers.close();
     }
   });
 
-  test('the owner logs in with her password, and a member sets one and logs in again', async () => {
-    await logOut(anna);
-    await logInWithPassword(anna, 'Anna', 'correct horse');
+  test('a member sets a password and logs in again', async () => {
     await dan.page.getByRole('link', { name: 'Set a password' }).click();
     await dan.button('Set a password').click();
     await dan.fill({ 'New password': 'battery staple', 'Repeat the password': 'battery staple' });
@@ -139,6 +143,32 @@ function declareBrowserTests(): void {
     await dan.waitForText('Saved your password');
     await logOut(dan);
     await logInWithPassword(dan, 'dan', 'battery staple');
+  });
+
+  test('a member turns on a second factor, logs in with its code, and turns it off with a recovery code', async () => {
+    const label = 'Code from your authenticator app, or a recovery code';
+    await dan.navigate('/account');
+    await dan.button('Turn on').click();
+    const secret = await dan.page.locator('dialog pre').innerText();
+    await dan.fill({ 'Code from the app': codeOf(secret) });
+    await dan.pressKeys('Enter');
+    await dan.waitForText('Save your recovery codes');
+    const [recoveryCode = ''] = (await takeLink(dan)).split('\n');
+    await logOut(dan);
+    await dan.fill({ Username: 'dan', Password: 'battery staple' });
+    await dan.button('Log in').click();
+    await dan.fill({ [label]: 'wrong' });
+    await dan.pressKeys('Enter');
+    await dan.waitForText('The code is incorrect');
+    assert.equal(await dan.accessibilityViolations(), []);
+    await dan.fill({ [label]: codeOf(secret, 1) });
+    await dan.pressKeys('Enter');
+    await dan.button('Account of dan').waitFor();
+    await dan.page.goto('/account');
+    await dan.button('Turn off').click();
+    await dan.fill({ [label]: recoveryCode });
+    await dan.pressKeys('Enter');
+    await dan.waitForText('Turned off your second factor');
   });
 
   test("two editors add, rename and delete in each other's subfolders of a team folder", async () => {

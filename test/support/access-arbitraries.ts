@@ -121,6 +121,13 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   purge: variant('purge', { ino: smallIno }),
   'add-former-editors': variant('add-former-editors', { inos: list(smallIno), uids: list(fc.nat()) }),
   'rename-machine': variant('rename-machine', { from: text, to: text }),
+  'set-role': variant('set-role', { name: text, role: oneOf('admin', 'user') }),
+  'set-second-factor': variant(
+    'set-second-factor',
+    { name: text, why: oneOf('on', 'off', 'code', 'recovery-code'), replaces: text, sealed: text },
+    'replaces',
+    'sealed',
+  ),
   'move-links': variant('move-links', { ids: list(hex(8)), from: text, to: text }),
 };
 

@@ -32,6 +32,8 @@ export const accessLimits = {
   passwordWaitersPerCallerMax: 512,
   /** Correct passwords that the leader remembers, with their addresses. The user who has the most loses the oldest. */
   knownPasswordsMax: 10_000,
+  /** The recovery codes of a second factor. Each works once. */
+  recoveryCodes: 10,
   /** Wrong passwords in a row for one user or link, and from one address. After that, one attempt per interval. */
   guessesPerAccountMax: 5,
   guessIntervalPerAccountMs: 5 * minute,

@@ -38,6 +38,10 @@ export async function removeUserAndFiles(
       {},
       { message: 'Files cannot be transferred to the user who is being removed' },
     );
+  if (disposal.kind !== 'keep' && (await files.access.me(signal))?.isAdmin)
+    throw new OffshoreError('permission-denied', {
+      hint: `Only root can move or give away the files of ${name}. To leave them in place: user remove ${name} --files keep`,
+    });
   // This fails for the built-in users and below format level 5, before anything has changed.
   await files.access.changeUser({ kind: 'reset', name }, signal).catch(async (cause: unknown) => {
     // Trackers that predate level 5 call this request malformed.

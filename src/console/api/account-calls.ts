@@ -82,11 +82,11 @@ export const accountCalls = {
   ),
 
   users: unaryCall('user', {}, (_, { files, signal }) => files.access.users(signal)),
-  changeUser: unaryCall('root', { change: userChangeRequest }, ({ change }, { files, signal }) =>
+  changeUser: unaryCall('admin', { change: userChangeRequest }, ({ change }, { files, signal }) =>
     files.access.changeUser(change, signal),
   ),
   invite: unaryCall(
-    'root',
+    'admin',
     { role: v.picklist(['user', ...nodeRoles]), name: text },
     async (params, { files, signal }) =>
       withLoginCode(
@@ -100,7 +100,7 @@ export const accountCalls = {
       ),
   ),
   removeUser: unaryCall(
-    'root',
+    'admin',
     {
       name: text,
       disposal: v.variant('kind', [

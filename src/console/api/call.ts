@@ -18,7 +18,7 @@ export interface CurrentUser {
   readonly gid: number;
   readonly groups: readonly number[];
   /** In an open cluster every user is root, and there is no key. */
-  readonly rank: 'user' | 'operator' | 'root';
+  readonly rank: 'user' | 'operator' | 'admin' | 'root';
   readonly key: string | undefined;
 }
 

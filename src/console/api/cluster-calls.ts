@@ -25,31 +25,31 @@ export const clusterCalls = {
     await files.access.checkSecret(key, signal);
   }),
 
-  alarms: unaryCall('root', {}, (_, { files, signal }) => files.accounts.alarms(signal)),
-  setAlarms: unaryCall('root', alarmSettings.entries, async (settings, { files, signal, alarms }) => {
+  alarms: unaryCall('admin', {}, (_, { files, signal }) => files.accounts.alarms(signal)),
+  setAlarms: unaryCall('admin', alarmSettings.entries, async (settings, { files, signal, alarms }) => {
     await files.accounts.setAlarms(settings, signal);
     alarms?.wake();
   }),
   testAlarms: unaryCall(
-    'root',
+    'admin',
     { draft: v.optional(alarmSettings) },
     async ({ draft }, { files, me, signal, alarms }) => {
-      // The gateway sends with its own key, so the trackers must confirm that the caller is still root.
+      // The gateway sends with its own key, so the trackers must confirm that the caller is still an administrator.
       await files.accounts.alarms(signal);
       return (await alarms?.sendTest(me.name, draft, signal)) ?? [];
     },
   ),
 
   inviteMachine: unaryCall(
-    'root',
+    'admin',
     { name: text, replaces: v.exactOptional(v.boolean()) },
     (params, { files, signal }) =>
       files.accounts.inviteMachine({ ...params, lastsMs: limits.nodeInvitationMsDefault }, signal),
   ),
-  renameMachine: unaryCall('root', renameMachineRequest.entries, (request, { files, signal }) =>
+  renameMachine: unaryCall('admin', renameMachineRequest.entries, (request, { files, signal }) =>
     files.accounts.renameMachine(request, signal),
   ),
-  removeMachine: unaryCall('root', { request: removeMachineRequest }, ({ request }, { files, signal }) =>
+  removeMachine: unaryCall('admin', { request: removeMachineRequest }, ({ request }, { files, signal }) =>
     files.accounts.removeMachine(request, signal),
   ),
   nodes: unaryCall('operator', {}, (_, { files, signal }) => files.access.nodes(signal)),

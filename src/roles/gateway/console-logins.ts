@@ -42,7 +42,7 @@ interface LoginResult {
   readonly key?: KeyPair | undefined;
 }
 
-const passwordForm = v.pick(passwordLoginRequest, ['user', 'password']);
+const passwordForm = v.pick(passwordLoginRequest, ['user', 'password', 'code']);
 const openIdForm = v.pick(finishOpenIdRequest, ['flow', 'query']);
 
 export class ConsoleLogins {

@@ -42,11 +42,12 @@ export const unauthenticatedCaller: RouteCaller = { parties: [] };
 /** The gate of a keyless node in an open cluster. */
 export const openGate: Gate = { isClosed: () => false, authenticate: () => unauthenticatedCaller };
 
-/** Root has all rights of operators, and operators have all rights of users. */
+/** Each rank has all rights of the ranks before it. */
 export const partiesOf = {
   user: ['user'],
   operator: ['user', 'operator'],
-  root: ['user', 'operator', 'root'],
+  admin: ['user', 'operator', 'admin'],
+  root: ['user', 'operator', 'admin', 'root'],
 } as const satisfies Record<string, readonly Party[]>;
 
 /** Throws `permission-denied`, or the gate's error. */
@@ -88,6 +89,10 @@ function notAllowed(allowed: readonly Party[]): OffshoreError {
   if (allowed.includes('operator'))
     return new OffshoreError('permission-denied', {
       hint: 'Only root and the operators group may do this, and the key must not be restricted with --path.',
+    });
+  if (allowed.includes('admin'))
+    return new OffshoreError('permission-denied', {
+      hint: "Only root and administrators may do this. The key must not be restricted with --path, and an administrator's key must not expire.",
     });
   return new OffshoreError('permission-denied', {
     hint: allowed.includes('root')

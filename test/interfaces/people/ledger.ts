@@ -20,6 +20,9 @@ export interface Ledger {
   readonly folders: Map<number, Folder>;
   readonly team: { readonly gid: number; readonly members: Set<number> };
   readonly quotas: Map<number, number>;
+  readonly admins: Set<number>;
+  /** The unused codes of each uid that has a second factor. */
+  readonly recoveryCodes: Map<number, readonly string[]>;
 }
 
 export function folderFor({ folders }: Ledger, { identity }: Entry, kind: Folder['kind']): Folder {

@@ -8,6 +8,7 @@ import type { TestEnvironment } from '../environment.ts';
 import { Unspecified } from '../model/access.ts';
 import { isAtOrBelow } from '../model/tree.ts';
 import { pick } from '../scenario.ts';
+import { accountSteps } from './account-steps.ts';
 import { folderFor, folderLeftBy, foldersAround, formerMembersOf, type Ledger, noteMembers } from './ledger.ts';
 import { describe, entriesIn, type Entry, type Observation, observePeople, observeTree, type Tree } from './observe.ts';
 import { rootSteps } from './root-steps.ts';
@@ -24,7 +25,7 @@ export interface PeopleOptions {
   count(kind: string, what: string): void;
 }
 
-const generators = [...fileSteps, ...rootSteps].flatMap(([generator, weight]) =>
+const generators = [...fileSteps, ...rootSteps, ...accountSteps].flatMap(([generator, weight]) =>
   Array.from({ length: weight }, () => generator),
 );
 const { signal } = new AbortController();
@@ -57,6 +58,8 @@ function firstLedger({ team }: World, tree: Tree, { members, grants }: Beginning
     folders: new Map(),
     team: { gid: team.gid, members: new Set(members.map(({ uid }) => uid)) },
     quotas: new Map(),
+    admins: new Set(),
+    recoveryCodes: new Map(),
   };
   noteHomes(ledger, tree);
   for (const { by, path, to, level } of grants)

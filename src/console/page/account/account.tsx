@@ -13,6 +13,7 @@ import { loginUrl } from '../state/router.ts';
 import { currentUser, visitProvider } from '../state/session.ts';
 import { KeyTable } from './key-table.tsx';
 import { useLoginOptions } from './login.tsx';
+import { SecondFactorCard } from './second-factor.tsx';
 
 type AccountChange = CallParams<'changeAccount'>['change'];
 
@@ -50,6 +51,7 @@ export function Account() {
               </>
             }
           />
+          <SecondFactorCard me={me} />
           {provider !== undefined && (
             <Card
               title={provider}

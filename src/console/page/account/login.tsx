@@ -82,8 +82,15 @@ export function OpenIdReturn() {
 
 export function LoginForm({ onLogin }: { readonly onLogin: () => void }) {
   const provider = useLoginOptions()?.provider;
+  const [needsCode, setNeedsCode] = useState(false);
   const withPassword = (field: FieldReader) =>
-    logIn('password', JSON.stringify({ user: field('user'), password: field('password') })).then(onLogin);
+    logIn(
+      'password',
+      JSON.stringify({ user: field('user'), password: field('password'), code: field('code') || undefined }),
+    ).then(onLogin, (error: unknown) => {
+      if (needsCode || toApiError(error).problem.code !== 'code-required') throw error;
+      setNeedsCode(true);
+    });
   const withLink = (field: FieldReader) =>
     logIn('link', findLoginCode(field('link')) ?? field('link').slice(0, 64)).then(onLogin);
   const withProvider = async () =>
@@ -93,6 +100,7 @@ export function LoginForm({ onLogin }: { readonly onLogin: () => void }) {
       <Form isInline submitLabel="Log in" onSubmit={withPassword}>
         <Field label="Username" name="user" autocomplete="username" />
         <Field label="Password" name="password" type="password" autocomplete="current-password" />
+        {needsCode && <CodeField />}
       </Form>
       {provider !== undefined && <Form isInline submitLabel={`Continue with ${provider}`} onSubmit={withProvider} />}
       <details>
@@ -113,6 +121,19 @@ export function LoginForm({ onLogin }: { readonly onLogin: () => void }) {
         <FileButton onText={(secret) => logIn('secret', secret).then(onLogin)}>Choose the secret file</FileButton>
       </details>
     </div>
+  );
+}
+
+/** Optional for the browser, since the username may change to one that needs no code. */
+export function CodeField() {
+  useEffect(() => document.querySelector<HTMLElement>('input[name=code]')?.focus(), []);
+  return (
+    <Field
+      label="Code from your authenticator app, or a recovery code"
+      name="code"
+      autocomplete="one-time-code"
+      isOptional
+    />
   );
 }
 

@@ -4,7 +4,7 @@ import type { FunctionComponent } from 'preact';
 import { Empty, Page } from '../parts/page.tsx';
 import { managePages, sectionOf } from '../parts/sidebar.tsx';
 import { href, route } from '../state/router.ts';
-import { currentUser } from '../state/session.ts';
+import { currentUser, mayAdminister } from '../state/session.ts';
 import { AddMachine } from './add-machine.tsx';
 import { Alarms } from './alarms.tsx';
 import { Backups } from './backups.tsx';
@@ -28,7 +28,7 @@ const pages: Readonly<Record<string, FunctionComponent>> = {
   '/audit': AuditLog,
   '/settings': Settings,
 };
-const rootPages: Readonly<Record<string, string>> = {
+const adminPages: Readonly<Record<string, string>> = {
   '/setup': 'Setup',
   '/add': 'Add a machine',
   '/backups': 'Backups',
@@ -50,7 +50,7 @@ export function Cluster() {
       </Page>
     );
   const Content = pages[path] ?? Overview;
-  const deniedTitle = user?.rank === 'root' && user.key !== undefined ? undefined : rootPages[path];
+  const deniedTitle = mayAdminister() ? undefined : adminPages[path];
   return (
     <>
       <div class="narrow">
@@ -66,7 +66,7 @@ export function Cluster() {
               ? path === '/add'
                 ? 'An open cluster needs no invitation. Run “offshore --role=seeder” on the new machine, with the addresses of the trackers.'
                 : 'This page requires a closed cluster. Run “offshore secure” to close it.'
-              : 'This page requires root. Log out, and choose “Log in as root”.'}
+              : 'This page requires an administrator. Root can appoint one under People.'}
           </Empty>
         </Page>
       )}

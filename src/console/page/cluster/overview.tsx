@@ -12,7 +12,7 @@ import { status, statusBanner } from '../state/change-feed.ts';
 import { attempt } from '../state/notice.ts';
 import { allPeople } from '../state/people.ts';
 import { href } from '../state/router.ts';
-import { currentUser } from '../state/session.ts';
+import { mayAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { BackupSummary } from './backups.tsx';
 import { showReplaceDialog } from './disk-dialog.tsx';
@@ -49,7 +49,7 @@ export function Overview() {
     <Page
       title="Overview"
       actions={
-        currentUser.value?.name === 'root' && (
+        mayAdminister() && (
           <a class="button" href={href('cluster', '/setup')}>
             Setup checklist
           </a>
@@ -104,7 +104,7 @@ export function Overview() {
           title="Backups"
           description={clusterStatus.backups.length === 0 && 'There is no copy outside the building.'}
           actions={
-            currentUser.value?.name === 'root' && (
+            mayAdminister() && (
               <a class="button" href={href('cluster', '/backups')}>
                 {clusterStatus.backups.length === 0 ? 'Set up a backup' : 'Details'}
               </a>

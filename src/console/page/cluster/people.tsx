@@ -1,4 +1,4 @@
-// The users with their groups, space and devices, and the S3 buckets. Operators can view them; root can change them.
+// The users with their groups, space and devices, and the S3 buckets. Operators can view them; administrators can change them.
 
 import { sizeText } from '../../../base/human-format.ts';
 import { KeyTable } from '../account/key-table.tsx';
@@ -12,13 +12,12 @@ import { call } from '../state/api.ts';
 import { attempt } from '../state/notice.ts';
 import { accountNameOf, accounts, allPeople, displayNameOf, type Person } from '../state/people.ts';
 import { href } from '../state/router.ts';
-import { currentUser } from '../state/session.ts';
+import { currentUser, mayAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { showAddPersonDialog, showEditPersonDialog, showLoginLink, showRemovePersonDialog } from './person-dialogs.tsx';
 
 export function People() {
   useUsageCount();
-  const isRoot = currentUser.value?.rank === 'root';
   if (currentUser.value?.key === undefined)
     return (
       <Page title="People">
@@ -29,7 +28,7 @@ export function People() {
     <Page
       title="People"
       actions={
-        isRoot && (
+        mayAdminister() && (
           <Button variant="primary" onClick={() => showAddPersonDialog('member')}>
             <Icon name="plus" />
             Invite a person
@@ -46,10 +45,17 @@ export function People() {
           {
             head: 'Name',
             kind: 'main',
-            cell: ({ name, state, displayName }) => (
+            cell: ({ name, state, displayName, role, recoveryCodesLeft }) => (
               <PersonLabel
                 name={name}
-                note={[displayName && name, state === 'off' && 'disabled'].filter(Boolean).join(', ')}
+                note={[
+                  displayName && name,
+                  role === 'admin' && 'administrator',
+                  recoveryCodesLeft !== undefined && 'second factor',
+                  state === 'off' && 'disabled',
+                ]
+                  .filter(Boolean)
+                  .join(', ')}
               />
             ),
           },
@@ -72,7 +78,7 @@ export function People() {
             head: 'Actions',
             kind: 'actions',
             cell: (person) =>
-              isRoot && (
+              mayAdminister() && (
                 <>
                   <Button label={`Edit ${person.name}`} onClick={() => showEditPersonDialog(person)}>
                     Edit
@@ -100,7 +106,7 @@ export function usageText({ usedBytes, quotaBytes }: Person): string {
 }
 
 function personActions(person: Person): Actions {
-  const { name, state, hasPassword, issuer } = person;
+  const { name, state, hasPassword, issuer, recoveryCodesLeft } = person;
   const toggle = () =>
     attempt(`Could not update ${name}`, () =>
       call('changeUser', { change: { kind: 'state', name, state: state === 'on' ? 'off' : 'on' } }),
@@ -108,7 +114,7 @@ function personActions(person: Person): Actions {
   const reset = () =>
     showConfirmation({
       title: `Reset the login of ${name}?`,
-      text: 'This removes the password and the connection to the identity provider. Devices stay logged in.',
+      text: 'This removes the password, the second factor and the connection to the identity provider. Devices stay logged in.',
       label: 'Reset login',
       run: () => call('changeUser', { change: { kind: 'reset', name } }),
     });
@@ -126,8 +132,12 @@ function personActions(person: Person): Actions {
           </>,
         ),
     },
-    { text: 'New S3 key', icon: 'key', run: () => showS3KeyDialog(name) },
-    (hasPassword === true || issuer !== undefined) && { text: 'Reset login', icon: 'undo', run: reset },
+    currentUser.value?.rank === 'root' && { text: 'New S3 key', icon: 'key', run: () => showS3KeyDialog(name) },
+    (hasPassword === true || (issuer ?? recoveryCodesLeft) !== undefined) && {
+      text: 'Reset login',
+      icon: 'undo',
+      run: reset,
+    },
     { text: state === 'on' ? 'Disable' : 'Enable', icon: 'lock', run: toggle },
     { text: 'Remove', icon: 'trash', run: () => showRemovePersonDialog(person) },
   ];

@@ -1,4 +1,4 @@
-// Root's dialogs for adding, editing and removing a person.
+// The administrators' dialogs for adding, editing and removing a person.
 
 import { signal } from '@preact/signals';
 import { suggestUserName, userNamePattern, userNameRule } from '../../../model/access.ts';
@@ -11,10 +11,11 @@ import { call, toApiError } from '../state/api.ts';
 import { attempt, notice } from '../state/notice.ts';
 import { allGroups, allPeople, displayNameOf, type Person } from '../state/people.ts';
 import { loginUrl } from '../state/router.ts';
+import { currentUser, switchUser } from '../state/session.ts';
 
 const gigabyte = 1e9;
 
-/** The owner becomes an operator, and chooses a password right away. */
+/** The owner becomes an administrator, chooses a password right away, and takes root's place in this browser. */
 export function showAddPersonDialog(kind: 'owner' | 'member'): Promise<void> {
   /** The name of a removed person, once the trackers have refused it. */
   const removedName = signal<string | undefined>(undefined);
@@ -45,6 +46,9 @@ export function showAddPersonDialog(kind: 'owner' | 'member'): Promise<void> {
     await attempt(`${name} was added, but the account is incomplete`, async () => {
       if (password !== undefined) await call('changeAccount', { change: { kind: 'password', user: name, password } });
       if (displayName !== name) await call('changeUser', { change: { kind: 'profile', name, displayName } });
+      if (password === undefined) return;
+      await call('changeUser', { change: { kind: 'role', name, role: 'admin' } });
+      await switchUser({ user: name, password });
     });
     closeDialog();
     if (kind === 'member') await showLoginLink(name, `${name} was added, but has no login link yet`);
@@ -66,6 +70,7 @@ export function showEditPersonDialog({
   groups,
   quotaBytes = 0,
   mayPurge = false,
+  role,
 }: Person): Promise<void> {
   const shownQuota = quotaBytes === 0 ? '' : String(Number((quotaBytes / gigabyte).toPrecision(4)));
   const save = async (field: FieldReader): Promise<void> => {
@@ -78,6 +83,9 @@ export function showEditPersonDialog({
     };
     await call('changeUser', { change: { kind: 'groups', name, groups: readGroups(field) } });
     if (Object.keys(profile).length > 0) await call('changeUser', { change: { kind: 'profile', name, ...profile } });
+    // Last, because administrators may resign.
+    if ((field('admin') !== '') !== (role === 'admin'))
+      await call('changeUser', { change: { kind: 'role', name, role: role === 'admin' ? 'user' : 'admin' } });
     closeDialog();
   };
   return showDialog(
@@ -88,6 +96,11 @@ export function showEditPersonDialog({
         <Field label="Quota in GB" name="quota" type="number" value={shownQuota} placeholder="No limit" isOptional />
       </div>
       <Checkbox label="May delete their files from the trash forever" name="purge" isChecked={mayPurge} />
+      <Checkbox
+        label="Administrator: manages people, machines, alarms and backups"
+        name="admin"
+        isChecked={role === 'admin'}
+      />
       <GroupFields checked={groups} />
     </Form>,
   );
@@ -95,7 +108,7 @@ export function showEditPersonDialog({
 
 export function showRemovePersonDialog({ name }: Person): Promise<void> {
   const remove = async (field: FieldReader): Promise<void> => {
-    const [kind, to = ''] = field('files').split(':');
+    const [kind, to = ''] = (field('files') || 'keep').split(':');
     const { note, warning } = await call('removeUser', {
       name,
       disposal: kind === 'keep' || kind === 'trash' ? { kind } : { kind: 'transfer', to },
@@ -113,15 +126,19 @@ export function showRemovePersonDialog({ name }: Person): Promise<void> {
     `Remove ${displayNameOf(name)}?`,
     <Form submitLabel="Remove" onSubmit={remove}>
       <p>Their devices, keys and links stop working. Files that they added to other people’s folders stay there.</p>
-      <Select
-        label="Their own folder"
-        name="files"
-        options={[
-          ['keep', 'Keep it, and what they shared'],
-          ...heirs,
-          ['trash', 'Move it to the trash, but keep what they shared'],
-        ]}
-      />
+      {currentUser.value?.rank !== 'root' ? (
+        <p>Their own folder is kept. Only root can give it away or move it to the trash.</p>
+      ) : (
+        <Select
+          label="Their own folder"
+          name="files"
+          options={[
+            ['keep', 'Keep it, and what they shared'],
+            ...heirs,
+            ['trash', 'Move it to the trash, but keep what they shared'],
+          ]}
+        />
+      )}
     </Form>,
   );
 }

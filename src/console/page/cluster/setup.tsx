@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact';
 import { countText } from '../../../base/human-format.ts';
 import { keepOldSecretText } from '../../../model/backup.ts';
 import { encryptionScopeText, encryptionText } from '../../../model/encryption.ts';
+import { addDevice } from '../account/account.tsx';
 import { showConfirmation } from '../parts/dialog.tsx';
 import { FileButton } from '../parts/fields.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -13,10 +14,15 @@ import { status } from '../state/change-feed.ts';
 import { attempt, notice } from '../state/notice.ts';
 import { allPeople, ownerAccount } from '../state/people.ts';
 import { href } from '../state/router.ts';
+import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
-import { showAddPersonDialog, showLoginLink } from './person-dialogs.tsx';
+import { showAddPersonDialog } from './person-dialogs.tsx';
+
+const rootOnlyText = 'This requires root: run “sudo offshore console” on one of the machines, and open its link.';
 
 export function Setup() {
+  const isRoot = currentUser.value?.rank === 'root';
+  const isSecretSaved = status.value?.secret?.copy === 'saved';
   const alarms = useQuery('alarms', {}).item;
   const people = allPeople();
   const owner = ownerAccount();
@@ -33,29 +39,47 @@ export function Setup() {
     >
       <ol class="setup">
         <Step
-          title="Save the secret"
-          isDone={status.value?.secret?.copy === 'saved'}
-          text="It logs you in as root, and opens every file. Keep it on a USB stick or in a password manager."
+          title="Encrypt the disks"
+          isDone={encryption !== undefined && encryption.state !== 'converting'}
+          text={
+            encryption === undefined
+              ? `A disk that is sold, returned or stolen then reveals no file contents. ${isRoot ? 'Do this first, because it replaces the secret.' : rootOnlyText}`
+              : [encryptionText(encryption), ...encryption.notes.map((note) => `${note}.`)].join(' ')
+          }
         >
-          <Button onClick={() => attempt('Could not download the secret', downloadSecret)}>
-            <Icon name="down" />
-            Download
-          </Button>
-          <FileButton onText={confirmSecret}>Confirm your copy</FileButton>
+          {encryption === undefined && isRoot && <Button onClick={confirmEncryption}>Turn on encryption</Button>}
+        </Step>
+        <Step
+          title="Save the secret"
+          isDone={isSecretSaved}
+          text={`It logs you in as root, and opens every file. Keep it on a USB stick or in a password manager. ${isRoot || isSecretSaved ? '' : rootOnlyText}`}
+        >
+          {isRoot && (
+            <>
+              <Button onClick={() => attempt('Could not download the secret', downloadSecret)}>
+                <Icon name="down" />
+                Download
+              </Button>
+              <FileButton onText={confirmSecret}>Confirm your copy</FileButton>
+            </>
+          )}
         </Step>
         <Step
           title="Create your account"
           isDone={owner !== undefined}
           text={
             owner === undefined
-              ? 'Use it for your own files. Root is only for adding people and machines.'
-              : `This browser is still logged in as root. For your own files, log in as ${owner.name}, here after the last step.`
+              ? `It holds your own files, and manages people, machines, alarms and backups. ${isSecretSaved ? 'This browser then continues in it.' : 'Save the secret first.'}`
+              : isRoot
+                ? `This browser is logged in as root. For your own files, log in as ${owner.name}.`
+                : 'You are an administrator. Under Account you can protect your login with a second factor.'
           }
         >
-          {owner === undefined ? (
+          {owner === undefined && isSecretSaved && (
             <Button onClick={() => showAddPersonDialog('owner')}>Create account</Button>
-          ) : (
-            <Button onClick={() => showLoginLink(owner.name)}>Log in on your phone</Button>
+          )}
+          {!isRoot && (
+            <Button onClick={() => attempt('Could not create a login link', addDevice)}>Log in on your phone</Button>
           )}
         </Step>
         <Step
@@ -66,17 +90,6 @@ export function Setup() {
           <a class="button" href={href('cluster', '/add')}>
             Add a machine
           </a>
-        </Step>
-        <Step
-          title="Encrypt the disks"
-          isDone={encryption !== undefined && encryption.state !== 'converting'}
-          text={
-            encryption === undefined
-              ? 'A disk that is sold, returned or stolen then reveals no file contents. Do this before you store files.'
-              : [encryptionText(encryption), ...encryption.notes.map((note) => `${note}.`)].join(' ')
-          }
-        >
-          {encryption === undefined && <Button onClick={confirmEncryption}>Turn on encryption</Button>}
         </Step>
         <Step
           title="Invite people"
@@ -137,7 +150,7 @@ function Step({
 function confirmEncryption(): Promise<void> {
   return showConfirmation({
     title: 'Encrypt all disks?',
-    text: `${encryptionScopeText} This cannot be undone. It replaces the secret, so you must repeat the first step afterwards. ${keepOldSecretText}`,
+    text: `${encryptionScopeText} This cannot be undone. It replaces the secret, so you must save the new one afterwards. ${keepOldSecretText}`,
     label: 'Encrypt',
     run: () => call('encrypt', {}),
   });

@@ -29,7 +29,7 @@ export function allPeople(): readonly Person[] {
 
 /** The account that the setup created. */
 export function ownerAccount(): Person | undefined {
-  return allPeople().find(({ groups }) => groups.includes('operators'));
+  return allPeople().find(({ role, groups }) => role === 'admin' || groups.includes('operators'));
 }
 
 /** All groups but those that each user has. */

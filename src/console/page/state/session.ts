@@ -8,6 +8,12 @@ import { base } from './base.ts';
 export const currentUser = signal<CurrentUser | undefined>(undefined);
 export const otherTabs = new BroadcastChannel('offshore-login');
 
+/** Whether the user manages people, machines, alarms and backups. An open cluster has none of them to manage. */
+export function mayAdminister(): boolean {
+  const { rank, key } = currentUser.value ?? {};
+  return (rank === 'admin' || rank === 'root') && key !== undefined;
+}
+
 export async function loadCurrentUser(): Promise<void> {
   currentUser.value = await call('me', {});
   isLoggedOut.value = false;
@@ -17,6 +23,12 @@ export async function logIn(way: 'link' | 'password' | 'secret', credentials: st
   await collect(request(way === 'link' ? 'login' : `login/${way}`, credentials));
   await loadCurrentUser();
   otherTabs.postMessage('in');
+}
+
+/** Revokes this browser's key first, so that no key of root is left behind. The page then loads again. */
+export async function switchUser(credentials: { readonly user: string; readonly password: string }): Promise<void> {
+  await collect(request('logout', ''));
+  await collect(request('login/password', JSON.stringify(credentials))).finally(() => location.reload());
 }
 
 /** The flow stays in this tab, so that a login that another person began cannot be completed here. */

@@ -9,7 +9,7 @@ import type { Actor, LeaderTime, Requester } from '../../../model/access.ts';
 import { UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { keyTable } from '../../../storage/meta/core/access/records.ts';
-import { fixedExpiryOf } from '../../../storage/meta/core/access/users.ts';
+import { fixedExpiryOf } from '../../../storage/meta/core/access/actor.ts';
 import type { Command } from '../../../storage/meta/core/command.ts';
 import { timeRecordOf } from '../../../storage/meta/core/time/time-record.ts';
 import { believedTime } from '../../../storage/meta/core/time/trusted-time.ts';

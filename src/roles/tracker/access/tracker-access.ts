@@ -93,7 +93,7 @@ export function createTrackerAccess(
     mountBackupTargetApi(app, accountDeps);
     mountShareApi(app, accountDeps);
     mountLinkSecretsApi(app, accountDeps);
-    mountNodesApi(app, { ...deps, secretManager, list, seederTrust });
+    mountNodesApi(app, { ...accountDeps, list, seederTrust });
     mountS3Api(app, { ...deps, s3Secrets });
     mountSecretApi(app, { ...deps, secretManager, credentialManager, gate, clientOf, seederTrust });
   };

@@ -8,7 +8,7 @@ import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { LruCache } from '../../../base/lru-cache.ts';
 import type { Requester, LeaderTime } from '../../../model/access.ts';
-import { isUnrestrictedRoot, isOperator } from '../../../model/permission.ts';
+import { isAdmin, isOperator, isUnrestrictedRoot } from '../../../model/permission.ts';
 import { headerNames } from '../../../protocol/headers.ts';
 import { matchesSecretHash, parseBearer } from '../../../security/key-pair.ts';
 import { type LinkToken, parseLinkToken } from '../../../security/link-token.ts';
@@ -144,7 +144,10 @@ export class TrackerGate implements Gate {
     if (row.use === 'metrics') return { parties: ['metrics'] };
     const by: Requester = { kind: 'key', id: key.id, ...(as === undefined ? {} : { as: Number(as) }) };
     const actor = mustActor(rows, by, now);
-    const parties = partiesOf[isUnrestrictedRoot(actor) ? 'root' : isOperator(actor) ? 'operator' : 'user'];
+    const parties =
+      partiesOf[
+        isUnrestrictedRoot(actor) ? 'root' : isAdmin(actor) ? 'admin' : isOperator(actor) ? 'operator' : 'user'
+      ];
     const caller = { parties, user: actor.name, by, actor };
     // Keys with an expiry are not cached, so that they are refused as soon as they expire.
     if (as === undefined && row.ends === undefined) this.#bearerCache.set(bearer, caller);

@@ -35,6 +35,10 @@ import { profileTable } from '../../../storage/meta/core/accounts/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { mustAllowUserChange } from '../accounts/admin-limits.ts';
+import type { PasswordChecker } from '../accounts/password-checker.ts';
+import { secondFactorOf, turnOffSecondFactor } from '../accounts/second-factors.ts';
+import { managesKeysOf } from '../../../storage/meta/core/access/users.ts';
 import { closeSharedFolders, followHome, rememberAccount } from '../accounts/removed-users.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
@@ -62,6 +66,7 @@ export interface UsersApiDeps extends AddUserDeps, AdmissionDeps {
   readonly secretManager: Pick<SecretManager, 'mustSecret' | 'seal' | 'onKeyRemoved'>;
   readonly drawSecret: () => string;
   readonly vault: Vault;
+  readonly passwords: PasswordChecker;
 }
 
 export function mountUsersApi(app: Hono, deps: UsersApiDeps): void {
@@ -106,6 +111,7 @@ function describeCaller(c: Context, view: PinnedView): MeAnswer {
       key: by.id,
       scopes: scopesWithPaths(view, scopes),
       isFirstKey: view.get(accessFact, 'only')?.firstKey === by.id,
+      ...(actor.isAdmin && { isAdmin: true }),
       clusterAccess: view.get(accessFact, 'only')?.access ?? 'open',
     },
   };
@@ -126,6 +132,7 @@ export function listUsers(view: PinnedView, reader: Actor | undefined, vault: Va
               groups: user.groups.map((gid) => groupNames.get(gid) ?? String(gid)),
               state: user.state,
               keys: user.keys.length,
+              ...(user.role !== undefined && { role: user.role }),
               ...describeProfile(view, { name, uid: user.uid, reader }, vault),
             },
           ];
@@ -142,13 +149,14 @@ function describeProfile(
   const { displayName, quotaBytes, purge, identity } = rows.get(profileTable, name) ?? {};
   const named = displayName === undefined ? {} : { displayName };
   if (reader === undefined || (reader.uid !== uid && !isOperator(reader))) return named;
-  const counted = countedUser(rows, uid);
+  const [counted, factor] = [countedUser(rows, uid), secondFactorOf(rows, name, vault)];
   return {
     ...named,
     ...(counted !== undefined && counted.next === undefined && { usedBytes: usageOf(rows, uid).files }),
     ...(quotaBytes !== undefined && { quotaBytes }),
     ...(purge !== undefined && { mayPurge: true }),
     ...(vault.read(rows, `password ${name}`) !== undefined && { hasPassword: true }),
+    ...(factor !== undefined && { recoveryCodesLeft: factor.recoveryHashes.length }),
     ...(identity !== undefined && { issuer: identity.issuer }),
   };
 }
@@ -158,6 +166,7 @@ async function changeUser(c: Context, deps: UsersApiDeps, signal: AbortSignal): 
   const typed = await readJson(c, userChangeRequest, limits.jsonBodyBytesMax, signal);
   const groups = 'groups' in typed && { groups: typed.groups.map((group) => group.toLowerCase()) };
   const request = { ...typed, name: typed.name.toLowerCase(), ...groups };
+  await readRows(deps, signal, (view) => mustAllowUserChange(view, mustActorOf(c), request));
   if (request.kind === 'add')
     return answerJson(c, await addUser({ by: frameOf(c).caller.by, name: mustActorOf(c).name }, request, deps, signal));
   if (request.kind === 'reset' || request.kind === 'remove')
@@ -165,6 +174,10 @@ async function changeUser(c: Context, deps: UsersApiDeps, signal: AbortSignal): 
   if (request.kind === 'remove') await closeSharedFolders(request, deps, signal);
   const response = request.kind === 'remove' ? await followHome(request, deps, signal) : {};
   for (const change of changesFor(request)) await proposeAccessChange(c, deps, change, signal);
+  // After the password, which would otherwise suffice for a moment.
+  const factorOff =
+    request.kind === 'reset' ? await turnOffSecondFactor({ user: request.name }, deps, signal) : undefined;
+  if (factorOff !== undefined) await proposeAccessChange(c, deps, factorOff, signal);
   if (request.kind === 'remove') deps.secretManager.onKeyRemoved();
   return answerJson(c, response);
 }
@@ -177,6 +190,8 @@ function changesFor(request: Exclude<UserChangeRequest, { readonly kind: 'add' }
       return [{ ...request, kind: 'change-user' }];
     case 'profile':
       return [{ ...request, kind: 'set-profile' }];
+    case 'role':
+      return [{ ...request, kind: 'set-role' }];
     case 'reset':
       return [
         { kind: 'set-secret', name: `password ${name}` },
@@ -196,7 +211,9 @@ async function removeKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): P
   deps.secretManager.onKeyRemoved();
   const createdKeys = await readRows(deps, signal, (view) => {
     const allUsers = view.get(accountsFact, 'only')?.users ?? [];
-    const visible = isUnrestrictedRoot(actor) ? allUsers : actor.scopes.length === 0 ? [actor] : [];
+    const visible = allUsers.filter(
+      ({ name }) => managesKeysOf(actor, name) || (name === actor.name && actor.scopes.length === 0),
+    );
     return visible
       .flatMap(({ name }) => keysOfUser(view, name, nowOf(deps)))
       .flatMap(([key, { user, name, madeBy }]) => (madeBy === id ? [{ id: key, user, name }] : []));
@@ -207,8 +224,10 @@ async function removeKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): P
 async function listUserKeys(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {
   const actor = mustActorOf(c);
   const { user = actor.name } = readQuery(c, keysQuery);
-  if (user !== actor.name && !isUnrestrictedRoot(actor))
-    throw new OffshoreError('permission-denied', { hint: "Only root can list other users' keys." });
+  if (user !== actor.name && !managesKeysOf(actor, user))
+    throw new OffshoreError('permission-denied', {
+      hint: "Only root can list root's keys, and only administrators those of other users.",
+    });
   const callerKeyId = frameOf(c).caller.by?.id;
   const response = await readRows(deps, signal, (view): KeysAnswer => {
     if (view.get(userTable, user) === undefined) throw new OffshoreError('no-such-user', { user });

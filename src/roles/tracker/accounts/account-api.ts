@@ -41,6 +41,7 @@ import { metaMachine, readState } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import type { PasswordChecker } from './password-checker.ts';
 import { rememberAccount } from './removed-users.ts';
+import { turnOffSecondFactor, turnOnSecondFactor, useSecondFactor } from './second-factors.ts';
 
 export interface AccountApiDeps extends AddUserDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
@@ -101,7 +102,7 @@ async function accountChange(
   request: AccountChangeRequest,
   deps: AccountApiDeps,
   signal: AbortSignal,
-): Promise<AccessChange> {
+): Promise<AccessChange | undefined> {
   switch (request.kind) {
     case 'name':
       return { kind: 'set-profile', name: user, displayName: request.displayName };
@@ -113,6 +114,10 @@ async function accountChange(
     }
     case 'disconnect':
       return { kind: 'set-identity', name: user, groups: [] };
+    case 'second-factor-on':
+      return turnOnSecondFactor({ ...request, user }, deps, signal);
+    case 'second-factor-off':
+      return turnOffSecondFactor({ ...request, user }, deps, signal);
     default:
       return unreachable(request);
   }
@@ -123,6 +128,7 @@ async function logInWithPassword(c: Context, deps: AccountApiDeps, signal: Abort
   const {
     user: typed,
     password,
+    code,
     address,
     ...key
   } = await readJson(c, passwordLoginRequest, limits.jsonBodyBytesMax, signal);
@@ -134,6 +140,8 @@ async function logInWithPassword(c: Context, deps: AccountApiDeps, signal: Abort
     hash: view.get(userTable, user)?.state === 'on' ? deps.vault.read<string>(view, account) : undefined,
   }));
   await deps.passwords.verify({ account, user, address, password, hash }, signal);
+  const used = await useSecondFactor({ user, code, keyHash: key.key.hash }, deps, signal);
+  if (used !== undefined) await proposeAccessChange(c, deps, used, signal);
   await proposeAccessChange(c, deps, { kind: 'log-in', admission: { kind: 'password', sealed }, user, ...key }, signal);
   deps.log.info('access.login', { user, key: key.key.id, address });
   return answerJson(c, {});

@@ -29,6 +29,8 @@ interface Bucket {
   readonly intervalMs: number;
 }
 
+const perAccount = { size: limits.guessesPerAccountMax, intervalMs: limits.guessIntervalPerAccountMs };
+
 export class PasswordChecker {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #hashing = new Mutex({ waitersMax: limits.passwordWaitersMax });
@@ -55,14 +57,13 @@ export class PasswordChecker {
     const digest = createHmac('sha256', this.#hmacKey).update(`${hash} ${password}`).digest('hex');
     // The limits come first, or guesses could be tested against the cache without limit.
     const isKnown = (): boolean => {
-      this.#mustHaveAttemptsLeft(attempt);
+      this.#mustHaveAttemptsLeft(this.#bucketsOf(attempt));
       return this.#known.get(knownName(attempt)) === digest;
     };
     const check = async (): Promise<void> => {
       if (isKnown()) return;
       if (await verifyPassword(password, hash)) return this.#known.set(knownName(attempt), digest, user);
-      for (const { name, intervalMs } of this.#bucketsOf(attempt))
-        this.#clearAtMs.set(name, this.#clock.monotonicMs() + this.#backlogMs(name) + intervalMs);
+      this.#countFailure(this.#bucketsOf(attempt));
       throw new OffshoreError('login-refused');
     };
     if (isKnown()) return;
@@ -72,10 +73,26 @@ export class PasswordChecker {
     });
   }
 
+  /** Limits the failures of `check` under one name, from all addresses together. Throws `throttled`. */
+  guess<Result>(name: string, check: () => Result): Result {
+    const buckets = [{ name, ...perAccount }];
+    this.#mustHaveAttemptsLeft(buckets);
+    try {
+      return check();
+    } catch (error) {
+      this.#countFailure(buckets);
+      throw error;
+    }
+  }
+
+  #countFailure(buckets: readonly Bucket[]): void {
+    for (const { name, intervalMs } of buckets)
+      this.#clearAtMs.set(name, this.#clock.monotonicMs() + this.#backlogMs(name) + intervalMs);
+  }
+
   /** An address that has sent the correct password is limited on its own, so that strangers cannot lock it out. */
   #bucketsOf(attempt: PasswordAttempt): readonly Bucket[] {
     const { account, address } = attempt;
-    const perAccount = { size: limits.guessesPerAccountMax, intervalMs: limits.guessIntervalPerAccountMs };
     if (this.#known.get(knownName(attempt)) !== undefined)
       return [{ name: `known ${address} ${account}`, ...perAccount }];
     return [
@@ -84,9 +101,9 @@ export class PasswordChecker {
     ];
   }
 
-  #mustHaveAttemptsLeft(attempt: PasswordAttempt): void {
+  #mustHaveAttemptsLeft(buckets: readonly Bucket[]): void {
     const waitMs = Math.max(
-      ...this.#bucketsOf(attempt).map(({ name, size, intervalMs }) => this.#backlogMs(name) - (size - 1) * intervalMs),
+      ...buckets.map(({ name, size, intervalMs }) => this.#backlogMs(name) - (size - 1) * intervalMs),
     );
     if (waitMs > 0)
       throw new OffshoreError('throttled', {

@@ -24,6 +24,7 @@ import type { AccountApiDeps } from './account-api.ts';
 import { claimAt, groupNamesOf } from './claimed-groups.ts';
 import { formerIssuers } from './former-issuers.ts';
 import { formerAccountName, rememberAccount } from './removed-users.ts';
+import { mustHaveNoSecondFactor } from './second-factors.ts';
 
 interface ProviderLogin {
   readonly claims: OpenIdClaims;
@@ -41,7 +42,15 @@ export async function provisionUser(
   if (!v.is(printable(255), identity.subject))
     throw new OffshoreError('openid-failed', { hint: 'The provider sent an invalid subject.' });
   const known = await readRows(deps, signal, async (view) => {
-    if (connects !== undefined) return mustActor(view, { kind: 'key', id: connects }, nowOf(deps)).name;
+    if (connects !== undefined) {
+      const { name: user } = mustActor(view, { kind: 'key', id: connects }, nowOf(deps));
+      mustHaveNoSecondFactor(
+        view,
+        { user, hint: "Turn it off under Account, and use the provider's instead." },
+        deps.vault,
+      );
+      return user;
+    }
     const name = userWithIdentity(view, identity);
     if (name !== undefined && view.get(userTable, name)?.state !== 'on')
       throw new OffshoreError('openid-failed', { hint: 'Your user is disabled.' });

@@ -26,7 +26,7 @@ export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps, changes:
     const request = await readJson(c, seederChangeRequest, limits.jsonBodyBytesMax, signal);
     const { caller, gate } = frameOf(c);
     const { kind, seeder, ...how } = request.change;
-    if (kind === 'remove') requireParty('root', caller, gate);
+    if (kind === 'remove') requireParty('admin', caller, gate);
     if (request.mode === 'run' && caller.by !== undefined) {
       const { value: known } = await readState(deps.raft, signal, (queries) => queries.seeder(seeder));
       await auditCommand(c, deps, ['seeder', kind, known?.name ?? `#${seeder}`, ...Object.values(how)].join(' '), signal);

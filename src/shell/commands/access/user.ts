@@ -21,17 +21,18 @@ user add NAME           create a user with the home directory /home/NAME, and pr
 user groups NAME [A,B]  set a user's groups, creating any that do not exist
 user off NAME           disable a user, including all of their keys and links
 user on NAME            enable the user again
-user set NAME           set a user's display name, quota, or permission to purge the trash
+user set NAME           set a user's display name, quota, role, or permission to purge the trash
 user usage              show the space that each user's files take; other users than operators see only their own
-user reset NAME         remove a user's password and OpenID connection
+user reset NAME         remove a user's password, second factor and OpenID connection
 user remove NAME        remove a user with their keys, links and grants; requires --files or --transfer-to
-Only root can change users, except for their own display name. A new user is never assigned a uid that already owns files, unless that uid owns a restored /home/NAME. The name of a removed user is refused while /home/NAME exists or a bucket policy refers to it, unless you pass --returning.
+Only root and administrators can change users, except for their own display name. Administrators also manage machines, alarms and backups, but cannot open other users' files; --uid, --transfer-to and --files trash require root. A new user is never assigned a uid that already owns files, unless that uid owns a restored /home/NAME. The name of a removed user is refused while /home/NAME exists or a bucket policy refers to it, unless you pass --returning.
 Members of the group operators can restart and drain nodes, run jobs and change settings, except for settings that can expose or destroy data (see docs/security.md).`,
     examples: [
       ['add a user in the group staff', 'user add alice --group staff'],
       ['match her uid on other machines', 'user add alice --uid 1001'],
       ['block access after a laptop is stolen', 'user off alice'],
       ['limit her files to 200 GiB', 'user set alice --quota 200G'],
+      ['let her manage people, machines, alarms and backups', 'user set alice --role admin'],
       ['remove her, and give her files to bob', 'user remove alice --transfer-to bob'],
     ],
   } as const;
@@ -45,6 +46,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
   displayName = Option.String('--display-name', { description: 'set: the name that the console shows' });
   quota = Option.String('--quota', { description: 'set: the most space that all files of the user may take, or none' });
   purge = Option.String('--purge', { description: 'set: whether `trash purge` is allowed or denied (the default)' });
+  role = Option.String('--role', { description: 'set: admin, or user (the default)' });
   files = Option.String('--files', {
     description: 'remove: keep the home directory, or move all but its shared folders to the trash (keep, trash)',
   });
@@ -55,8 +57,8 @@ Members of the group operators can restart and drain nodes, run jobs and change 
 
   execute(): Promise<number> {
     const [subcommand] = this.words;
-    if (subcommand !== 'set' && (this.displayName ?? this.quota ?? this.purge) !== undefined)
-      throw new UsageProblem('--display-name, --quota and --purge apply only to user set');
+    if (subcommand !== 'set' && (this.displayName ?? this.quota ?? this.purge ?? this.role) !== undefined)
+      throw new UsageProblem('--display-name, --quota, --purge and --role apply only to user set');
     if (subcommand !== 'remove' && subcommand !== 'rm' && (this.files ?? this.transferTo) !== undefined)
       throw new UsageProblem('--files and --transfer-to apply only to user remove');
     if (this.words[0] !== 'add' && (this.groups.length > 0 || this.uid !== undefined || this.returning))
@@ -92,7 +94,13 @@ Members of the group operators can restart and drain nodes, run jobs and change 
       'user',
       users,
       ['NAME', 'UID', 'STATE', 'KEYS', 'GROUPS'],
-      ({ name, uid, state, keys, groups }) => [name, String(uid), state, String(keys), groups.join(',')],
+      ({ name, uid, state, keys, groups, role }) => [
+        name,
+        String(uid),
+        state,
+        String(keys),
+        [groups.join(','), role && '(administrator)'].filter(Boolean).join(' '),
+      ],
     );
   }
 
@@ -137,8 +145,10 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     const purge = (['allowed', 'denied'] as const).find((word) => word === this.purge);
     if (purge !== this.purge) throw new UsageProblem('--purge must be allowed or denied');
     const displayName = this.displayName === undefined ? undefined : this.literal(this.displayName).trim();
-    if ((displayName ?? quota ?? purge) === undefined)
-      throw new UsageProblem('user set requires --display-name, --quota or --purge');
+    const role = (['admin', 'user'] as const).find((word) => word === this.role);
+    if (role !== this.role) throw new UsageProblem('--role must be admin or user');
+    if ((displayName ?? quota ?? purge ?? role) === undefined)
+      throw new UsageProblem('user set requires --display-name, --quota, --purge or --role');
     const quotaBytes = quota === undefined || quota === 'none' ? 0 : parseBytes(quota) || undefined;
     if (quotaBytes === undefined) throw new UsageProblem('--quota must be a size above zero, such as 200G, or none');
     await this.warnOfMissingUnit(quota);
@@ -151,14 +161,16 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     const isOwnName =
       displayName !== undefined && (quota ?? purge) === undefined && (await access.me(this.signal))?.name === name;
     if (isOwnName) await accounts.changeAccount({ kind: 'name', displayName }, this.signal);
-    else await access.changeUser({ kind: 'profile', name, ...profile }, this.signal);
-    await this.reportSuccess({ type: 'user', name, ...profile }, `Updated ${name}`);
+    else if (Object.keys(profile).length > 0)
+      await access.changeUser({ kind: 'profile', name, ...profile }, this.signal);
+    if (role !== undefined) await access.changeUser({ kind: 'role', name, role }, this.signal);
+    await this.reportSuccess({ type: 'user', name, ...profile, role }, `Updated ${name}`);
   }
 
   async #showUsage(): Promise<void> {
     const { access, accounts } = await this.remote();
     const me = await access.me(this.signal);
-    const seesAll = me === undefined || me.uid === 0 || me.groups.includes(operators.gid);
+    const seesAll = me === undefined || me.uid === 0 || me.isAdmin || me.groups.includes(operators.gid);
     if (seesAll) await accounts.countUsage(this.signal);
     for (;;) {
       const users = (await access.users(this.signal)).users.filter(
@@ -181,7 +193,7 @@ Members of the group operators can restart and drain nodes, run jobs and change 
     await (await this.access()).changeUser({ kind: 'reset', name }, this.signal);
     await this.reportSuccess(
       { type: 'user', name },
-      `${name} has no password and no OpenID connection now. To let them log in: invite user ${name}`,
+      `${name} has no password, no second factor and no OpenID connection now. To let them log in: invite user ${name}`,
     );
   }
 

@@ -42,8 +42,8 @@ export function mustActor(rows: Rows, requester: Requester, now: LeaderTime, lev
   }
   const key = liveKey(rows, requester.id, now);
   const actor = key !== undefined && key.use !== 'metrics' ? actorNamed(rows, key.user, key.scopes) : undefined;
-  if (actor === undefined) throw refusal('key-refused', { key: requester.id });
-  if (requester.as === undefined) return actor;
+  if (key === undefined || actor === undefined) throw refusal('key-refused', { key: requester.id });
+  if (requester.as === undefined) return mayAdminister(rows, key) ? { ...actor, isAdmin: true } : actor;
   if (!isUnrestrictedRoot(actor))
     throw refusal('permission-denied', { reason: 'acting as another user requires an unrestricted root key' });
   if (isRemovedUid(rows, requester.as)) throw refusal('key-refused', { uid: requester.as });
@@ -66,6 +66,16 @@ export function liveLink(rows: Rows, id: string, now: LeaderTime): LinkRow | und
   if (wasRemovedSince(rows, link.user, link.made)) return undefined;
   const isKeyInvalid = link.key === undefined ? isRevoked(rows, link) : liveKey(rows, link.key, now) === undefined;
   return isKeyInvalid ? undefined : link;
+}
+
+/** The key's fixed expiry. A browser key has none, because it stays valid as long as it is in use. */
+export function fixedExpiryOf(key: KeyRow | undefined): LeaderTime | undefined {
+  return key?.use === 'browser' ? undefined : key?.ends;
+}
+
+/** With an invitation, an administrator's key could otherwise shed its scopes or its expiry. */
+function mayAdminister(rows: Rows, key: KeyRow): boolean {
+  return key.scopes.length === 0 && fixedExpiryOf(key) === undefined && rows.get(userTable, key.user)?.role === 'admin';
 }
 
 function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor | undefined {

@@ -14,7 +14,7 @@ import {
   rootUser,
   isFrontendRole,
 } from '../../../../model/access.ts';
-import { removeUser, setIdentity, setProfile, setSecret } from '../accounts/accounts.ts';
+import { removeUser, setIdentity, setProfile, setRole, setSecondFactor, setSecret } from '../accounts/accounts.ts';
 import { countFiles, startCounting } from '../accounts/owned-bytes.ts';
 import { purge } from '../accounts/purge.ts';
 import type { CommandResult } from '../command.ts';
@@ -54,7 +54,8 @@ export function applyAccess(
   const what = auditText(context.draft, change);
   perform(context, change, { actor, by });
   const user = actor?.name ?? (change.kind === 'log-in' ? change.user : undefined);
-  if (what !== undefined) writeAuditRecord(context, { user, key: by === undefined ? '' : requesterName(by), what });
+  if (what !== undefined)
+    writeAuditRecord(context, { user, key: by === undefined ? '' : requesterName(by), what, isAdmin: actor?.isAdmin });
   return { kind: 'done' };
 }
 
@@ -157,6 +158,12 @@ function perform(
       return;
     case 'set-identity':
       setIdentity(context, change);
+      return;
+    case 'set-role':
+      setRole(context, change);
+      return;
+    case 'set-second-factor':
+      setSecondFactor(context, change);
       return;
     case 'remove-user':
       removeUser(context, change);

@@ -73,10 +73,17 @@ export function auditText(rows: Rows, change: AccessChange): string | undefined 
       return userWithIdentity(rows, change.identity) === change.name
         ? undefined
         : `connected ${change.name} to ${change.identity.issuer}`;
+    case 'set-role':
+      return `user set ${change.name} --role ${change.role}`;
+    case 'set-second-factor':
+      if (change.why === 'code') return undefined;
+      return change.why === 'recovery-code'
+        ? `used a recovery code of ${change.name}`
+        : `turned ${change.why} the second factor of ${change.name}`;
     case 'remove-user':
       return `user remove ${change.name}`;
     case 'set-secret':
-      return change.name.startsWith('link ')
+      return /^(?:link |domain\b)/.test(change.name)
         ? undefined
         : `${change.sealed === undefined ? 'removed' : 'set'} ${change.name}`;
     case 'purge':

@@ -154,7 +154,17 @@ export type AccessChange =
   /** Makes users former editors of shared directories. Format level 6. */
   | { readonly kind: 'add-former-editors'; readonly inos: readonly Ino[]; readonly uids: readonly number[] }
   /** Format level 6. */
-  | { readonly kind: 'rename-machine'; readonly from: string; readonly to: string };
+  | { readonly kind: 'rename-machine'; readonly from: string; readonly to: string }
+  /** Format level 6. */
+  | { readonly kind: 'set-role'; readonly name: string; readonly role: 'admin' | 'user' }
+  /** Replaces the encrypted record of a second factor, if it is still `replaces`. Format level 6. */
+  | {
+      readonly kind: 'set-second-factor';
+      readonly name: string;
+      readonly why: 'on' | 'off' | 'code' | 'recovery-code';
+      readonly replaces?: string;
+      readonly sealed?: string;
+    };
 
 const level5Kinds: readonly AccessChange['kind'][] = [
   'reserve-ids',
@@ -169,7 +179,8 @@ const level5Kinds: readonly AccessChange['kind'][] = [
 ];
 
 export function levelOfAccessChange(change: AccessChange): number {
-  if (['move-links', 'add-former-editors', 'rename-machine'].includes(change.kind)) return 6;
+  if (['move-links', 'add-former-editors', 'rename-machine', 'set-role', 'set-second-factor'].includes(change.kind))
+    return 6;
   const isNewLogin =
     'admission' in change && (change.admission.kind === 'password' || change.admission.kind === 'identity');
   return isNewLogin || level5Kinds.includes(change.kind) ? 5 : 4;
@@ -246,6 +257,13 @@ export const accessChangeShape = kinds<AccessChange>({
   'move-links': { ids: listOf(linkId), from: text, to: text },
   'add-former-editors': { inos: listOf(count<Ino>()), uids: listOf(count()) },
   'rename-machine': { from: text, to: text },
+  'set-role': { name: text, role: oneOf(['admin', 'user']) },
+  'set-second-factor': {
+    name: text,
+    why: oneOf(['on', 'off', 'code', 'recovery-code']),
+    replaces: maybe(text),
+    sealed: maybe(text),
+  },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;

@@ -10,7 +10,14 @@ import { vaultTable } from '../accounts/records.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Admission, ChangeOf } from './change.ts';
 import { mustAccessFact, safeTimeOf } from './fact.ts';
-import { type InvitationRow, type InvitationsFact, invitationsFact, userTable } from './records.ts';
+import {
+  type InvitationRow,
+  type InvitationsFact,
+  invitationsFact,
+  keyTable,
+  type UserRow,
+  userTable,
+} from './records.ts';
 
 /** A new invitation replaces an earlier one for the same invitee. */
 export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by: Requester | undefined): void {
@@ -46,6 +53,20 @@ export function withdrawCreatedBy(context: Context, key: { readonly id: string; 
   const isCreatedByKey = ({ hash, role, name }: InvitationRow): boolean =>
     makers.has(hash) ? makers.get(hash) === key.id : role === 'user' && name === key.user;
   save(context, { ...fact, open: fact.open.filter((each) => !isCreatedByKey(each)) });
+}
+
+/**
+ * Call when a user stops administering. A browser's invitations outlast its key, so those of any key that no longer
+ * exists are withdrawn too.
+ */
+export function withdrawInvitationsOfAdmin(context: Context, { role, keys }: UserRow): void {
+  if (role !== 'admin') return;
+  const fact = currentInvitations(context);
+  const suspect = (fact.makers ?? []).filter(
+    ({ key }) => keys.includes(key) || context.draft.get(keyTable, key) === undefined,
+  );
+  const hashes = new Set(suspect.map(({ hash }) => hash));
+  save(context, { ...fact, open: fact.open.filter(({ hash }) => !hashes.has(hash)) });
 }
 
 /** The key that created an open invitation, if it is known. */

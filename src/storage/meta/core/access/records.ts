@@ -58,6 +58,8 @@ export interface UserRow {
   readonly state: 'on' | 'off';
   readonly keys: readonly string[];
   readonly links: number;
+  /** Format level 6. */
+  readonly role?: 'admin';
 }
 
 export interface NamedId {
@@ -237,13 +239,10 @@ export const s3SecretTable = table<string, string>(tableNumbers.s3Secret, utf8, 
 export const userTable = table<string, UserRow>(
   tableNumbers.user,
   utf8,
-  struct<UserRow>({
-    uid: count(),
-    groups: listOf(count()),
-    state: userStateShape,
-    keys: listOf(text),
-    links: count(),
-  }),
+  extendedStruct<UserRow, 'role'>(
+    { uid: count(), groups: listOf(count()), state: userStateShape, keys: listOf(text), links: count() },
+    { role: maybe(oneOf(['admin'])) },
+  ),
 );
 
 export const keyTable = table<string, KeyRow>(

@@ -7,10 +7,10 @@ import { limits, day } from '../../../../base/limits.ts';
 import { type Actor, firstUid, hasExpired, type LeaderTime, rootUser, timeAfter } from '../../../../model/access.ts';
 import { isUnrestrictedRoot } from '../../../../model/permission.ts';
 import { type Context, refusal } from '../context.ts';
-import { liveKey } from './actor.ts';
+import { fixedExpiryOf, liveKey } from './actor.ts';
 import type { ChangeOf, HashedKey } from './change.ts';
 import { type ChangeRequester, updateAccessFact, leaderTimeOf, mustAccessFact, safeTimeOf } from './fact.ts';
-import { admit, invitationCreatorOf, withdrawCreatedBy } from './invitations.ts';
+import { admit, invitationCreatorOf, withdrawCreatedBy, withdrawInvitationsOfAdmin } from './invitations.ts';
 import {
   type KeyRow,
   keyTable,
@@ -46,6 +46,7 @@ export function changeUser(context: Context, { name, state, groups }: ChangeOf<'
   const user = mustUser(context, name);
   if (user.uid === 0 && state === 'off')
     throw refusal('permission-denied', { hint: 'root cannot be disabled. To revoke one of its keys: key remove ID' });
+  if (state === 'off') withdrawInvitationsOfAdmin(context, user);
   context.draft.put(userTable, name, {
     ...user,
     state: state ?? user.state,
@@ -83,7 +84,7 @@ export function addKey(
 export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { actor, by }: ChangeRequester): void {
   const row = context.draft.get(keyTable, id);
   const isOwn = row !== undefined && actor?.name === row.user && (actor.scopes.length === 0 || by?.id === id);
-  if (row === undefined || (!isOwn && !isRoot(actor))) throw refusal('no-such-key', { key: id });
+  if (row === undefined || (!isOwn && !managesKeysOf(actor, row.user))) throw refusal('no-such-key', { key: id });
   if (id === mustAccessFact(context).firstKey)
     throw refusal('permission-denied', {
       hint: 'This key is derived from the cluster secret. To revoke it: secret rotate',
@@ -136,9 +137,9 @@ export function mustUser({ draft }: Context, name: string): UserRow {
   return user;
 }
 
-/** The key's fixed expiry. A browser key has none, because it stays valid as long as it is in use. */
-export function fixedExpiryOf(key: KeyRow | undefined): LeaderTime | undefined {
-  return key?.use === 'browser' ? undefined : key?.ends;
+/** Whether the actor may list and revoke the keys of this user. */
+export function managesKeysOf(actor: Actor | undefined, user: string): boolean {
+  return isRoot(actor) || (actor?.isAdmin === true && user !== rootUser.name);
 }
 
 export function isRoot(actor: Actor | undefined): boolean {

@@ -4,7 +4,7 @@
 import { limits } from '../../../../base/limits.ts';
 import { firstUid, nobody, operators, rootUser } from '../../../../model/access.ts';
 import type { ChangeOf } from '../access/change.ts';
-import { withdraw } from '../access/invitations.ts';
+import { withdraw, withdrawInvitationsOfAdmin } from '../access/invitations.ts';
 import { accountsFact, linkTable, revocationTable, type UserRow, userTable } from '../access/records.ts';
 import { dropKey, groupIds, mustUser } from '../access/users.ts';
 import { type Context, refusal } from '../context.ts';
@@ -30,6 +30,25 @@ export function setProfile(context: Context, { name, displayName, quotaBytes, pu
     );
 }
 
+export function setRole(context: Context, { name, role }: ChangeOf<'set-role'>): void {
+  const before = mustPerson(context, name);
+  const { role: _former, ...user } = before;
+  if (role !== 'admin') withdrawInvitationsOfAdmin(context, before);
+  context.draft.put(userTable, name, role === 'admin' ? { ...user, role } : user);
+}
+
+/** It compares with the stored value, so that two logins cannot use one code. */
+export function setSecondFactor(
+  context: Context,
+  { name, why, replaces, sealed }: ChangeOf<'set-second-factor'>,
+): void {
+  mustPerson(context, name);
+  if (context.draft.get(vaultTable, `second factor ${name}`) !== replaces) throw refusal('code-refused');
+  // A login link that is already on its way would bypass the factor.
+  if (why === 'on') withdraw(context, { name, role: 'user' });
+  setSecret(context, { kind: 'set-secret', name: `second factor ${name}`, ...(sealed !== undefined && { sealed }) });
+}
+
 /** Links a user to an account at the identity provider, and replaces the groups that the provider assigned before. */
 export function setIdentity(context: Context, { name, identity, groups }: ChangeOf<'set-identity'>): void {
   const { draft } = context;
@@ -50,7 +69,9 @@ export function setIdentity(context: Context, { name, identity, groups }: Change
 /** Leaves the user's files unchanged. The name can be used again, but the uid is not assigned automatically. */
 export function removeUser(context: Context, { name }: ChangeOf<'remove-user'>): void {
   const { draft, index } = context;
-  const { uid, keys } = mustPerson(context, name);
+  const removed = mustPerson(context, name);
+  const { uid, keys } = removed;
+  withdrawInvitationsOfAdmin(context, removed);
   for (const id of keys) dropKey(context, id);
   withdraw(context, { name, role: 'user' });
   revokeGrantsTo(draft, uid);
@@ -59,6 +80,7 @@ export function removeUser(context: Context, { name }: ChangeOf<'remove-user'>):
   draft.remove(vaultTable, `password ${name}`);
   draft.put(profileTable, name, { removedAt: index });
   if (context.level >= 6) {
+    draft.remove(vaultTable, `second factor ${name}`);
     const earlier = draft.get(removedUsersFact, 'only') ?? [];
     draft.put(removedUsersFact, 'only', [...earlier, { name, id: uid }].slice(-limits.usersAndGroupsMax));
   }
