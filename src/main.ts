@@ -21,6 +21,8 @@ setMaxListeners(0);
 async function main(argv: readonly string[]): Promise<number> {
   const [first] = argv;
   const asksHelp = argv.includes('--help') || argv.includes('-h');
+  const isServer = isRole(argv) || ['cluster', 'serve', 'join', 'service', 'csi', 'kubernetes', 'prepare-disks'].includes(first ?? '');
+  if (isServer && !asksHelp && process.platform !== 'linux') return showUsage('offshore: servers require Linux. Run them on a Linux machine, and connect from this one with: offshore login URL\n');
   if (isRole(argv)) return asksHelp ? showRoleHelp(argv) : runRoles(argv);
   if (first === undefined) return showUsage(generalHelp);
   if (first === 'cluster') return argv.length === 1 ? showUsage(clusterHelp) : asksHelp ? show(clusterHelp) : (await import('./roles/local-cluster/run-cluster.ts')).runCluster(argv.slice(1));

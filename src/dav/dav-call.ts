@@ -4,6 +4,7 @@
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
+import { toWindowsName } from '../base/windows-names.ts';
 import type { RemoteFile, RemoteFiles } from '../client/remote-files.ts';
 import { evaluatePreconditions, type Representation } from '../http/conditions.ts';
 import { readNames } from '../http/core/names-in-url.ts';
@@ -13,7 +14,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import type { Follow, GroupedOperation, Outcome } from '../model/operation.ts';
 import type { User } from '../model/permission.ts';
 import { parseIf, parseLockTokens, tokenUri } from './core/if-header.ts';
-import { forExplorer, nameVariants, isExplorer, normalizeNewName } from './core/names.ts';
+import { nameVariants, isExplorer, normalizeNewName } from './core/names.ts';
 import { DavError } from './dav-error.ts';
 import type { ClientChanges } from './recent-changes.ts';
 
@@ -100,7 +101,7 @@ export class DavCall {
     const names = path
       .split('/')
       .slice(1)
-      .map(isExplorer(this.request.header('user-agent')) ? forExplorer : (name) => name);
+      .map(isExplorer(this.request.header('user-agent')) ? toWindowsName : (name) => name);
     return `${this.request.base}${this.deps.root}/${names.map(encodeURIComponent).join('/')}${kind === 'directory' && path !== '/' ? '/' : ''}`;
   }
 

@@ -4,6 +4,7 @@ import type { WallMillis } from '../base/ids.ts';
 import { isOffshoreError } from '../base/errors.ts';
 import { baseName, joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
+import { toWindowsName } from '../base/windows-names.ts';
 import { spaceAt } from '../client/admin/usable-space.ts';
 import { mediaTypeOf } from '../http/core/media-type.ts';
 import { formatHttpDate, parseHttpDate } from '../http/http-date.ts';
@@ -15,7 +16,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import type { GroupedOperation } from '../model/operation.ts';
 import { attributeText, toAttribute } from '../model/s3.ts';
 import { checksumReader, ownCloudNamespace } from './checksums.ts';
-import { forExplorer, isExplorer } from './core/names.ts';
+import { isExplorer } from './core/names.ts';
 import {
   type DavElement,
   davChild,
@@ -65,7 +66,7 @@ const liveProperties = new Map<string, (found: DavEntry, context: PropfindContex
   [
     'displayname',
     ({ path }, { call }) =>
-      escapeXml(isExplorer(call.request.header('user-agent')) ? forExplorer(baseName(path)) : baseName(path)),
+      escapeXml(isExplorer(call.request.header('user-agent')) ? toWindowsName(baseName(path)) : baseName(path)),
   ],
   ['supportedlock', () => supportedLocks],
   ['lockdiscovery', ({ path }, { call, locks }) => lockDiscovery(call, locks, path)],
@@ -298,7 +299,7 @@ export async function* listEntries(
     files.stat(path, 'final-symlink', signal).catch(ignoreClientError);
   for await (const entry of files.list(directory, signal)) {
     const path = joinPath(directory, entry.name);
-    const displayName = isExplorer(header('user-agent')) ? forExplorer(entry.name) : entry.name;
+    const displayName = isExplorer(header('user-agent')) ? toWindowsName(entry.name) : entry.name;
     // Another file really has the name that Explorer would get for this one.
     if (displayName !== entry.name && (await maybeStat(joinPath(directory, displayName))) !== undefined) continue;
     const node = entry.node.kind === 'symlink' ? await maybeStat(path) : entry.node;

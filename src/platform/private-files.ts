@@ -1,5 +1,5 @@
 // Files that hold secrets: mode 0600 in a directory of mode 0700, replaced atomically and durably. They are small, and
-// are read when a process starts.
+// are read when a process starts. Windows has no modes: there, files inherit the access list of the user's profile.
 
 import {
   accessSync,
@@ -20,9 +20,12 @@ import {
 import { dirname } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
 import { OffshoreError } from '../base/errors.ts';
+import { retryWhileHeld } from '../base/held-file.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { decodeTextFile, normalizeText } from '../base/text-file.ts';
 import { errnoCodeOf } from './errno-code.ts';
+
+const isWindows = process.platform === 'win32';
 
 /**
  * Undefined when there is no such file. `owner-only` refuses a file that other users may read. `unless-read-only` accepts
@@ -37,7 +40,7 @@ export function readPrivate(
     try {
       const isAccepted = (mode: number): boolean =>
         (mode & 0o077) === 0 || (readers === 'unless-read-only' && isReadOnly(path, mode));
-      if (readers === 'any' || isAccepted(fstatSync(file).mode)) return textOf(readFileSync(file));
+      if (readers === 'any' || isWindows || isAccepted(fstatSync(file).mode)) return textOf(readFileSync(file));
     } finally {
       closeSync(file);
     }
@@ -71,7 +74,8 @@ export function writePrivate(path: string, content: string): void {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     rmSync(temporary, { force: true });
     writeFileSync(temporary, content, { mode: 0o600, flag: 'wx', flush: true });
-    renameSync(temporary, path);
+    if (isWindows) retryWhileHeld(() => renameSync(temporary, path));
+    else renameSync(temporary, path);
     syncDirectory(directory);
     syncDirectory(dirname(directory));
   } catch (cause) {
@@ -104,6 +108,8 @@ function textOf(bytes: Buffer): string {
 }
 
 function syncDirectory(directory: string): void {
+  // Windows cannot sync a directory.
+  if (isWindows) return;
   const file = openSync(directory, 'r');
   try {
     fsyncSync(file);

@@ -15,7 +15,8 @@ import { parseShellArguments, shellUsage, type ShellArguments } from './core/she
 import { exitStatus, toFailure } from './failure.ts';
 import { ByteInput, pullFrom, StreamSource, type Input } from './streams/input.ts';
 import { Interpreter } from './interpreter.ts';
-import { readLocal, resolveLocal } from './files/local-files.ts';
+import { readLocal } from './files/local-files.ts';
+import { resolveLocal } from './files/local-paths.ts';
 import { profileWarnings } from './options/ignored-options.ts';
 import type { Registry } from './framework/registry.ts';
 import { TerminalStdin } from './repl/terminal-stdin.ts';

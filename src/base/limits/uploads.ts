@@ -24,6 +24,8 @@ export const uploadLimits = {
   abandonMsMax: 5 * second,
   /** Longer uploads first check with the leader that they can succeed. For shorter ones the round trip does not pay. */
   uncheckedBytesMax: 4 * MiB,
+  /** The longest pause before a rename is repeated on Windows. The pauses double, and then the rename fails. */
+  heldFileDelayMsMax: 1.5 * second,
   /** The first buffer of a stream. It grows fourfold up to a chunk, so that a slow upload holds little memory. */
   streamBufferBytesMin: 64 * KiB,
   /**

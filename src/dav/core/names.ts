@@ -4,6 +4,7 @@
 
 import { limits } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
+import { fromWindowsName } from '../../base/windows-names.ts';
 
 export function isExplorer(userAgent: string | undefined): boolean {
   return userAgent?.startsWith('Microsoft-WebDAV-MiniRedir') === true;
@@ -13,21 +14,10 @@ function isWindowsClient(userAgent: string | undefined): boolean {
   return /Microsoft|ms-office|DavClnt/i.test(userAgent ?? '');
 }
 
-export function forExplorer(name: string): string {
-  return name.replace(/[:*?"<>|\\]|[. ]$/g, (character) => String.fromCharCode(0xf000 + character.charCodeAt(0)));
-}
-
-function fromExplorer(name: string): string {
-  const plain = name.replace(/[\uf03a\uf02a\uf03f\uf022\uf03c\uf03e\uf07c\uf05c]|[\uf02e\uf020]$/g, (character) =>
-    String.fromCharCode(character.charCodeAt(0) - 0xf000),
-  );
-  return plain === '.' || plain === '..' ? name : plain;
-}
-
 /** The stored names that a name in a URL can mean, best first. macOS sends names decomposed, while other systems store them composed. */
 export function nameVariants(name: string, userAgent: string | undefined): readonly string[] {
   if (/^[ -~]*$/.test(name)) return [name];
-  const names = isWindowsClient(userAgent) ? [name, fromExplorer(name)] : [name];
+  const names = isWindowsClient(userAgent) ? [name, fromWindowsName(name)] : [name];
   const forms = [...new Set(names.flatMap((each) => [each, each.normalize('NFC'), each.normalize('NFD')]))];
   // Decomposing makes a name longer.
   const storable = forms.filter((form) => encodeUtf8(form).length <= limits.nameBytesMax);
@@ -36,6 +26,6 @@ export function nameVariants(name: string, userAgent: string | undefined): reado
 
 /** The form in which a new name is stored. */
 export function normalizeNewName(name: string, userAgent: string | undefined): string {
-  const composed = (isWindowsClient(userAgent) ? fromExplorer(name) : name).normalize('NFC');
+  const composed = (isWindowsClient(userAgent) ? fromWindowsName(name) : name).normalize('NFC');
   return encodeUtf8(composed).length <= limits.nameBytesMax ? composed : name;
 }

@@ -1,6 +1,7 @@
 // Connects the backup code to real disks and servers.
 
 import { hostname } from 'node:os';
+import { isAbsolute } from 'node:path';
 import { bucketTarget } from '../../backup/bucket-target.ts';
 import { addTarget } from '../../backup/open-backup.ts';
 import type { OpenTarget } from '../../backup/target.ts';
@@ -19,7 +20,13 @@ import { parseBucketUrl, RemoteBucket, type RemoteBucketDeps } from '../../s3/cl
 export const remoteDeps: RemoteBucketDeps = { http: outboundHttp, clock: nodeClock, rng: nodeRng() };
 
 const openTarget: OpenTarget = ({ url, credentials }, mode) => {
-  if (url.startsWith('/')) return directoryTarget(url, mode);
+  if (isAbsolute(url) && mode === 'create' && process.platform === 'win32')
+    throw new OffshoreError(
+      'bad-option',
+      { hint: 'Run this command on the Linux machine that has the disk.' },
+      { message: 'A backup directory cannot be created on Windows' },
+    );
+  if (isAbsolute(url)) return directoryTarget(url, mode);
   if (!isBucketUrl(url) || credentials === undefined)
     throw new OffshoreError(
       'bad-option',

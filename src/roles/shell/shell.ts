@@ -13,7 +13,9 @@ import { nodeClock } from '../../platform/node-clock.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { endsWithTerminal } from '../../platform/process-signals.ts';
+import { userEnvironment } from '../../platform/user-environment.ts';
 import { exitStatus } from '../../shell/failure.ts';
+import { withSlashes } from '../../shell/files/local-paths.ts';
 import { runShell } from '../../shell/run-shell.ts';
 import type { ShellDeps, ShellIo, StreamingHash } from '../../shell/shell-io.ts';
 import { program } from '../program.ts';
@@ -86,7 +88,7 @@ importBuckets: async (options, given, signal) => {
     suspend: () => new Promise((resolve) => {
       // The whole job, as the terminal does it. Where nobody could continue it (the only program of a container's terminal) the system
       // lets it run on: a timer comes back in both cases, SIGCONT would not.
-      process.kill(0, 'SIGTSTP');
+      if (process.platform !== 'win32') process.kill(0, 'SIGTSTP');
       nodeClock.schedule(suspendedMsMin, resolve);
     }),
     exitNow: (status) => process.exit(status),
@@ -101,7 +103,7 @@ importBuckets: async (options, given, signal) => {
 }
 
 function processIo(): ShellIo {
-  return { stdin: process.stdin, stdout: process.stdout, stderr: process.stderr, env: process.env, cwd: process.cwd() };
+  return { stdin: process.stdin, stdout: process.stdout, stderr: process.stderr, env: userEnvironment(), cwd: withSlashes(process.cwd()) };
 }
 
 function streamingHash(algorithm: string): StreamingHash {

@@ -7,7 +7,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { When } from '../../model/when.ts';
 import type { BackupReader, LoadedPoint } from '../cluster/backup-tools.ts';
-import { resolveLocal } from '../files/local-files.ts';
+import { resolveLocal } from '../files/local-paths.ts';
 import type { ShellSession } from '../session.ts';
 import type { ShellDeps } from '../shell-io.ts';
 import { openNamedBackup, parsePointChoice, pointNotes, askSecret } from './backup-source.ts';

@@ -9,7 +9,7 @@ import type { BackupReader, LoadedPoint, PointInfo } from '../cluster/backup-too
 import { formatTime } from '../core/format.ts';
 import { parseWhen } from '../core/parse-when.ts';
 import { UsageProblem } from '../failure.ts';
-import { resolveLocal } from '../files/local-files.ts';
+import { localRules, resolveLocal } from '../files/local-paths.ts';
 import type { ShellSession } from '../session.ts';
 import type { Input } from '../streams/input.ts';
 import { readPasted } from '../text/pasted-text.ts';
@@ -26,7 +26,8 @@ export function isTargetName(typed: string): boolean {
 }
 
 export function locationOf(session: ShellSession, typed: string): string {
-  if (typed === '' || /^[a-z]+:\/\/[^/]*@|^(?!https?:\/\/)[a-z][\w+.-]*:/i.test(typed))
+  const hasDrive = localRules === 'windows' && /^[a-z]:/i.test(typed);
+  if (typed === '' || (!hasDrive && /^[a-z]+:\/\/[^/]*@|^(?!https?:\/\/)[a-z][\w+.-]*:/i.test(typed)))
     throw new UsageProblem(
       'the location must be a directory, or a URL such as https://HOST/BUCKET/PREFIX without a key in it',
     );

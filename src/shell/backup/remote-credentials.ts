@@ -8,7 +8,8 @@ import { decodeTextFile } from '../../base/text-file.ts';
 import type { RemoteCredentials } from '../../model/backup.ts';
 import { remoteCredentials } from '../../protocol/backup-target-api.ts';
 import { mustBeValid } from '../../protocol/schema/typed.ts';
-import { readLocal, resolveLocal } from '../files/local-files.ts';
+import { readLocal } from '../files/local-files.ts';
+import { resolveLocal } from '../files/local-paths.ts';
 import type { ShellSession } from '../session.ts';
 import type { Input } from '../streams/input.ts';
 

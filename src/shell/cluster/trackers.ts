@@ -2,7 +2,8 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import { MiB } from '../../base/limits.ts';
-import { readLocalText, resolveLocal } from '../files/local-files.ts';
+import { readLocalText } from '../files/local-files.ts';
+import { resolveLocal } from '../files/local-paths.ts';
 import type { ShellIo } from '../shell-io.ts';
 
 const usual = ['http://127.0.0.1:7001', 'http://127.0.0.1:7002', 'http://127.0.0.1:7003'] as const;

@@ -1,13 +1,13 @@
 // The local disk as the shell uses it; beside it only transfer/ imports node:fs, for files that are on their way. Owns: names as strict UTF-8,
 // errors as codes of our table, sources that notice a file changing under an upload.
 
-import { accessSync, closeSync, constants, fstatSync, lstatSync, open, openSync, read, readSync, type Stats, statSync } from 'node:fs';
+import { accessSync, closeSync, constants, fstatSync, lstatSync, open, openSync, read, readSync, renameSync, type Stats, statSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import type { InlineCalls } from '../../async/inline-calls.ts';
 import { isOffshoreError, messageOf, OffshoreError } from '../../base/errors.ts';
 import type { ErrorCodeName } from '../../base/error-codes.ts';
 import { concatBytes } from '../../base/bytes.ts';
-import { joinPath } from '../../base/fs-path.ts';
+import { retryWhileHeld } from '../../base/held-file.ts';
 import { limits, MiB } from '../../base/limits.ts';
 import { decodeTextFile, normalizeText } from '../../base/text-file.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
@@ -15,6 +15,7 @@ import type { FileSource } from '../../client/remote-files.ts';
 import { type Accounts, parseAccounts } from '../core/accounts.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { bufferBytes, localFullHint, toBytes, type Sink } from '../streams/sink.ts';
+import { localRules, withDriveRoot, withSlashes } from './local-paths.ts';
 
 const accountsBytesMax = 16 * MiB;
 
@@ -29,6 +30,8 @@ export interface LocalNode {
   readonly mtimeMs: number;
   readonly ino: number;
   readonly dev: number;
+  /** The system has no modes and owners, so these fields have placeholders. */
+  readonly permissions?: 'none';
 }
 
 /** `bad-name`: the name is no UTF-8, so the cluster cannot have it; `shown` has its odd bytes as `\xff`. */
@@ -91,7 +94,7 @@ export async function readLocalLink(path: string): Promise<string> {
   return guarded(path, async () => {
     const target = decodeUtf8(await fs.readlink(checked(path), 'buffer'));
     if (target === undefined) throw new OffshoreError('invalid-name', { path }, { message: 'Link target is not UTF-8' });
-    return target;
+    return withSlashes(target);
   });
 }
 
@@ -104,7 +107,7 @@ export async function localSpace(path: string): Promise<{ readonly freeBytes: nu
 }
 
 export async function realLocal(path: string): Promise<string> {
-  return guarded(path, () => fs.realpath(checked(path)));
+  return withSlashes(await guarded(path, () => fs.realpath(checked(path))));
 }
 
 /** Makes one directory; one that is already there (a real one, not a link to one) is fine. */
@@ -229,7 +232,7 @@ export async function replacePrivateText(path: string, text: string, keeping: 'd
     const draft = `${place}.${process.pid}-${drafts}.new`;
     try {
       await fs.writeFile(draft, text, { mode: 0o600, flush: keeping === 'durable' });
-      await fs.rename(draft, place);
+      await renameLocal(draft, place);
     } catch (error) {
       await fs.rm(draft, { force: true });
       throw error;
@@ -289,26 +292,27 @@ export async function removeLocal(path: string, what: 'file' | 'empty-directory'
   });
 }
 
-/** `~` and relative paths against the shell's local directory. `..` is left to the system, which knows the links. */
-export function resolveLocal(cwd: string, typed: string, home: string | undefined): string {
-  if (home !== undefined && (typed === '~' || typed.startsWith('~/'))) return `${home}${typed.slice(1)}`;
-  if (typed.startsWith('/')) return typed;
-  return typed === '' || typed === '.' ? cwd : joinPath(cwd, typed);
+/** Replaces any file that has the new name. */
+export async function renameLocal(from: string, to: string): Promise<void> {
+  if (localRules === 'windows') retryWhileHeld(() => renameSync(from, to));
+  else await fs.rename(from, to);
 }
 
 function toNode(stats: Stats): LocalNode {
   const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'directory' : stats.isSymbolicLink() ? 'symlink' : 'other';
   // utimes takes seconds as a double, which may land a fraction of a microsecond below the millisecond that was asked for.
   const mtimeMs = Math.floor(stats.mtimeMs + 0.01);
-  return {
+  const node = {
     kind, bytes: stats.size, mode: stats.mode & 0o7777, uid: stats.uid, gid: stats.gid, links: stats.nlink, mtimeMs, ino: stats.ino, dev: stats.dev,
-  };
+  } as const;
+  // The file ids of NTFS do not fit into a number, so different files could be taken for hard links of one.
+  return localRules === 'posix' ? node : { ...node, mode: kind === 'directory' ? 0o755 : 0o644, links: 1, permissions: 'none' };
 }
 
 /** Node throws a TypeError for NUL; a lone surrogate would silently become another name. */
 export function checked(path: string): string {
   if (path.includes('\0') || /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/.test(path)) throw new OffshoreError('invalid-name', { path });
-  return path;
+  return withDriveRoot(path);
 }
 
 const codes: Readonly<Record<string, ErrorCodeName>> = {

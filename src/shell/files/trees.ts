@@ -4,7 +4,8 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 import type { GlobTree } from './glob-walk.ts';
-import { findLocal, listLocal, resolveLocal } from './local-files.ts';
+import { findLocal, listLocal } from './local-files.ts';
+import { resolveLocal } from './local-paths.ts';
 
 export function remoteTree(files: RemoteFiles, cwd: string, signal: AbortSignal): GlobTree {
   return {

@@ -16,7 +16,7 @@ import { escapeLineBreaks, printsData } from '../core/record-lines.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 import { exitStatus, isAbort, quoteName, toFailure, UsageProblem } from '../failure.ts';
 import { expandGlob, type GlobMatch } from '../files/glob-walk.ts';
-import { resolveLocal } from '../files/local-files.ts';
+import { localRules, resolveLocal, toWindowsPattern, withSlashes } from '../files/local-paths.ts';
 import { SharedFailures, type FailedFile } from '../shared-failures.ts';
 import { BrokenPipe } from '../streams/sink.ts';
 import { fromFileUrl } from '../transfer/sided-path.ts';
@@ -139,7 +139,17 @@ export abstract class ShellCommand extends Command {
 
   protected async localOperands(given: readonly string[]): Promise<Operand[]> {
     const plain = given.map((text) => (text.startsWith(globMark) ? `${globMark}${fromFileUrl(text.slice(globMark.length))}` : fromFileUrl(text)));
-    return (await this.#matched(plain, 'local')).map(({ path: typed }) => ({ typed, path: this.localPath(typed) }));
+    const matches = await this.#matched(localRules === 'windows' ? plain.map((text) => this.#forWindows(text)) : plain, 'local');
+    return matches.map(({ path: typed }) => ({ typed: withSlashes(typed), path: this.localPath(typed) }));
+  }
+
+  /** In a pattern from the prompt, a backslash that separates names is escaped. */
+  #forWindows(text: string): string {
+    const isMarked = text.startsWith(globMark);
+    if (this.session.options.mode !== 'one-shot') return isMarked ? text.replaceAll('\\\\', '/').replace(`${globMark}//`, `${globMark}\\\\\\\\`) : text;
+    const argument = isMarked ? text.slice(globMark.length) : text;
+    const pattern = toWindowsPattern(argument);
+    return pattern === undefined ? argument : `${globMark}${pattern}`;
   }
 
   /** Names as they could have been typed. */
@@ -152,7 +162,7 @@ export abstract class ShellCommand extends Command {
       }
       const pattern = text.slice(globMark.length);
       const isOneShot = this.session.options.mode === 'one-shot';
-      if (isOneShot && side === 'local') {
+      if (isOneShot && side === 'local' && localRules === 'posix') {
         // The caller's shell has matched local names already; what it left is a name.
         found.push({ path: pattern });
         continue;

@@ -3,7 +3,8 @@
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { toFailure } from '../failure.ts';
-import { LocalFileSink, resolveLocal } from '../files/local-files.ts';
+import { LocalFileSink } from '../files/local-files.ts';
+import { resolveLocal } from '../files/local-paths.ts';
 import { RemoteFileSink } from './remote-sink.ts';
 import type { ShellSession } from '../session.ts';
 

@@ -13,6 +13,7 @@ import type { Carried, Carrier, Planned } from './carrier.ts';
 import { fetchFile, keepFile, placeFile, type FetchDeps, type Fetched, type FetchJob } from './fetch-file.ts';
 import type { LeftPartials } from './left-partials.ts';
 import type { LocalMaker } from './local-maker.ts';
+import { mustNotBeAlias } from './name-collisions.ts';
 import { placeBatch } from './place-batch.ts';
 import type { Existing } from './place-local.ts';
 import type { TreeSide } from './tree-side.ts';
@@ -77,7 +78,7 @@ export class DownloadCarrier implements Carrier {
     const [first] = jobs;
     if (first === undefined || jobs.length < limits.placedBatchFilesMin || jobs.some(({ path, existing }) => existing !== 'new' || !bodies.has(path))) return jobs;
     mustNotBeAborted(signal);
-    const files = jobs.map(({ path, to, node }) => ({ name: baseName(to), bytes: bodies.get(path) as Uint8Array, attributes: node }));
+    const files = jobs.map(({ path, file, node }) => ({ name: baseName(file.below), bytes: bodies.get(path) as Uint8Array, attributes: node }));
     const place = async (to: string): Promise<number> => (await left.hasAny(to, parentOf(first.to)) ? 0 : placeBatch(parentOf(to), files, rng));
     const placed = await maker.at(first.file.below, place).catch(unlessAborted(signal)) ?? 0;
     for (const job of jobs.slice(0, placed)) {
@@ -109,7 +110,10 @@ export class DownloadCarrier implements Carrier {
     };
     let carried: Carried;
     try {
-      const { to: placed, node, bytesShared } = await maker.at(file.below, (to) => work({ ...job, to }, deps));
+      const { to: placed, node, bytesShared } = await maker.at(file.below, async (to) => {
+        if (job.existing === 'new') await mustNotBeAlias(to);
+        return work({ ...job, to }, deps);
+      });
       const to = nameHere(placed);
       view.finish(path, { done: node.bytes, shared: bytesShared });
       carried = doneOf(job, { to, node, bytesShared });

@@ -45,7 +45,7 @@ async function look(folder: string): Promise<Map<string, string>> {
     const stem = leftFor(path);
     const node = stem === undefined ? undefined : await findLocal(path, 'never');
     // Somebody else's, in a folder like /tmp, may neither be taken nor removed; a file made from it would stay theirs.
-    if (stem === undefined || node?.kind !== 'file' || node.uid !== process.geteuid?.()) continue;
+    if (stem === undefined || node?.kind !== 'file' || node.uid !== (process.geteuid?.() ?? node.uid)) continue;
     if (node.bytes < limits.partialBytesMin) await removeLocal(path, 'file');
     else left.set(stem, entry);
   }

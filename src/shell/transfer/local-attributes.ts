@@ -1,10 +1,11 @@
 // Sets the owner, mode and times of downloaded files. Root restores all of them. For other users it works like tar and
 // cp -a: the user becomes the owner, the group is kept if the user is a member, and a set-id bit is kept only if its
-// owner or group is unchanged.
+// owner or group is unchanged. On Windows only times are set: a read-only file could not be replaced later.
 
 import * as fs from 'node:fs/promises';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { errnoOf, guarded } from '../files/local-files.ts';
+import { errnoOf, findLocalNow, guarded } from '../files/local-files.ts';
+import { localRules } from '../files/local-paths.ts';
 import { openPathHandle } from './path-handle.ts';
 
 /** `uid` and `gid` are absent if the creating user should remain the owner. */
@@ -28,6 +29,7 @@ const unchangedId = -1;
 
 /** Sets the owner first, because chown clears the set-id bits. */
 export async function applyAttributes(target: AttributeTarget, node: PosixAttributes): Promise<void> {
+  if (localRules === 'windows') return setTimes(target, node.mtimeMs);
   const setIdBits =
     node.uid === undefined || node.gid === undefined ? 0 : await setOwner(target, { uid: node.uid, gid: node.gid });
   await target.chmod(node.mode & (0o1777 | setIdBits));
@@ -52,7 +54,8 @@ export async function applyAttributesAt(path: string, node: PosixAttributes, kin
               chmod: (mode) => fs.chmod(targetPath, mode),
               utimes: (accessed, modified) => fs.utimes(targetPath, accessed, modified),
             };
-      if (kind === 'other') return await applyAttributes(target, node);
+      const isLink = kind === 'symlink' || (opened === undefined && findLocalNow(path)?.kind === 'symlink');
+      if (!isLink) return await applyAttributes(target, node);
       // Links have no mode.
       if (node.uid !== undefined && node.gid !== undefined) await setOwner(target, { uid: node.uid, gid: node.gid });
       await setTimes(target, node.mtimeMs);
@@ -68,6 +71,7 @@ export function attributesMatch(
   node: Required<PosixAttributes>,
   kind: 'symlink' | 'other',
 ): boolean {
+  if (localRules === 'windows') return existing.mtimeMs === node.mtimeMs;
   const isRoot = process.geteuid?.() === 0;
   const setIdBits = (existing.uid === node.uid ? setUid : 0) | (existing.gid === node.gid ? setGid : 0);
   if (isRoot && setIdBits !== (setUid | setGid)) return false;

@@ -5,11 +5,12 @@ import * as fs from 'node:fs/promises';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { Rng } from '../../base/rng.ts';
-import { errnoOf, guarded, makeLocalDirectory, removeLocal } from '../files/local-files.ts';
+import { errnoOf, guarded, makeLocalDirectory, removeLocal, renameLocal } from '../files/local-files.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';
 import type { LocalXattrs } from './local-xattrs.ts';
 import { applyAttributesAt, attributesMatch } from './local-attributes.ts';
 import { LocalTree } from './local-tree.ts';
+import { mustNotBeAlias } from './name-collisions.ts';
 import { partialPath } from './partial-file.ts';
 import { placeLink } from './place-link.ts';
 import { mustBeReplaceable } from './place-local.ts';
@@ -45,7 +46,8 @@ export class LocalMaker implements Maker {
   }
 
   make(planned: readonly Planned[], onFailure: OnFailure): Promise<void> {
-    return this.#each(planned, onFailure, async ({ node }, path) => {
+    return this.#each(planned, onFailure, async ({ below, node, target }, path) => {
+      if (below !== '' && target === undefined) await mustNotBeAlias(path);
       if (node.kind !== 'symlink') return void (await makeLocalDirectory(path));
       await placeLink(path, node.target ?? '', this.#deps.rng);
       await applyAttributesAt(path, node, 'symlink');
@@ -88,9 +90,12 @@ export class LocalMaker implements Maker {
   }
 
   link(linked: readonly Linked[], onFailure: OnFailure): Promise<void> {
-    return this.#each(linked, onFailure, ({ twin }, path) =>
+    return this.#each(linked, onFailure, ({ twin, node, target }, path) =>
       this.at(twin, (from) =>
         guarded(this.pathOf(twin), async () => {
+          // Elsewhere, link(2) follows a symbolic link, which may lead out of the tree.
+          if (node.kind === 'symlink' && process.platform !== 'linux') throw new OffshoreError('not-a-file', {});
+          if (target === undefined) await mustNotBeAlias(path);
           try {
             await fs.link(from, path);
           } catch (error) {
@@ -99,7 +104,7 @@ export class LocalMaker implements Maker {
             const beside = partialPath(path, this.#deps.rng);
             await fs.link(from, beside);
             // Two names of one file already: rename leaves both then.
-            await fs.rename(beside, path).finally(() => fs.rm(beside, { force: true }));
+            await renameLocal(beside, path).finally(() => fs.rm(beside, { force: true }));
           }
         }),
       ),
@@ -123,7 +128,7 @@ export class LocalMaker implements Maker {
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
         // A file where a directory is to be.
-        await onFailure(each, isOffshoreError(error, 'exists') ? new OffshoreError('not-a-directory', {}) : error);
+        await onFailure(each, isOffshoreError(error, 'exists') && 'errno' in error.details ? new OffshoreError('not-a-directory', {}) : error);
       }
     }
   }

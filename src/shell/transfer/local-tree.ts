@@ -7,8 +7,10 @@ import type * as fs from 'node:fs/promises';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { baseName, joinPath } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
+import { spellDiskPath, toDiskName } from '../core/disk-names.ts';
 import { escapeControls } from '../core/format.ts';
 import { checked, guarded, statLocal } from '../files/local-files.ts';
+import { localRules } from '../files/local-paths.ts';
 import { openPathHandle } from './path-handle.ts';
 
 /** An open directory, and the number of calls that are using it. */
@@ -31,21 +33,22 @@ export class LocalTree {
 
   /** The path as shown to the user. */
   pathOf(relativePath: string): string {
-    return relativePath === '' ? this.#root : joinPath(this.#root, relativePath);
+    return relativePath === '' ? this.#root : joinPath(this.#root, spellDiskPath(relativePath, localRules));
   }
 
   /**
    * Runs `work` with a path that refers to this name in the opened parent directory. Throws `not-a-directory` if a
-   * component of the path is a link.
+   * component of the path is a link, and `invalid-name` if the disk cannot store one.
    */
   async withPath<T>(relativePath: string, work: (path: string) => Promise<T>): Promise<T> {
     if (relativePath === '') return work(this.#root);
+    const name = toDiskName(baseName(relativePath), localRules);
     const parent = relativePath.includes('/') ? relativePath.slice(0, relativePath.lastIndexOf('/')) : '';
     const directory = this.#directory(parent);
     directory.references += 1;
     try {
       const { path } = await directory.opened;
-      return await work(joinPath(path, baseName(relativePath))).catch((error: unknown) => {
+      return await work(joinPath(path, name)).catch((error: unknown) => {
         throw withDisplayPath(error, { path, shown: this.pathOf(parent) });
       });
     } finally {

@@ -6,7 +6,9 @@ import { closeSync, fsync, openSync, renameSync, rmSync, writeFileSync } from 'n
 import { isOffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { Rng } from '../../base/rng.ts';
+import { toDiskName } from '../core/disk-names.ts';
 import { checked, errnoOf, findLocalNow } from '../files/local-files.ts';
+import { localRules } from '../files/local-paths.ts';
 import { applyAttributes, type PosixAttributes } from './local-attributes.ts';
 import { partialPath } from './partial-file.ts';
 import { syncLocal } from './place-local.ts';
@@ -25,7 +27,7 @@ export async function placeBatch(directory: string, files: readonly BatchedFile[
   let placed = 0;
   try {
     for (const { name, bytes, attributes } of files) {
-      const path = checked(joinPath(directory, name));
+      const path = checked(joinPath(directory, toDiskName(name, localRules)));
       const partial = partialPath(path, rng);
       const fd = openSync(partial, 'wx', 0o600);
       opened.push({ fd, partial, path });

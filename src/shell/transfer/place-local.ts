@@ -5,8 +5,10 @@ import { OffshoreError } from '../../base/errors.ts';
 import { baseName } from '../../base/fs-path.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { quoteName } from '../failure.ts';
-import { errnoOf, findLocal, findLocalNow } from '../files/local-files.ts';
+import { errnoOf, findLocal, findLocalNow, renameLocal } from '../files/local-files.ts';
+import { localRules } from '../files/local-paths.ts';
 import { DirectorySyncs } from './directory-syncs.ts';
+import { inTurn, mustNotBeAlias } from './name-collisions.ts';
 
 /**
  * `replace` writes over a file as cp does; `number` goes to `name(1).ext` when something has the name. `new`: nothing had it when the tree here was looked
@@ -18,22 +20,21 @@ const folderSyncs = new DirectorySyncs(syncLocal);
 
 /** Returns the path that the file got. */
 export async function placeLocal(file: string, path: string, existing: Existing): Promise<string> {
-  if (existing === 'new') mustBeFree(path);
-  const placed = await (existing === 'number' ? placeNumbered(file, path) : replaceByRename(file, path));
+  const placed = await (existing === 'number' ? placeNumbered(file, path) : existing === 'new' ? inTurn(path, () => placeNew(file, path)) : replaceByRename(file, path));
   await folderSyncs.sync(parentOf(path));
   return placed;
 }
 
 async function replaceByRename(file: string, path: string): Promise<string> {
   mustBeReplaceable(path);
-  await fs.rename(file, path);
+  await renameLocal(file, path);
   return path;
 }
 
-function mustBeFree(path: string): void {
-  if (findLocalNow(path) === undefined) return;
-  const message = `${quoteName(path)} appeared during the download: another program created it, or the local file system is case-insensitive`;
-  throw new OffshoreError('exists', { path }, { message });
+async function placeNew(file: string, path: string): Promise<string> {
+  if (findLocalNow(path) === undefined) return replaceByRename(file, path);
+  await mustNotBeAlias(path);
+  throw new OffshoreError('exists', { path }, { message: `${quoteName(path)} appeared during the download: another program created it` });
 }
 
 /** A file or a link, or nothing yet. To rename over /dev/null would break the machine. */
@@ -54,10 +55,11 @@ async function placeNumbered(file: string, path: string): Promise<string> {
     } catch (error) {
       const code = errnoOf(error);
       if (code === 'EEXIST') continue;
-      if (code !== 'EPERM' && code !== 'ENOTSUP' && code !== 'EOPNOTSUPP' && code !== 'ENOSYS') throw error;
+      // On Windows, libuv reports FAT's refusal as EISDIR.
+      if (!['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EISDIR'].includes(code ?? '')) throw error;
       // A file system without hard links: the look before the rename is the best there is.
       if ((await findLocal(candidate, 'never')) !== undefined) continue;
-      await fs.rename(file, candidate);
+      await renameLocal(file, candidate);
       return candidate;
     }
   }
@@ -73,7 +75,8 @@ export function numberedName(path: string, number: number): string {
 
 /** A file's bytes, or the names in a directory, will be there after a power loss. */
 export async function syncLocal(path: string): Promise<void> {
-  const handle = await fs.open(path, 'r').catch(() => undefined);
+  // Windows syncs only what is open for writing.
+  const handle = await fs.open(path, localRules === 'windows' ? 'r+' : 'r').catch(() => undefined);
   if (handle === undefined) return;
   try {
     // Some file systems cannot sync a directory; the file itself is safe by then.

@@ -48,7 +48,7 @@ export class RemoteMaker implements Maker {
       const path = this.pathOf(below);
       if (node.kind === 'symlink') return { kind: 'symlink', path, target: node.target ?? '' };
       // Until its own mode is set, at the end, its owner may write into it.
-      return { kind: 'make-directory', path, mode: (node.mode & 0o7777) | 0o700, parents: below === '' ? this.#options.parents : 'must-exist' };
+      return { kind: 'make-directory', path, mode: (node.mode & 0o7777) | 0o700, parents: below === '' ? this.#options.parents : 'must-exist', ...(node.permissions === 'none' ? { inherit: 'group' } : {}) };
     });
     // Only now: where no link could be made, something else has the name.
     await this.dress([...links], onFailure);
@@ -135,7 +135,8 @@ export class RemoteMaker implements Maker {
 }
 
 /** As uploads keep them. */
-export function attributesOf(node: Pick<TreeNode, 'mode' | 'uid' | 'gid' | 'mtimeMs'>): AttributeChange {
+export function attributesOf(node: Pick<TreeNode, 'mode' | 'uid' | 'gid' | 'mtimeMs' | 'permissions'>): AttributeChange {
+  if (node.permissions === 'none') return { mtimeMs: node.mtimeMs as WallMillis };
   return { mode: node.mode & 0o7777, uid: node.uid, gid: node.gid, mtimeMs: node.mtimeMs as WallMillis };
 }
 

@@ -12,7 +12,9 @@ import { compareUtf8 } from '../../base/utf8.ts';
 import type { RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
+import { fromDiskName, spellDiskPath } from '../core/disk-names.ts';
 import { findLocal, findLocalNow, listLocal, openLocalSource, readLocalLink, realLocal } from '../files/local-files.ts';
+import { localRules } from '../files/local-paths.ts';
 import type { LocalXattrs } from './local-xattrs.ts';
 import { isPartialName } from './partial-file.ts';
 
@@ -34,6 +36,8 @@ export interface TreeNode {
   readonly links: number;
   readonly ino: number;
   readonly dev?: number;
+  /** The system has no modes and owners. */
+  readonly permissions?: 'none';
   /** Absent when there are none, or nobody looked. */
   readonly extended?: readonly ExtendedAttribute[];
 }
@@ -118,7 +122,7 @@ export class LocalSide implements TreeSide {
   }
 
   pathOf(below: string): string {
-    return below === '' ? this.#top : joinPath(this.#top, below);
+    return below === '' ? this.#top : joinPath(this.#top, spellDiskPath(below, localRules));
   }
 
   /** Below, links stay links. */
@@ -134,12 +138,15 @@ export class LocalSide implements TreeSide {
   async *list(below: string, signal: AbortSignal): AsyncGenerator<TreeEntry> {
     const names: string[] = [];
     for (const entry of await listLocal(this.pathOf(below))) {
-      if (entry.kind === 'bad-name') await this.#deps.onBadName(joinPath(this.pathOf(below), entry.shown), new OffshoreError('invalid-name', {}, { message: 'Name is not UTF-8' }));
-      else if (!isPartialName(entry.name)) names.push(entry.name);
+      const name = entry.kind === 'bad-name' ? undefined : fromDiskName(entry.name, localRules);
+      if (name === undefined) {
+        const [shown, message] = entry.kind === 'bad-name' ? [entry.shown, 'Name is not UTF-8'] : [entry.name, 'Name is not valid on Windows'];
+        await this.#deps.onBadName(joinPath(this.pathOf(below), shown), new OffshoreError('invalid-name', {}, { message }));
+      } else if (!isPartialName(name)) names.push(name);
     }
     names.sort(compareUtf8);
     for (let at = 0; at < names.length; at += limits.treeGroupFilesMax) {
-      const looked = await mapLimit(names.slice(at, at + limits.treeGroupFilesMax), limits.smallReadsMax, (name) => this.#look(joinPath(this.pathOf(below), name), name), signal);
+      const looked = await mapLimit(names.slice(at, at + limits.treeGroupFilesMax), limits.smallReadsMax, (name) => this.#look(this.#pathIn(below, name), name), signal);
       yield* await this.#labelled(looked.filter((entry): entry is TreeEntry => entry !== undefined), below);
     }
   }
@@ -152,8 +159,12 @@ export class LocalSide implements TreeSide {
     return this.#deps.files.contentOf(await openLocalSource(this.pathOf(below)), signal, like);
   }
 
+  #pathIn(below: string, name: string): string {
+    return this.pathOf(below === '' ? name : `${below}/${name}`);
+  }
+
   async #labelled(entries: readonly TreeEntry[], below: string): Promise<readonly TreeEntry[]> {
-    const read = await this.#deps.labels?.read(entries.map(({ name }) => joinPath(this.pathOf(below), name)));
+    const read = await this.#deps.labels?.read(entries.map(({ name }) => this.#pathIn(below, name)));
     return entries.map(({ name, node }, at) => ({ name, node: withLabels(node, read?.[at]) }));
   }
 

@@ -40,7 +40,7 @@ Exit status: 0 if no problems were found, 1 if something needs attention, 5 if t
     if (problem !== undefined) return [{ state: 'wrong', about: 'configuration', text: `${problem}. Other commands cannot run until this is fixed: config edit` }];
     const file = path === undefined ? undefined : await findLocal(path, 'final-symlink');
     if (file === undefined) return [{ state: 'well', about: 'configuration', text: 'no configuration file; using the command line and environment' }];
-    if ((file.mode & 0o077) !== 0) return [{ state: 'look', about: 'configuration', text: `${path} is accessible to other users: restrict it with chmod 600` }];
+    if (file.permissions !== 'none' && (file.mode & 0o077) !== 0) return [{ state: 'look', about: 'configuration', text: `${path} is accessible to other users: restrict it with chmod 600` }];
     return [{ state: 'well', about: 'configuration', text: `profile ${profile} in ${path}` }];
   }
 

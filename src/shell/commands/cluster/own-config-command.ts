@@ -11,6 +11,7 @@ import { longName, toFlags, type CommandOption } from '../../core/option-default
 import { formatProfiles } from '../../core/profiles.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { findLocal, replacePrivateText } from '../../files/local-files.ts';
+import { localRules } from '../../files/local-paths.ts';
 import { profileOnlyOptions } from '../../options/ignored-options.ts';
 import { parseTrackers } from '../../cluster/trackers.ts';
 
@@ -47,7 +48,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
     if (this.dryRun) throw new UsageProblem('--dry-run does not apply to config edit');
     const path = this.#mustPath();
     if ((await findLocal(path, 'final-symlink')) === undefined) await replacePrivateText(path, formatProfiles(new Map([[this.configuration.profile, new Map()]])));
-    const editor = [this.session.lookup('VISUAL'), this.session.lookup('EDITOR')].find((each) => each !== undefined && each !== '') ?? 'vi';
+    const editor = [this.session.lookup('VISUAL'), this.session.lookup('EDITOR')].find((each) => each !== undefined && each !== '') ?? (localRules === 'windows' ? 'notepad' : 'vi');
     const status = await this.session.lendTerminal(() => this.session.deps.runLocal({ line: editor, words: [path], cwd: this.session.localCwd }, this.signal));
     if (status !== 0) throw new OffshoreError('local-io', {}, { message: `${editor} exited with status ${status}` });
     const { problem } = await Configuration.load({ HOME: this.session.lookup('HOME'), XDG_CONFIG_HOME: this.session.lookup('XDG_CONFIG_HOME') }, undefined);

@@ -3,7 +3,9 @@
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { globMark } from '../../framework/command-run.ts';
 import { OffshoreError } from '../../../base/errors.ts';
+import { cmdWord } from '../../core/cmd-word.ts';
 import { UsageProblem } from '../../failure.ts';
+import { localRules } from '../../files/local-paths.ts';
 
 export class LocalShell extends ShellCommand {
   static override readonly names = ['!'];
@@ -29,10 +31,16 @@ export class LocalShell extends ShellCommand {
     // What the shell itself reads next is not for the program, unless both share a terminal.
     const isOwnInput = stdin === this.session.options.stdin;
     return this.session.lendTerminal(() => this.session.deps.runLocal({
-      line: this.words.map(forSystem).join(' '), words: [], cwd: this.session.localCwd,
+      line: this.words.map((word) => (localRules === 'windows' ? forCmd(this.literal(word)) : forSystem(word))).join(' '), words: [], cwd: this.session.localCwd,
       ...(isOwnInput ? {} : { stdin: stdin.bytes(this.signal) }), ...(stdout.isTerminal ? {} : { stdout: (bytes) => stdout.write(bytes) }),
     }, this.signal));
   }
+}
+
+/** Programs of Windows expand patterns themselves. */
+function forCmd(word: string): string {
+  if (/[\r\n]/.test(word)) throw new UsageProblem('cmd.exe cannot pass a line break to a program');
+  return cmdWord(word);
 }
 
 /** A pattern is left to the system's shell, everything else keeps its meaning. */

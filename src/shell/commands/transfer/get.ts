@@ -8,11 +8,13 @@ import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { usersAttributes } from '../../../model/extended-attribute.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { Option, type Operand } from '../../framework/base-command.ts';
+import { toDiskName } from '../../core/disk-names.ts';
 import { escapeControls } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { size } from '../../reports/health-text.ts';
 import { findLocal } from '../../files/local-files.ts';
+import { localRules, withSlashes } from '../../files/local-paths.ts';
 import { atHelp, filesAsOf } from '../../framework/look-command.ts';
 import { findNamed } from '../../files/remote-open.ts';
 import { endsInDots, CreatedNames } from '../../files/path-operands.ts';
@@ -20,6 +22,7 @@ import { DownloadCarrier } from '../../transfer/download-carrier.ts';
 import { fetchFile, type FetchDeps, type Fetched } from '../../transfer/fetch-file.ts';
 import { LeftPartials } from '../../transfer/left-partials.ts';
 import { LocalMaker } from '../../transfer/local-maker.ts';
+import { mustNotBeAlias } from '../../transfer/name-collisions.ts';
 import { syncLocal, type Existing } from '../../transfer/place-local.ts';
 import { RemoteMaker } from '../../transfer/remote-maker.ts';
 import { isSameFile, type Comparison } from '../../transfer/same-file.ts';
@@ -97,7 +100,7 @@ To resume an interrupted download, run the command again. Only missing data is f
 
   async #target(sources: number): Promise<LocalTarget> {
     if (this.operands.length === 1) return { kind: 'into', directory: this.session.localCwd, existing: 'number' };
-    const typed = this.literal(this.operands.at(-1) ?? '');
+    const typed = withSlashes(this.literal(this.operands.at(-1) ?? ''));
     if (typed === '-') return { kind: 'stdout' };
     const path = this.localPath(typed);
     const there = await findLocal(path, 'final-symlink');
@@ -128,6 +131,7 @@ To resume an interrupted download, run the command again. Only missing data is f
       // What is in `a/.` comes into the target itself, as with cp.
       if (this.operands.length > 1 && endsInDots(job.source.typed)) return void await this.#tree(remote, { ...job, path, to: target.kind === 'into' ? target.directory : target.path, topLink: 'follow' });
       const into = this.#place(target, baseName(path) || 'offshore');
+      if (target.kind === 'into') await mustNotBeAlias(into);
       // Only a name that was typed can have been free before.
       const where = target.kind === 'into' && this.operands.length > 1 ? { directory: target.directory, into } : { at: into };
       return this.placedTree(path, where, (to) => this.#tree(remote, { ...job, path, to, topLink: 'stay' }));
@@ -135,7 +139,10 @@ To resume an interrupted download, run the command again. Only missing data is f
     if (target.kind === 'stdout') return this.dryRun ? this.tellMoved('download', path, '-') : this.#toStdout(remote, path);
     const existing = this.noClobber || (target.kind === 'into' && target.existing === 'number') ? 'number' : 'replace';
     const place = this.#place(target, baseName(path));
-    if (target.kind === 'into' && existing === 'replace') this.#fresh.add(place, job.source.typed);
+    if (target.kind === 'into' && existing === 'replace') {
+      this.#fresh.add(place, job.source.typed);
+      await mustNotBeAlias(place);
+    }
     const to = await this.#file(remote, { path, node, to: place, left, existing });
     if (this.removeSource) await this.#removeSource(remote, { from: path, to });
   }
@@ -171,7 +178,7 @@ To resume an interrupted download, run the command again. Only missing data is f
   }
 
   #place(target: Exclude<LocalTarget, { kind: 'stdout' }>, name: string): string {
-    return target.kind === 'at' ? target.path : joinPath(target.directory, name);
+    return target.kind === 'at' ? target.path : joinPath(target.directory, toDiskName(name, localRules));
   }
 
   /** Nothing is to be done: the file is here already, or may not be replaced. */

@@ -51,6 +51,7 @@ With a key other than root's, all processes act as the key's user, whose files a
   }
 
   async execute(): Promise<number> {
+    mustBeLinux();
     const wish = { ...toWish(this.#words, (folder) => this.localPath(folder)), directory: this.localPath(this.literal(this.directoryOperand)) };
     const trackers = await this.session.trackers();
     return this.each([{ typed: this.directoryOperand, path: wish.directory }], 'cannot mount', () => (this.detach ? this.#detach(wish, trackers) : this.#serve(wish, trackers)));
@@ -96,9 +97,15 @@ export class Umount extends ShellCommand {
   lazy = Option.Boolean('-l,--lazy', false, { description: 'Detach the mount even if it is busy' });
 
   async execute(): Promise<number> {
+    mustBeLinux();
     const operands = await this.localOperands(this.operands);
     return this.each(operands, 'cannot unmount', ({ path }) => this.session.deps.mounts.unmount(path, this.lazy ? 'detach' : 'idle'));
   }
+}
+
+function mustBeLinux(): void {
+  if (process.platform === 'linux') return;
+  throw new OffshoreError('bad-option', { hint: 'Use get, put and sync, or open the cluster in Finder or Explorer with WebDAV.' }, { message: 'Mounts require Linux' });
 }
 
 function toWish(given: readonly string[], localPath: (typed: string) => string): Omit<MountWish, 'directory'> {

@@ -7,10 +7,12 @@ import type { FileSource, Receipt, RemoteFiles, UploadOptions } from '../../../c
 import { type ExtendedAttribute, usersAttributes } from '../../../model/extended-attribute.ts';
 import type { AttributeChange } from '../../../model/operation.ts';
 import { Option, type Operand } from '../../framework/base-command.ts';
+import { fromDiskName } from '../../core/disk-names.ts';
 import { escapeControls, formatSize } from '../../core/format.ts';
 import { meansDirectory, parentOf } from '../../core/remote-path.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { realLocal, statLocal, type LocalNode } from '../../files/local-files.ts';
+import { localRules } from '../../files/local-paths.ts';
 import { endsInDots, CreatedNames } from '../../files/path-operands.ts';
 import { placeIn, placeOf, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 import { LocalMaker } from '../../transfer/local-maker.ts';
@@ -134,7 +136,9 @@ After uploading a file, put reports the number of stored copies on standard erro
   /** Alone, `put .` and `put ..` go under the name of the directory they mean. */
   async #nameOf(source: Operand): Promise<string> {
     const name = baseName(source.typed.replace(/\/+$/, ''));
-    return name === '' || name === '.' || name === '..' || name === '~' ? baseName(await realLocal(source.path)) : name;
+    const isIndirect = ['', '.', '..', '~'].includes(name) || (localRules === 'windows' && name.includes(':'));
+    const local = isIndirect ? baseName(await realLocal(source.path)) : name;
+    return fromDiskName(local, localRules) ?? local;
   }
 
   #options(attributes: AttributeChange): UploadOptions {

@@ -1,0 +1,216 @@
+// What a user of Windows does with the shell and the library. The first check logs in, and the others use that key.
+
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { hashFile, type LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
+import { installed, type Wine, type WineRun } from './wine.ts';
+
+const home = '/home/anna';
+
+export class Laptop {
+  readonly wine: Wine;
+  readonly cluster: LiveCluster;
+
+  constructor(wine: Wine, cluster: LiveCluster) {
+    this.wine = wine;
+    this.cluster = cluster;
+  }
+
+  /** Returns the standard output. */
+  async must(args: readonly string[], options: WineRun = {}): Promise<string> {
+    const { code, stdout, stderr } = await this.wine.offshore(args, options);
+    assert.equal(code, 0, `offshore ${args.join(' ')} exited ${code}\n${stdout}${stderr}`);
+    return stdout;
+  }
+
+  /** Runs commands as root on Linux. */
+  async onLinux(script: string): Promise<string> {
+    return (await this.cluster.must(['shell', '-e', '-c', script])).stdout;
+  }
+
+  /** These paths are relative to `C:\work`. */
+  write(path: string, content: string): void {
+    mkdirSync(dirname(this.path(path)), { recursive: true });
+    writeFileSync(this.path(path), content);
+  }
+
+  read(path: string): string {
+    return readFileSync(this.path(path), 'utf8');
+  }
+
+  list(path: string): readonly string[] {
+    return readdirSync(this.path(path), { recursive: true, encoding: 'utf8' }).sort();
+  }
+
+  path(path: string): string {
+    return this.wine.path(`work/${path}`);
+  }
+}
+
+export const checks: Readonly<Record<string, (laptop: Laptop) => Promise<void>>> = {
+  'login saves a key in %LOCALAPPDATA%, which later commands use over TLS': async (laptop) => {
+    await laptop.must(['login'], { stdin: await laptop.onLinux('user add anna') });
+    assert.match(await laptop.must(['whoami']), /anna/);
+    const saved = readdirSync(laptop.wine.path('users'), { recursive: true, encoding: 'utf8' });
+    assert.ok(saved.some((path) => /AppData\/Local\/offshore\/clusters\/[0-9a-f]{16}$/.test(path)));
+  },
+
+  "npm's offshore.cmd starts the program, and passes on its exit code": async ({ wine }) => {
+    assert.match((await wine.run(['cmd', '/c', 'offshore', 'version'])).stdout, /^offshore \d/);
+    assert.equal((await wine.run(['cmd', '/c', 'offshore', 'cat', '/nothing'])).code, 4);
+  },
+
+  'ls, put and get work with OFFSHORE_KEY, and with a large file': async (laptop) => {
+    const env = { OFFSHORE_KEY: (await laptop.must(['key', 'add'])).trim(), XDG_CONFIG_HOME: 'C:\\empty' };
+    const hash = await writeRandomFile(laptop.path('large.bin'), 70 << 20);
+    await laptop.must(['put', 'large.bin', home], { env });
+    assert.match(await laptop.must(['ls', home], { env }), /large\.bin/);
+    await laptop.must(['get', `${home}/large.bin`, 'C:\\work\\back.bin'], { env });
+    assert.equal(await hashFile(laptop.path('back.bin')), hash);
+  },
+
+  'local paths may have drives, backslashes, servers and patterns': async (laptop) => {
+    for (const name of [
+      'a.bin',
+      'sub/x.txt',
+      'sub/y[1]/1.log',
+      'sub/y[1]/2.log',
+      'url file',
+      '../share/u.txt',
+      '../share/v.md',
+    ])
+      laptop.write(name, name);
+    mkdirSync(laptop.wine.path('../dosdevices/unc/server'), { recursive: true });
+    symlinkSync(laptop.wine.path('share'), laptop.wine.path('../dosdevices/unc/server/share'));
+    await laptop.must(['mkdir', `${home}/paths`]);
+    const given = ['C:\\work\\a.bin', 'sub\\x.txt', 'sub\\y[1]\\*.log', 'file:///C:/work/url%20file'];
+    await laptop.must(['put', ...given, '\\\\server\\share\\u.txt', '\\\\server\\share\\*.md', `${home}/paths`]);
+    assert.equal(await laptop.onLinux(`ls ${home}/paths`), '1.log\n2.log\na.bin\nu.txt\nurl file\nv.md\nx.txt\n');
+    await laptop.must(['get', `${home}/paths/x.txt`, 'C:\\']);
+    await laptop.must(['get', '-r', `${home}/paths`, 'C:\\top']);
+    assert.deepEqual([laptop.read('../x.txt'), laptop.read('../top/a.bin')], ['sub/x.txt', 'a.bin']);
+  },
+
+  'put -r sends no modes, and sync leaves those of the cluster alone': async (laptop) => {
+    laptop.write('tree/inner/run.sh', 'one');
+    await laptop.must(['put', '-r', 'tree\\', home]);
+    const modes = (): Promise<string> => laptop.onLinux(`ls -ld ${home}/tree/inner ${home}/tree/inner/run.sh`);
+    assert.match(await modes(), /^drwxr-xr-x .*anna/m);
+    assert.match(await modes(), /^-rw-r--r-- .*anna/m);
+    await laptop.onLinux(`chmod 750 ${home}/tree/inner ${home}/tree/inner/run.sh`);
+    laptop.write('tree/inner/run.sh', 'changed');
+    await laptop.must(['sync', 'local:tree', `${home}/tree`]);
+    assert.match(await modes(), /^drwxr-x--- /m);
+    assert.match(await modes(), /^-rwxr-x--- .* 7 /m);
+  },
+
+  'no name leaves the target of get or sync, and each that is skipped is reported': async (laptop) => {
+    await laptop.onLinux(`mkdir -p /odd/NUL '/odd/..\\..\\up' /odd/Dir /odd/dir; cd /odd; ln -s /etc link
+      touch '..\\..\\escaped.txt' '..\\..\\up/x' 'C:\\rooted' 'a:b' CON NUL/x Dir/x dir/y; chmod -R a+rX /odd`);
+    mkdirSync(laptop.path('deep/er'), { recursive: true });
+    const expected = [
+      '..\uf05c..\uf05cescaped.txt',
+      '..\uf05c..\uf05cup',
+      '..\uf05c..\uf05cup/x',
+      'C\uf03a\uf05crooted',
+      'Dir',
+      'Dir/x',
+      'a\uf03ab',
+    ];
+    for (const args of [
+      ['get', '-r', '/odd', 'deep\\er\\get'],
+      ['sync', '/odd', 'local:deep\\er\\sync'],
+    ]) {
+      const { code, stderr } = await laptop.wine.offshore(args);
+      assert.deepEqual(
+        [code, stderr.match(/(?<=cannot download '\/odd\/)\w+/g)?.sort()],
+        [1, ['CON', 'NUL', 'dir', 'link']],
+        stderr,
+      );
+      assert.deepEqual(laptop.list(`deep/er/${args[0]}`), expected);
+    }
+    await laptop.must(['get', '/odd/..\\..\\escaped.txt', 'deep\\er']);
+    assert.equal((await laptop.wine.offshore(['get', '/odd/CON', 'deep\\er'])).code, 2);
+    assert.deepEqual(readdirSync(laptop.path('deep')), ['er']);
+    assert.deepEqual(readdirSync(laptop.path('deep/er')).sort(), [expected[0], 'get', 'sync']);
+    assert.ok(!['escaped.txt', '../rooted'].some((name) => existsSync(laptop.path(name))));
+  },
+
+  'substituted names return unchanged, and read-only files can be updated': async (laptop) => {
+    await laptop.must([
+      'shell',
+      '-e',
+      '-c',
+      `mkdir -p '${home}/round/why?'; cd ${home}/round; echo 1 > 'offshore:why?/12:30.'; chmod 444 */*`,
+    ]);
+    const down = ['sync', '--json', '--delete', `${home}/round`, 'local:round'];
+    await laptop.must(down);
+    assert.match(await laptop.must(down), /"files":0,.*"unchanged":1,"removed":0/);
+    await laptop.onLinux(`echo 22 > 'offshore:${home}/round/why?/12:30.'`);
+    await laptop.must(down);
+    await laptop.must(['mv', 'local:round', `${home}/again`]);
+    assert.equal(await laptop.onLinux(`cat '${home}/again/why?/12:30.'`), '22\n');
+    assert.ok(!existsSync(laptop.path('round')));
+  },
+
+  'a backup on a disk can be read, and its names stay in the target too': async (laptop) => {
+    const [disk, secret] = [laptop.path('usb'), laptop.path('secret')];
+    await laptop.onLinux(
+      `mkdir /kept; echo kept > 'offshore:/kept/..\\out'; secret show > ${secret}; backup add usb ${disk}; backup run usb`,
+    );
+    const env = { OFFSHORE_SECRET_FILE: 'C:\\work\\secret' };
+    await laptop.must(['--backup', 'C:\\work\\usb', 'get', '-r', '/kept', 'restored'], { env });
+    assert.deepEqual([laptop.read('restored/..\uf05cout'), existsSync(laptop.path('out'))], ['kept\n', false]);
+  },
+
+  'scripts have lcd, redirections, ~ and ! through cmd.exe': async (laptop) => {
+    laptop.write('script/words.js', 'require("fs").writeFileSync("words.json", JSON.stringify(process.argv.slice(2)))');
+    const words = ['a b', 'x&y', '%PATH%', 'say "hi" & bye', 'end\\', 'two words\\', ''];
+    const script = `lcd 'C:\\work\\script'; lpwd; echo text > out.txt; echo gone > NUL; lls '..\\script\\'*.txt; lls ~ > NUL
+      ! node words.js ${words.map((word) => `'${word}'`).join(' ')}`;
+    laptop.write('lines.ofs', script.replaceAll('\n', '\r\n'));
+    const output = await laptop.must(['shell', '-e', '--allow-local-shell', '-f', 'C:\\work\\lines.ofs']);
+    assert.equal(output, 'C:/work/script\n../script/out.txt\n');
+    assert.deepEqual(JSON.parse(laptop.read('script/words.json')), words);
+    assert.deepEqual(laptop.list('script'), ['out.txt', 'words.js', 'words.json']);
+  },
+
+  'doctor finds nothing wrong with this machine, and completion offers local names': async (laptop) => {
+    const { stdout } = await laptop.wine.offshore(['doctor']);
+    assert.match(stdout, /^well +configuration/m);
+    assert.match(stdout, /^well +local disk: .* in C:\/work/m);
+    laptop.write('tab/unique', '');
+    assert.match(
+      await laptop.must(['__complete', '--shell', 'fish', '--', 'offshore', 'put', 'C:/work/tab/u']),
+      /C:\/work\/tab\/unique/,
+    );
+  },
+
+  'servers and mounts refuse': async ({ wine }) => {
+    for (const line of [
+      'serve data --address 127.0.0.1',
+      'join',
+      'cluster up',
+      '--role=seeder',
+      'mount X',
+      'umount X',
+    ]) {
+      const { code, stderr } = await wine.offshore(line.split(' '));
+      assert.deepEqual([code, /require Linux/.test(stderr)], [2, true], stderr);
+    }
+  },
+
+  'the library finds the saved login, and writes and reads': async (laptop) => {
+    laptop.write(
+      'library.js',
+      `(async () => {
+        const fs = await require(${JSON.stringify(installed)}).connect();
+        const bytes = require('crypto').randomBytes(9 << 20);
+        await fs.writeFile('${home}/library.bin', bytes);
+        console.log(bytes.equals(await fs.readFile('${home}/library.bin')), (await fs.readdir('${home}')).includes('library.bin'));
+      })();`,
+    );
+    assert.deepEqual(await laptop.wine.run(['node', 'library.js']), { code: 0, stdout: 'true true\n', stderr: '' });
+  },
+};
