@@ -241,7 +241,8 @@ export class TrackerClient {
     // One that takes the connection and does not answer in time is there: without a leader, trackers keep reads waiting.
     if (error.code !== 'unreachable') this.#contact = { kind: 'made' };
     if (this.#contact.kind === 'sought' && error.code === 'unreachable' && this.#soughtForMs() >= this.#firstContactMsMax) {
-      return new OffshoreError('no-tracker', { trackers: this.#view.trackers }, { cause: error });
+      const { hint } = error.details;
+      return new OffshoreError('no-tracker', { trackers: this.#view.trackers, ...(hint === undefined ? {} : { hint }) }, { cause: error });
     }
     if (isSilence(error) && !wasNeverSent(error)) ask.unsure ||= !isRead(ask);
     if (signal.aborted) return error;
