@@ -37,11 +37,21 @@ import {
 import type { PeerList } from '../../access/peer-list.ts';
 import { answerJson, frameOf, knockOf, mount, readJson } from '../../http/exchange.ts';
 import type { RouteCaller } from '../../http/gate.ts';
+import { mustManageUser } from '../accounts/admin-limits.ts';
+import { mustHaveNoSecondFactor } from '../accounts/second-factors.ts';
+import type { Vault } from './vault.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { validateInvitation, type AdmissionDeps, mustBeTls } from './admission.ts';
 import type { SecretManager } from './secret-manager.ts';
-import { type AccessRouteDeps, mustHaveFullKey, nowOf, proposeAccessChange, readRows } from './route-helpers.ts';
+import {
+  type AccessRouteDeps,
+  mustActorOf,
+  mustHaveFullKey,
+  nowOf,
+  proposeAccessChange,
+  readRows,
+} from './route-helpers.ts';
 import type { SeederTrust } from './seeder-trust.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 
@@ -49,6 +59,7 @@ export interface NodesApiDeps extends AccessRouteDeps, AdmissionDeps {
   readonly secretManager: Pick<SecretManager, 'mustSecret' | 'reconcile'>;
   readonly list: Pick<PeerList, 'peers'> | undefined;
   readonly drawSecret: () => string;
+  readonly vault: Vault;
   readonly seederTrust: Pick<SeederTrust, 'recordSent'>;
 }
 
@@ -104,6 +115,12 @@ async function invite(
 ): Promise<Response> {
   mustLead(deps.raft);
   const name = role === 'user' ? rawName.toLowerCase() : rawName;
+  const actor = mustActorOf(c);
+  if (role === 'user' && name !== actor.name) {
+    mustManageUser(actor, name);
+    const hint = `${name} can add a device from one that is logged in. If the factor is lost: user reset ${name}`;
+    await readRows(deps, signal, (view) => mustHaveNoSecondFactor(view, { user: name, hint }, deps.vault));
+  }
   const { authority } = deps.secretManager.mustSecret();
   const token = deps.drawSecret();
   const ends = timeAfter(nowOf(deps), lastsMs);
