@@ -3,7 +3,7 @@
 // npm runs it too, with --for-npm: after `npm ci` in a clone, before `npm pack`, and in the copy that `npm install git+URL` makes.
 
 import { spawnSync } from 'node:child_process';
-import { utimesSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { installFfiAddons } from './build/ffi-addon.mjs';
 import { maybeUnlinkCopy } from './build/global-copy.mjs';
@@ -16,7 +16,8 @@ const isForNpm = process.argv.includes('--for-npm');
 checkNode();
 if (hasJustInstalled()) markInstalled(root);
 else maybeInstall();
-if (isForNpm && process.env.npm_command === 'pack' && installFfiAddons()) utimesSync(stampOf(root), new Date(), new Date());
+// An earlier build lacks the new addons.
+if (isForNpm && process.env.npm_command === 'pack' && installFfiAddons()) rmSync(join(root, 'dist/offshore'), { force: true });
 maybeBuild();
 if (isForNpm) maybeUnlinkCopy();
 

@@ -132,6 +132,7 @@ export const checks: Readonly<Record<string, (laptop: Laptop) => Promise<void>>>
     }
     await laptop.must(['get', '/odd/..\\..\\escaped.txt', 'deep\\er']);
     assert.equal((await laptop.wine.offshore(['get', '/odd/CON', 'deep\\er'])).code, 2);
+    await laptop.must(['get', '/odd/CON', 'con-file']);
     assert.deepEqual(readdirSync(laptop.path('deep')), ['er']);
     assert.deepEqual(readdirSync(laptop.path('deep/er')).sort(), [expected[0], 'get', 'sync']);
     assert.ok(!['escaped.txt', '../rooted'].some((name) => existsSync(laptop.path(name))));

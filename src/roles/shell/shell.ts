@@ -63,6 +63,7 @@ export async function runShellProcess(argv: readonly string[], io: ShellIo = pro
       },
     }),
     logins: lateLogins(async () => (await import('./machine-logins.ts')).machineLogins(io.env, keyDeps)),
+    lookUpHost: async (host) => (await import('../../platform/outbound/look-up-host.ts')).lookUpHost(host),
     backupTools: async () => (await import('../backup/backup-tools.ts')).backupTools(hasher),
 importBuckets: async (options, given, signal) => {
       const key = mustExist(await findKey(given.trackers, io.env, { send: plain, clock: nodeClock }), 'the command has checked that root is logged in');
