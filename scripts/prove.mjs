@@ -32,6 +32,7 @@ const proofs = {
   'large-directory': { folder: 'large-directory', on: 'executable', about: 'a million names in one directory' },
   startup: { folder: 'startup', on: 'executable', about: 'start-up time of small commands' },
   resume: { folder: 'resume', with: ['count-traffic'], on: 'executable', about: 'transfers that are killed and resumed' },
+  'slow-links': { folder: 'slow-links', on: 'executable', about: 'transfers over slow and distant links, and past slow seeders' },
   planner: { folder: 'planner', about: 'placement on a thousand seeders' },
   undo: { folder: 'undo', about: 'removing and restoring a large tree' },
   programs: { folder: 'programs', on: 'executable', about: 'git, npm, databases and other programs on a mount' },

@@ -9,6 +9,7 @@ import { statIfThere } from '../../client/stat-if-there.ts';
 import { invitationString } from '../../model/access-strings.ts';
 import { nodeRoles, rights } from '../../model/access.ts';
 import { toLoginCode } from '../../model/console.ts';
+import { reachOfLink } from '../../model/link-reach.ts';
 import { userChangeRequest } from '../../protocol/access-api.ts';
 import { accountChangeRequest, openIdConfiguration, password, setGrantRequest } from '../../protocol/account-api.ts';
 import { shareUrl } from '../../protocol/share-api.ts';
@@ -52,6 +53,10 @@ export const accountCalls = {
       path: shareUrl({ gateway: '', token }, isFolder ? '' : baseName(params.path)),
     };
   }),
+  linkGateway: unaryCall('user', {}, async (_, { files, signal }) => ({
+    url: await files.accounts.gatewayUrl(signal),
+  })),
+  linkReach: unaryCall('user', { origin: text }, ({ origin }, { lookUpHost }) => reachOfLink(origin, lookUpHost)),
   endLink: unaryCall('user', { id: text }, ({ id }, { files, signal }) => files.access.removeLink(id, signal)),
   endAllLinks: unaryCall('root', {}, (_, { files, signal }) => files.shares.revokeAll(signal)),
 

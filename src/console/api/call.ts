@@ -9,8 +9,10 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import type { TargetAddress } from '../../model/backup.ts';
+import type { LookUpHost } from '../../model/link-reach.ts';
 import type { MinuteMetrics } from '../../observe/last-day.ts';
 import type { AlarmSettings, AlarmTestResult } from '../../protocol/alarm-api.ts';
+import type { BackupBrowser } from './backup-browser.ts';
 
 export interface CurrentUser {
   readonly name: string;
@@ -53,6 +55,10 @@ export interface ConsoleCallContext {
   readonly authorityOf: (secret: string) => string | undefined;
   /** Prepares the location from this gateway's machine, and registers it. */
   readonly addBackupTarget: (target: TargetAddress & { readonly name: string }) => Promise<unknown>;
+  readonly backupBrowser: () => Promise<BackupBrowser>;
+  /** The caller's client, for use after the request has ended. */
+  readonly holdFiles: () => Promise<{ readonly files: RemoteFiles; readonly release: () => void }>;
+  readonly lookUpHost: LookUpHost;
   /** Identifies this call's changes in the log. */
   readonly operationId: string;
   readonly generateKey: () => KeyPair & { readonly hash: string };

@@ -30,6 +30,8 @@ const pages: Readonly<Record<string, FunctionComponent>> = {
 
 const Approval = lazy(async () => (await import('./account/approval.tsx')).Approval);
 
+const Certificate = lazy(async () => (await import('./account/certificate.tsx')).Certificate);
+
 function Home() {
   const { item: home, failure } = useQuery('home', {});
   useEffect(() => {
@@ -42,6 +44,7 @@ function Console() {
   const { page } = route.value;
   const Content = (Object.hasOwn(pages, page) && pages[page]) || Browse;
   if (page === 'openid') return <OpenIdReturn />;
+  if (page === 'certificate') return <Certificate />;
   if (currentUser.value === undefined || route.value.code !== undefined) return <Login />;
   if (approvalRequest.value !== undefined) return <Approval {...approvalRequest.value} />;
   return (

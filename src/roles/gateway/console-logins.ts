@@ -58,6 +58,11 @@ export class ConsoleLogins {
     this.#deps = deps;
   }
 
+  /** The certificates that follow this gateway's own in its chain. */
+  issuers(): readonly string[] {
+    return this.#deps.identity?.endorsements ?? [];
+  }
+
   /** Handles `/api/login` and the paths below it. Over plain HTTP a key expires after a day, and root is refused. */
   async handle(exchange: HttpExchange, route: PublicRoute): Promise<LoginResult> {
     const { request, peer } = exchange;

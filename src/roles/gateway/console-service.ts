@@ -8,6 +8,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits, second } from '../../base/limits.ts';
 import { jsonLinesReply, dispatchCall, problemReply } from '../../console/api/dispatch.ts';
 import { assetReply, isPagePath } from '../../console/api/assets.ts';
+import type { BackupBrowser } from '../../console/api/backup-browser.ts';
 import type { ConsoleCallContext } from '../../console/api/call.ts';
 import { serveFileContent } from '../../console/api/file-content.ts';
 import { ChangeFeed, type LiveSubscription } from '../../console/api/change-feed.ts';
@@ -17,11 +18,13 @@ import type { HttpReply } from '../../http/reply.ts';
 import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
 import type { TrustedNode } from '../../model/access.ts';
+import { lookUpHost } from '../../platform/outbound/look-up-host.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { generateAccessKey, hashOfSecret } from '../../security/key-pair.ts';
 import { headlineOf } from '../../shell/reports/health-text.ts';
 import type { RoleDeps } from '../role.ts';
 import type { AlarmMonitor } from './alarms/alarm-monitor.ts';
+import { authorityReply } from './authority-download.ts';
 import type { ConsoleLogins } from './console-logins.ts';
 import { securityHeaders, type UserRequests } from './user-requests.ts';
 import type { AuthenticatedUser } from './user-authenticator.ts';
@@ -46,6 +49,13 @@ export class ConsoleService implements HttpService {
   readonly #requests = new FairPool({ resource: 'console requests', size: limits.consoleRequestsMax });
   readonly #subscribers = new FairPool({ resource: 'open console pages', size: limits.consoleFollowersMax });
   readonly #stopping = new AbortController();
+  #backups: Promise<BackupBrowser> | undefined;
+  readonly #backupBrowser = (): Promise<BackupBrowser> => {
+    this.#backups ??= import('../backup/browse/gateway-backups.ts').then(
+      ({ GatewayBackups }) => new GatewayBackups({ clock: this.#clock, stopping: this.#stopping.signal }),
+    );
+    return this.#backups;
+  };
 
   constructor({ users, logins, alarms, nodes, clock, name, metrics }: ConsoleServiceDeps) {
     const s3Urls = () => nodes().flatMap(({ role, state, url }) => (role === 's3' && state !== 'removed' ? [url] : []));
@@ -68,7 +78,8 @@ export class ConsoleService implements HttpService {
     exchange.route = path === '/api/live' ? 'live' : 'console';
     exchange.headers = securityHeaders;
     if (isCall ? method !== 'POST' : !this.methods.includes(method)) throw new OffshoreError('method-not-allowed');
-    if (path.startsWith('/assets/')) return serveAsset(exchange.request);
+    if (path.startsWith('/assets/'))
+      return authorityReply(path, () => this.#logins.issuers()) ?? serveAsset(exchange.request);
     const route = await authenticator.routeOf(exchange);
     const request = { ...exchange.request, base: route.base };
     if (isPagePath(path)) return serveAsset(request);
@@ -96,7 +107,12 @@ export class ConsoleService implements HttpService {
         ),
       );
     }
-    const context = { ...callContextOf(user, request), ...this.#gateway };
+    const context = {
+      ...callContextOf(user, request),
+      backupBrowser: this.#backupBrowser,
+      holdFiles: () => authenticator.authenticate(key, { use: 'request', address: '' }, signal),
+      ...this.#gateway,
+    };
     if (!isCall) return serveFileContent(request, context);
     const items = await dispatchCall(request, context);
     if (typeof items === 'string') throw new OffshoreError(items === 'unknown' ? 'no-such-route' : 'permission-denied');
@@ -130,12 +146,13 @@ function serveAsset(request: HttpRequest): HttpReply {
 function callContextOf(
   { files, me }: AuthenticatedUser,
   { signal, atEnd, reserve }: HttpRequest,
-): Omit<ConsoleCallContext, 'gatewayLoad' | 'alarms' | 's3Urls'> {
+): Omit<ConsoleCallContext, 'backupBrowser' | 'holdFiles' | 'gatewayLoad' | 'alarms' | 's3Urls'> {
   return {
     files,
     me,
     signal,
     reserve,
+    lookUpHost,
     operationId: randomBytes(16).toString('hex'),
     generateKey: () => ((pair) => ({ ...pair, hash: hashOfSecret(pair.secret) }))(generateAccessKey()),
     authorityOf: (secret) => ClusterSecret.parse(1, secret)?.authority.key,

@@ -161,6 +161,9 @@ function CertificateNote() {
         was set up:
       </p>
       <code>{fingerprint}</code>
+      <p>
+        <a href={`${base}/certificate`}>Stop the warning on this device</a>
+      </p>
     </details>
   );
 }

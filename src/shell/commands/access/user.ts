@@ -4,7 +4,9 @@ import { limits } from '../../../base/limits.ts';
 import { parseBytes } from '../../../base/units.ts';
 import { type FileDisposal, removeUserAndFiles } from '../../../client/admin/remove-user.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
-import { isLocalUrl, nobody, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
+import { nobody, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
+import { reachOfLink } from '../../../model/link-reach.ts';
+import { reachNotes } from '../../reports/link-notes.ts';
 import { formatSize } from '../../core/format.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
@@ -124,12 +126,15 @@ Members of the group operators can restart and drain nodes, run jobs and change 
       this.signal,
     );
     const url = await consoleUrl(await this.remote(), invitation, this.signal);
-    if (this.json) return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, url, endsMs, ...home });
+    const reach = url === undefined ? undefined : await reachOfLink(url, this.session.deps.lookUpHost);
+    if (this.json)
+      return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, url, reach, endsMs, ...home });
     if (home.warning !== undefined) await this.warn(home.warning);
     if (home.note !== undefined) await this.note(home.note);
     await this.line(invitation);
     await this.note(`${name} can use this invitation once, until ${this.timeText(endsMs)}, by running: offshore login`);
-    if (url !== undefined) await this.note(`Or in a browser${isLocalUrl(url) ? ', on this machine only' : ''}: ${url}`);
+    if (reach !== undefined)
+      for (const note of [`Or in a browser: ${url}`, ...reachNotes(reach)]) await this.note(note);
   }
 
   async #setGroups(name: string, groups: readonly string[]): Promise<void> {
