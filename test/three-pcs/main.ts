@@ -13,6 +13,7 @@ import { BrowserTab, launch, phone as phoneOptions } from '../console/browser.ts
 import {
   addUsbBackup,
   createOwner,
+  encryptDisks,
   logInWithPassword,
   openLoginLink,
   saveSecret,
@@ -59,34 +60,37 @@ const consoleOf = (name: Name): string => `https://${addresses[name]}:7200`;
 
 interface Household {
   readonly home: Home;
-  readonly root: BrowserTab;
+  readonly owner: BrowserTab;
+  readonly privateWindow: BrowserTab;
   readonly phone: BrowserTab;
   readonly directory: string;
 }
 
-async function startFirstPc({ home, root, phone, directory }: Household): Promise<void> {
+async function startFirstPc({ home, owner, phone, directory }: Household): Promise<void> {
   const output = await home.runStep(2, 'pc1');
   const socket = connect({ host: addresses.pc1, port: 7200, rejectUnauthorized: false });
   await once(socket, 'secureConnect');
   assert.match(output, socket.getPeerCertificate().fingerprint256);
   socket.destroy();
-  await openLoginLink(root, /https\S+setup#\S+/.exec(output)?.[0] ?? '');
-  await saveSecret(root, `${directory}/secret`);
-  await createOwner(root, 'Anna Berg', password);
-  await root.button('Log in on your phone').click();
-  await openLoginLink(phone, await takeLink(root));
+  await openLoginLink(owner, /https\S+setup#\S+/.exec(output)?.[0] ?? '');
+  await encryptDisks(owner);
+  await saveSecret(owner, `${directory}/secret`);
+  await owner.waitForText('Converted');
+  await createOwner(owner, 'Anna Berg', password);
+  await owner.button('Log in on your phone').click();
+  await openLoginLink(phone, await takeLink(owner));
   await upload(phone, `${directory}/first.bin`);
-  await root.waitForText('Every file has only one copy');
+  await owner.waitForText('Every file has only one copy');
   log(`the phone is logged in at ${phone.page.url()}, and has stored a file with one copy`);
 }
 
-async function addOtherPcs({ home, root, phone }: Household): Promise<void> {
-  await root.page.getByRole('link', { name: 'Add a machine' }).click();
+async function addOtherPcs({ home, owner, phone }: Household): Promise<void> {
+  await owner.page.getByRole('link', { name: 'Add a machine' }).click();
   for (const name of ['pc2', 'pc3'] as const) {
-    await root.fill({ 'Machine name': name });
-    await runInvitation(home, root, name);
+    await owner.fill({ 'Machine name': name });
+    await runInvitation(home, owner, name);
   }
-  await root.waitForText(safe);
+  await owner.waitForText(safe);
   await phone.page.getByRole('link', { name: 'first.bin' }).click();
   const place = await phone.page.getByText(/^Stored on/).innerText();
   assert.equal(place.match(/pc\d/g)?.sort(), [...pcs]);
@@ -97,13 +101,7 @@ async function addOtherPcs({ home, root, phone }: Household): Promise<void> {
   assert.is(await home.machines.pc1.must('systemd-analyze verify /etc/systemd/system/offshore-*.service'), '');
 }
 
-async function encryptDisks({ home, root, directory }: Household): Promise<void> {
-  await root.page.goto(`${consoleOf('pc1')}/cluster/setup`);
-  await root.button('Turn on encryption').click();
-  await root.button('Encrypt', root.page.getByRole('dialog')).click();
-  await root.waitForText('The secret has changed');
-  await saveSecret(root, `${directory}/secret`);
-  await root.waitForText('Converted');
+async function cutPower({ home }: Household): Promise<void> {
   await Promise.all(pcs.map((name) => home.machines[name].powerOff()));
   await Promise.all(pcs.map((name) => home.machines[name].powerOn()));
   await home.machines.pc1.must(
@@ -136,33 +134,35 @@ async function powerOffEachPc({ home, phone, directory }: Household): Promise<vo
   }
 }
 
-async function replaceFirstPc({ home, root, directory }: Household): Promise<void> {
+async function replaceFirstPc({ home, owner, privateWindow, directory }: Household): Promise<void> {
   const { pc1, laptop } = home.machines;
   const oldKey = (await pc1.must('cat .config/offshore/clusters/*')).trim();
   const oldSecret = readFileSync(`${directory}/secret`, 'utf8');
   await pc1.powerOff();
   pc1.wipeDisk();
   await home.bootNew('pc1');
-  await root.page.goto(consoleOf('pc2'));
-  await root.page.getByText('Log in as root').click();
-  await root.page.locator('[type=file]').setInputFiles(`${directory}/secret`);
-  for (const name of ['Machines', 'Replace machine']) await root.page.getByRole('link', { name, exact: true }).click();
-  await runInvitation(home, root, 'pc1');
-  await root.page.getByRole('link', { name: 'Overview' }).click();
-  await root.page.getByRole('link', { name: 'Save the secret' }).click();
-  await saveSecret(root, `${directory}/secret`);
-  await root.waitForText(safe);
+  await owner.page.goto(consoleOf('pc2'));
+  await logInWithPassword(owner, 'anna', password);
+  for (const name of ['Machines', 'Replace machine']) await owner.page.getByRole('link', { name, exact: true }).click();
+  await runInvitation(home, owner, 'pc1');
+  await owner.page.getByRole('link', { name: 'Overview' }).click();
+  await owner.page.getByRole('link', { name: 'Save the secret' }).click();
+  await owner.waitForText('This requires root');
+  await openLoginLink(privateWindow, /https:\S+#\S+/.exec(await home.runStep(7, 'pc2'))?.[0] ?? '');
+  await privateWindow.navigate('/cluster/setup');
+  await saveSecret(privateWindow, `${directory}/secret`);
+  await owner.waitForText(safe);
   assert.is.not(readFileSync(`${directory}/secret`, 'utf8'), oldSecret);
   await mustBeRefused(laptop, `OFFSHORE_KEY=${shellWord(oldKey)} offshore ls /`);
   log('pc1 died and was replaced, and the root key on its old disk is refused');
 }
 
-async function mountOnLaptop({ home, root, phone }: Household): Promise<void> {
+async function mountOnLaptop({ home, owner, phone }: Household): Promise<void> {
   const { laptop, pc3 } = home.machines;
-  await root.navigate('/cluster/people');
-  await root.choose('More actions for anna', 'New login link');
-  await root.page.getByText('Log in from a terminal instead').click();
-  await home.runStep(8, 'laptop', await root.page.locator('details pre').innerText());
+  await owner.navigate('/cluster/people');
+  await owner.choose('More actions for anna', 'New login link');
+  await owner.page.getByText('Log in from a terminal instead').click();
+  await home.runStep(8, 'laptop', await owner.page.locator('details pre').innerText());
   await laptop.must(`${asFirstUser} cp /cluster/home/anna/first.bin /cluster/home/anna/copy.bin`);
   await laptop.must(createTreeScript);
   const checksum = await laptop.must(checksumScript);
@@ -199,12 +199,12 @@ echo ${invitation.trim()} | sudo offshore service add --join /srv/offshore`);
   log('pc1 continued alone as a service, and the two others have rejoined');
 }
 
-async function backUp({ home, root, phone, directory }: Household): Promise<void> {
+async function backUp({ home, owner, phone, directory }: Household): Promise<void> {
   const { pc1, pc3 } = home.machines;
   await pc1.must('mkdir -p /media/usb');
   await home.runStep(9, 'pc1');
-  await root.page.goto(consoleOf('pc1'));
-  await addUsbBackup(root, '/media/usb/offshore');
+  await owner.page.goto(consoleOf('pc1'));
+  await addUsbBackup(owner, '/media/usb/offshore');
   log('the console has added a backup, and shows it as complete');
 
   // The USB disk is all that is left of the cluster.
@@ -233,13 +233,13 @@ offshore backup refill "$TARGET"`);
 }
 
 /** Runs the command that the console shows, which must be the one on the page. */
-async function runInvitation(home: Home, root: BrowserTab, name: Name): Promise<void> {
-  await root.button('Create invitation').click();
-  await root.waitForText(`Waiting for ${name}`);
-  const command = await root.page.locator('main pre').innerText();
+async function runInvitation(home: Home, owner: BrowserTab, name: Name): Promise<void> {
+  await owner.button('Create invitation').click();
+  await owner.waitForText(`Waiting for ${name}`);
+  const command = await owner.page.locator('main pre').innerText();
   assert.match(readFileSync(page, 'utf8'), `\n${command.replace(/OFSM1\S+/, 'INVITATION')}\n`);
   await home.machines[name].must(command);
-  await root.waitForText(`${name} has joined`);
+  await owner.waitForText(`${name} has joined`);
   log(`${name} has joined`);
 }
 
@@ -262,13 +262,19 @@ await inIsolatedNetwork(
     // Like a person who continues past the warning. `startFirstPc` compares the fingerprint.
     const open = (options: object) =>
       BrowserTab.open(browser, consoleOf('pc1'), { ...options, ignoreHTTPSErrors: true });
-    const household = { home, directory, root: await open({}), phone: await open(phoneOptions) };
+    const household = {
+      home,
+      directory,
+      owner: await open({}),
+      privateWindow: await open({}),
+      phone: await open(phoneOptions),
+    };
     for (const name of [...pcs, 'laptop'] as const) await home.bootNew(name);
     try {
       for (const step of [
         startFirstPc,
         addOtherPcs,
-        encryptDisks,
+        cutPower,
         powerOffEachPc,
         replaceFirstPc,
         mountOnLaptop,
@@ -277,7 +283,7 @@ await inIsolatedNetwork(
       ])
         await step(household);
     } catch (error) {
-      for (const tab of [household.root, household.phone]) log(JSON.stringify(await tab.page.innerText('body')));
+      for (const tab of [household.owner, household.phone]) log(JSON.stringify(await tab.page.innerText('body')));
       log(await home.logs());
       throw error;
     }

@@ -18,7 +18,8 @@ import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
 import { showAddPersonDialog } from './person-dialogs.tsx';
 
-const rootOnlyText = 'This requires root: run “sudo offshore console” on one of the machines, and open its link.';
+const rootOnlyText =
+  'This requires root. On a machine, run “sudo offshore login --data /srv/offshore/tracker” (with your directory) and “sudo offshore console”, and open the link in a private window.';
 
 export function Setup() {
   const isRoot = currentUser.value?.rank === 'root';
