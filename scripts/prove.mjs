@@ -46,6 +46,7 @@ const proofs = {
   rebalance: { folder: 'rebalance', on: 'executable', about: 'growing from three seeders to six' },
   fixture: { folder: 'compat', on: 'executable', about: "writes this version's disks for later versions to read" },
   upgrade: { folder: 'upgrade', on: 'executable', about: 'a rolling upgrade from an older executable, and back' },
+  windows: { folder: 'windows', on: 'executable', about: 'the shell and the library with Node.js for Windows, under Wine' },
   posix: { folder: 'posix', on: 'executable', about: 'pjdfstest on a mount' },
   permissions: { folder: 'permissions', on: 'executable', about: 'permissions compared with a local disk' },
   interfaces: { folder: 'interfaces', on: 'executable', about: 'all interfaces compared with one model' },
