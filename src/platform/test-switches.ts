@@ -8,6 +8,8 @@ export const testSwitches = {
   poisonsBuffers: names.includes('offshore-buffers'),
   /** For clusters that live for seconds: nodes optimize their code late, and new storage classes get few partitions. */
   isShortLived: names.includes('offshore-short-lived'),
+  /** No real certificate authority or DNS provider may be contacted. */
+  isUnderTest: names.some((name) => name.startsWith('offshore-')),
   /** `ACME-DIRECTORY,PROVIDER-URL,DNS-IP:PORT`: replaces every outside service that a domain uses. */
   domainMocks: process.env['TEST_OFFSHORE_DOMAIN_MOCKS'],
 } as const;

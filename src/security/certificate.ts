@@ -175,11 +175,11 @@ function distinguishedName({ role, name }: Subject): Buffer {
   return der(tags.sequence, part(oids.unit, role), part(oids.commonName, name));
 }
 
-function oid(hex: string): Buffer {
+export function oid(hex: string): Buffer {
   return der(tags.id, Buffer.from(hex, 'hex'));
 }
 
-function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
+export function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const body = Buffer.concat(parts);
   const { length } = body;
   const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];

@@ -56,6 +56,7 @@ import { WakeUps, type WakeUpsDeps } from './duties/wake-ups.ts';
 import { Backups } from './backups.ts';
 import { BundledFileReader } from './bundled-file-reader.ts';
 import { withCure } from './cure.ts';
+import { createTrackerDomain } from './domain/tracker-domain.ts';
 import { mountEncryptionApi } from './encryption/encryption-api.ts';
 import { EncryptionDuty } from './encryption/encryption-duty.ts';
 import { mountLockApi } from './encryption/lock-api.ts';
@@ -197,12 +198,14 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const replayer = new Replayer({ ...deps, raft, proposer, layouts, rebalancer, roster, recovery, onBug: fail });
   const eraser = new BodyEraser(options, { ...deps, raft, stores, wakeUps });
   const encryptionDeps = { raft, proposer, roster, secretManager, encryption, send: deps.send, clock };
+  const domain = createTrackerDomain({ ...deps, raft, proposer, identity, secretManager, wakeUps });
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
     new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, secretManager, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer, new UsageCounter({ raft, proposer }),
     new EventQueuer({ raft, proposer, backlogs: access.eventSender.backlogs }),
     access.eventSender, new EncryptionDuty(encryptionDeps), new ClockDuty({ ...deps, raft, proposer }), new BodyMover({ ...deps, raft, proposer, layouts, rebalancer, roster }),
+    ...domain.duties,
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -211,6 +214,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     live: [{ name: 'raft', check: () => raftHealth(raft) }], ready: [{ name: 'leader', check: () => leaderHealth(raft) }, ...(deps.identity === undefined ? [] : [{ name: 'keys', check: () => credentialManager.health() }])],
   });
   access.mount(app);
+  domain.mount(app);
   mountEncryptionApi(app, encryptionDeps);
   mountLockApi(app, { identity, lock });
   mountRaftApi(app, { raft });
@@ -242,7 +246,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const machineDeps = { ...deps, raft, proposer, roster, layouts, secretManager, seederChanges };
   for (const mountApi of [mountMachineInvitations, mountSeatApi, mountMachineChanges, mountClockApi]) mountApi(app, machineDeps);
   mountInventoryApi(app, { raft, roster, layouts });
-  mountStatusApi(app, { raft, proposer, nameCopies, startingSeeders: deps.startingSeeders, roster, layouts, encryption, health: new HealthMemo({ clock }), send: deps.send, clock });
+  mountStatusApi(app, { raft, proposer, nameCopies, startingSeeders: deps.startingSeeders, roster, layouts, encryption, domain, health: new HealthMemo({ clock }), send: deps.send, clock });
   mountTrackerApi(app, { raft, proposer, nameCopies, startingSeeders: deps.startingSeeders, eraser, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
   const backups = new Backups({ raft, recovery, secretManager, clock });
   mountBackupApi(app, backups, (by, signal) => credentialManager.auditBackup(by, signal));
@@ -258,6 +262,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       started.catch((error: unknown) => {
         if (!signal.aborted) failAs(error);
       });
+      domain.stopOn(signal);
       const dutyDeps = { leadership: () => raft.leadership(), wakeUps, clock, log };
       const ended = started.then(async () => {
         credentialManager.refresh();

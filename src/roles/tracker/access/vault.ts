@@ -1,5 +1,5 @@
-// Encrypts the secrets that the state stores: S3 secrets, password hashes, link tokens, and the settings of alarms and
-// OpenID Connect. One random key encrypts them, and the cluster secret encrypts that key. A planned rotation
+// Encrypts the secrets that the state stores: S3 secrets, password hashes, link tokens, and the settings of alarms, the
+// domain and OpenID Connect. One random key encrypts them, and the cluster secret encrypts that key. A planned rotation
 // re-encrypts the key. A rotation after a theft does not, which discards all of these secrets.
 
 import { OffshoreError } from '../../../base/errors.ts';

@@ -13,6 +13,7 @@ import { type ClusterStatus, type SeederStatus, statusQuery } from '../../../pro
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { backupStatusOf } from '../backup/target-api.ts';
 import { placesOf } from '../core/seeder-plan.ts';
+import type { TrackerDomain } from '../domain/tracker-domain.ts';
 import { encryptionStatusOf } from '../encryption/progress.ts';
 import type { HealthMemo } from '../health-memo.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
@@ -28,6 +29,7 @@ export interface StatusDeps extends TrackerViewDeps {
   readonly layouts: LayoutMemo;
   readonly health: HealthMemo;
   readonly proposer?: Pick<Proposer, 'time'>;
+  readonly domain?: Pick<TrackerDomain, 'status'>;
 }
 
 export function mountStatusApi(app: Hono, deps: StatusDeps): void {
@@ -68,6 +70,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
   else deps.roster.enter(leadership);
   // So that a seeder that hangs shows sooner.
   deps.roster.holds.releaseAll();
+  const domain = deps.domain?.status();
   return readLocal(deps.raft, async (queries) => {
     const totals = await queries.totals();
     const fact = await queries.pinned(async (view) => view.get(accessFact, 'only'));
@@ -86,6 +89,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       ...(fact === undefined ? {} : { secret: { number: fact.authority.number, copy: fact.secret === 'saved' ? 'saved' : 'unsaved' } }),
       ...await queries.pinned(async (view) => backupStatusOf(view, clock?.wallMs ?? Math.floor(deps.clock.wallMs()))),
       ...await encryptionStatusOf(seen, deps),
+      ...(domain && { domain }),
       ...totals.tree,
     };
   });

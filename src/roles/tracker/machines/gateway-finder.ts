@@ -29,12 +29,12 @@ export class GatewayFinder {
     const others = gateways
       .filter(({ url, state }) => state !== 'removed' && url !== named?.url)
       .slice(0, limits.pingsInFlight);
-    if (named === undefined || others.length === 0 || (await this.#isUp(named.url))) return gateway;
-    const areUp = await Promise.all(others.map(({ url }) => this.#isUp(url)));
+    if (named === undefined || others.length === 0 || (await this.isUp(named.url))) return gateway;
+    const areUp = await Promise.all(others.map(({ url }) => this.isUp(url)));
     return asLink(others[areUp.indexOf(true)]?.url ?? named.url);
   }
 
-  #isUp(url: string): Promise<boolean> {
+  isUp(url: string): Promise<boolean> {
     const [cached, atMs] = [this.#probes.get(url), this.#deps.clock.monotonicMs()];
     if (cached !== undefined && atMs - cached.atMs < limits.gatewayProbeMs) return cached.isUp;
     const message = { to: url, method: 'GET', path: pathTo('healthz'), headers: {}, body: [] } as const;
