@@ -26,6 +26,8 @@ export interface Network {
   readonly program: string;
   /** For tmpfs, such as `1g`. */
   readonly diskSize: string;
+  /** For the environment of every program. */
+  readonly variables?: NodeJS.ProcessEnv;
 }
 
 const path = `${dirname(process.execPath)}:/usr/sbin:/usr/bin:/sbin:/bin`;
@@ -144,7 +146,12 @@ export class Host {
     const env = { PATH: path, HOME: home, TMPDIR: `${home}/tmp`, NODE_OPTIONS: `--require ${home}/clock.cjs` };
     const child = spawn('nsenter', [...this.#namespaces(), this.#network.program, ...args], {
       cwd: home,
-      env: { ...env, NODE_COMPILE_CACHE: `${dirname(this.#network.directory)}/compiled`, ...variables },
+      env: {
+        ...env,
+        NODE_COMPILE_CACHE: `${dirname(this.#network.directory)}/compiled`,
+        ...this.#network.variables,
+        ...variables,
+      },
     });
     let [stdout, text] = ['', ''];
     child.stdin.on('error', () => undefined).end(input);

@@ -81,7 +81,7 @@ export class DomainCertificate implements ServerTls {
     const [{ signal }, { clock }] = [this.#closing, this.#deps];
     await joined.catch(() => this.close());
     while (!signal.aborted) {
-      let pauseMs: number = domainLimits.requestPauseMs;
+      let pauseMs: number = domainLimits.certificatePauseMs;
       try {
         const [request, holdMs] = [{ known: this.#version }, domainLimits.certificateHoldMs];
         const answer = await this.#trackers.ask('domainCertificate', request, domainCertificateAnswer, signal, holdMs);

@@ -64,7 +64,7 @@ export async function orderCertificate(
     schema: v.GenericSchema<State>,
     status: string,
   ): Promise<State> => {
-    for (let polls = 0; polls < domainLimits.orderPollsMax; polls += 1) {
+    for (let polls = 0; polls < domainLimits.acmePollsMax; polls += 1) {
       const state = await parse(await account.post(url), schema);
       if (state.status !== status) return state;
       await pause();
@@ -144,7 +144,7 @@ class AcmeAccount {
       this.#nonce = response.headers.get('replay-nonce');
       if (response.ok) return response;
       const { type, detail } = await parse(response, problem);
-      if (!type.endsWith(':badNonce') || attempts === domainLimits.nonceAttemptsMax)
+      if (!type.endsWith(':badNonce') || attempts === domainLimits.acmeNonceAttemptsMax)
         throw authorityError('refused the request', detail ?? type);
     }
   }

@@ -34,7 +34,7 @@ interface Observations {
 
 export class AddressDuty implements Duty {
   readonly name = 'domain';
-  readonly restMs = domainLimits.pollMs;
+  readonly restMs = domainLimits.domainPollMs;
   readonly wokenBy = [vaultTable];
   readonly #deps: AddressDutyDeps;
   #seen: Observations | undefined;
@@ -53,7 +53,7 @@ export class AddressDuty implements Duty {
     const seen = this.#observations(mandate);
     if (this.#deps.clock.monotonicMs() >= seen.nextUpdateMs) await this.#point(mandate, seen, signal);
     await this.#link(mandate, seen, signal);
-    return domainLimits.gatewayCheckMs;
+    return domainLimits.domainCheckMs;
   }
 
   #observations({ settings, term }: Mandate): Observations {
@@ -76,10 +76,10 @@ export class AddressDuty implements Duty {
       store.mustHold(mandate);
       const address = await providerOf(mandate.settings, domainServices()).point({ address: wanted, current }, signal);
       after = { ...before, address, problem: undefined };
-      seen.nextUpdateMs = isPublic ? clock.monotonicMs() + domainLimits.publicCheckMs : 0;
+      seen.nextUpdateMs = isPublic ? clock.monotonicMs() + domainLimits.domainPublicCheckMs : 0;
     } catch (error) {
       after = { ...before, problem: store.problemOf(error, mandate, signal) };
-      seen.nextUpdateMs = clock.monotonicMs() + domainLimits.addressRetryMs;
+      seen.nextUpdateMs = clock.monotonicMs() + domainLimits.domainRetryMs;
     }
     if (after.address === before.address && after.problem === before.problem) return;
     await store.writeUnder(mandate, { entries: { 'domain address': after } }, signal);
@@ -125,7 +125,7 @@ export class AddressDuty implements Duty {
         signal,
       );
     }
-    seen.nextLookupMs = clock.monotonicMs() + domainLimits.resolverCheckMs;
+    seen.nextLookupMs = clock.monotonicMs() + domainLimits.domainLookupMs;
   }
 
   /** The port of links, unless that is a proxy's. */

@@ -115,7 +115,7 @@ export function domainStatusOf(deps: DomainApiDeps): DomainStatus | undefined {
     record?.problem ??
     orders?.problem ??
     (isWaiting
-      ? `The limit of ${domainLimits.ordersPerHourMax} orders an hour is reached. The next one follows in ${Math.ceil(waitMs / 60_000)} min`
+      ? `The limit of ${domainLimits.acmeOrdersPerHourMax} orders an hour is reached. The next one follows in ${Math.ceil(waitMs / 60_000)} min`
       : undefined) ??
     (isExpiring ? 'The certificate has not been renewed yet' : undefined);
   const isUnresolved = addressDuty.isUnresolved(mandate);

@@ -31,7 +31,7 @@ export function domainServices({
       duckDns: 'https://www.duckdns.org',
       resolver: undefined,
       nameServerPort: 53,
-      settleMs: domainLimits.recordSettleMs,
+      settleMs: domainLimits.acmeRecordSettleMs,
     };
   const [acmeDirectory, provider, resolver] = domainMocks?.split(',') ?? [];
   if (!acmeDirectory || !provider || !resolver)
