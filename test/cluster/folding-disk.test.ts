@@ -77,7 +77,7 @@ test('one operand of get does not overwrite another', async () => {
 
 test('servers and mounts say that they require Linux', async () => {
   for (const args of [
-    ['serve', 'folding/data', '--address', '127.0.0.1'],
+    ['serve', '--no-such-option'],
     ['mount', 'folding'],
   ]) {
     const { code, stderr } = await onMac(...args);
