@@ -14,6 +14,8 @@ export interface ConnectOptions extends Abortable {
   readonly trackers?: string | readonly string[] | undefined;
   /** As `offshore key add` prints it. It includes the addresses of the trackers. */
   readonly key?: string | undefined;
+  /** The URL of a gateway to connect through when the nodes are out of reach, or `none`. Like OFFSHORE_GATEWAY. */
+  readonly gateway?: string | undefined;
   readonly profile?: string | undefined;
   /** How long one request is retried, in milliseconds. */
   readonly timeout?: number | undefined;

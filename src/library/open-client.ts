@@ -16,7 +16,7 @@ import { httpSend } from '../platform/http-send.ts';
 import { nodeClock as clock } from '../platform/node-clock.ts';
 import { sha256Of } from '../platform/node-crypto.ts';
 import { nodeRng } from '../platform/node-rng.ts';
-import { findKey, keyFromEnvironment } from '../roles/shell/find-key.ts';
+import { findKey, gatewayFromEnvironment, isGateway, keyFromEnvironment } from '../roles/shell/find-key.ts';
 import { sendWithKey } from '../roles/shell/machine-logins.ts';
 import { findTrackers, parseTrackers } from '../shell/cluster/trackers.ts';
 import { Configuration } from '../shell/configuration.ts';
@@ -42,7 +42,8 @@ export async function openClient(options: ConnectOptions, signal: AbortSignal): 
   const credential = options.key === undefined ? undefined : parseKey(options.key);
   const trackers = await trackersOf(options, credential);
   const [plain, rng] = [httpSend({}, { clock }), nodeRng()];
-  const key = credential === undefined ? await findKey(trackers, process.env, { send: plain, clock }) : { credential };
+  const env = options.gateway === undefined ? process.env : { ...process.env, OFFSHORE_GATEWAY: mustBeGateway(options.gateway) };
+  const key = credential === undefined ? await findKey(trackers, env, { send: plain, clock }) : { credential, gateway: gatewayFromEnvironment(env) };
   const send = key === undefined ? plain : sendWithKey(key, { trackers }, { plain, clock, rng });
   const files = createServingClient(
     { trackers, hasKey: key !== undefined, timeoutMs: options.timeout ?? limits.requestTimeoutMs },
@@ -61,6 +62,7 @@ export async function openClient(options: ConnectOptions, signal: AbortSignal): 
     await close();
     if (!isOffshoreError(error, 'unreachable') && !isOffshoreError(error, 'timeout')) throw error;
     const hint =
+      error.details['hint'] ??
       "Check that the cluster is running. To use another one, set the option 'trackers' or OFFSHORE_TRACKER.";
     throw new OffshoreError(
       'no-tracker',
@@ -74,6 +76,11 @@ function parseKey(text: string): Credential {
   const credential = keyString.parse(text);
   if (credential === undefined) throw invalidArgument("The option 'key' must be a key that `offshore key add` printed");
   return credential;
+}
+
+function mustBeGateway(text: string): string {
+  if (isGateway(text)) return text;
+  throw invalidArgument("The option 'gateway' must be a URL such as https://files.example.org, or 'none'");
 }
 
 async function trackersOf(

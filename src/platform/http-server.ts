@@ -13,7 +13,7 @@ import { routes } from '../protocol/routes.ts';
 import { FramedConnection, type FramedRequest, type FramedConnectionDeps } from './calls/framed-connection.ts';
 import { evictIdleConnections } from './idle-connections.ts';
 import { rejectUnparsable, type ConnectionHistory } from './http-unparsable.ts';
-import { confirmUpgrade, UpgradableMessage } from './http-upgrades.ts';
+import { confirmUpgrade, TunnelMessage, UpgradableMessage } from './http-upgrades.ts';
 import { type ServerTls, serveTlsAndHttp } from './tls/shared-port.ts';
 import { maybeServeLocally } from './calls/local-calls.ts';
 
@@ -39,6 +39,8 @@ export interface HttpServerOptions {
   readonly bodies?: 'endless';
   /** Takes over the socket of a request for a stream between nodes. Whatever else a request offers by `Upgrade`, it is answered like any other. Such a server also takes calls in frames. */
   readonly onUpgrade?: (request: IncomingMessage, socket: Socket, head: Buffer) => void;
+  /** Takes over the socket of a WebSocket request for a tunnel. For servers without `onUpgrade`. */
+  readonly onTunnel?: HttpServerOptions['onUpgrade'];
   /** Sees each request before the app, and answers whether it has taken it. */
   readonly first?: (incoming: IncomingMessage, outgoing: ServerResponse) => boolean;
   /** `limits.connectionsMax` when absent. */
@@ -77,6 +79,7 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
   const listener = getRequestListener((request, env) => options.app.fetch(request, Object.assign(env as SocketBindings, offer)), { overrideGlobalObjects: false });
   const server = createServer({
     ...serverOptions, ...(options.bodies === 'endless' ? { requestTimeout: 0 } : {}), ...(options.onUpgrade === undefined ? {} : { IncomingMessage: UpgradableMessage }),
+    ...(options.onTunnel === undefined ? {} : { IncomingMessage: TunnelMessage }),
   });
   traffic.watch(server);
   server.on('request', (incoming, outgoing) => void (options.first?.(incoming, outgoing) === true || listener(incoming, outgoing)));
@@ -93,7 +96,8 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
     if (local === undefined) confirmUpgrade(socket, callsProtocol);
     return local ?? new FramedConnection(socket, calls);
   };
-  if (options.onUpgrade !== undefined) handUpgrades(server, traffic, { onUpgrade: options.onUpgrade, serveFrames });
+  const onUpgrade = options.onUpgrade ?? options.onTunnel;
+  if (onUpgrade !== undefined) handUpgrades(server, traffic, { onUpgrade, serveFrames });
   const endEarly = options.tls === undefined ? undefined : serveTlsAndHttp(server, options.tls, deps);
   const noteIdle = evictIdleConnections(server);
   // Any user may hold connections for page frames, and a reader does without one that is evicted.

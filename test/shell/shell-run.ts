@@ -74,7 +74,7 @@ export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interr
     mounts: options.mounts ?? { serve: refuse, detach: refuse, unmount: refuse },
     backupTools: options.backupTools ?? refuse,
     importBuckets: refuse,
-    logins: { generateKey: refuse, generateSecret: refuse, deriveFromSecret: refuse, readFirstKey: refuse, unlock: refuse, locate: async () => [], accept: refuse, check: refuse, save: refuse, remove: refuse, machine: 'test', ...options.logins },
+    logins: { generateKey: refuse, generateSecret: refuse, deriveFromSecret: refuse, readFirstKey: refuse, unlock: refuse, locate: async () => [], accept: refuse, logIn: refuse, askBrowser: refuse, save: refuse, remove: refuse, machine: 'test', ...options.logins },
     suspend: options.suspend ?? (async () => undefined),
     interrupts: options.interrupts ?? (() => () => undefined),
     exitNow: () => { throw new Error('exitNow in a test'); },

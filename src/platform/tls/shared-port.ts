@@ -31,7 +31,7 @@ export interface ConnectionInfo {
   prove(): void;
 }
 
-const handshakeRecord = 22;
+export const handshakeRecord = 22;
 const connections = new WeakMap<Socket, ConnectionInfo>();
 
 export function connectionOf(socket: Socket | undefined): ConnectionInfo {

@@ -10,8 +10,9 @@ import { tlsContext } from '../../platform/tls/settings.ts';
 import type { Headers, Send } from '../../protocol/send.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
-import { Dialer, notTrusted } from './dialer.ts';
+import { Dialer, isUntrusted } from './dialer.ts';
 import { type FollowDeps, followTrackers } from './follow-trackers.ts';
+import type { KnownGateway } from './known-gateway.ts';
 import { Passes } from './passes.ts';
 import type { PeerList } from './peer-list.ts';
 
@@ -24,18 +25,19 @@ export interface ClientSendDeps {
   readonly context?: () => SecureContext;
   /** Finds the trackers when none responds. */
   readonly search?: FollowDeps['search'] | undefined;
+  readonly gateway?: KnownGateway | undefined;
 }
 
 export function clientSend(
   { trackers, credential }: { readonly trackers: readonly string[]; readonly credential: Headers },
   deps: ClientSendDeps,
 ): HttpSend {
-  const { list, plain, clock } = deps;
+  const { list, plain, clock, gateway } = deps;
   let anonymous: SecureContext | undefined;
   const context = deps.context ?? (() => (anonymous ??= tlsContext(undefined)));
   const dialer = new Dialer(
     { sender: 'client', trackers, credential },
-    { list, context, passes: () => passes, plain, clock },
+    { list, context, passes: () => passes, plain, clock, gateway },
   );
   const { search } = deps;
   const isTracker = (url: string): boolean => list.peers.findByUrl(url)?.role === 'tracker';
@@ -50,6 +52,7 @@ export function clientSend(
     ),
     list,
     clock,
+    onPass: (pass) => gateway?.noteReported(pass.gateway),
   });
   const close = (): void => {
     passes.close();
@@ -71,8 +74,7 @@ function withWrongClusterCheck(trackers: readonly string[], send: Send): Send {
       return response;
     } catch (error) {
       if (isOffshoreError(error) && 'moved' in error.details) remaining = undefined;
-      const reason = isOffshoreError(error, 'unreachable') ? String(error.details['reason']) : '';
-      if (reason === notTrusted || reason === 'EPROTO' || reason.startsWith('ERR_SSL_')) remaining?.delete(message.to);
+      if (isUntrusted(error)) remaining?.delete(message.to);
       if (remaining?.size !== 0) throw error;
       const hint =
         'Log in with a new invitation: `offshore login`. If this cluster is open, remove the saved key: `offshore logout`.';

@@ -11,6 +11,7 @@ import type { PeerList } from './peer-list.ts';
 
 export interface Pass {
   readonly own: PassAnswer['own'];
+  readonly gateway: string | undefined;
   /** When the client requested the pass. */
   readonly requestedMs: number;
   /** The header for the node with this key. */
@@ -72,9 +73,9 @@ export class Passes {
       known: list.trust.changed,
       ...(certified === undefined ? {} : { certified: certified() }),
     };
-    const { trust, ticket, proofs, own } = await trackers.ask('pass', request, passAnswer, signal);
+    const { trust, ticket, proofs, own, gateway } = await trackers.ask('pass', request, passAnswer, signal);
     const headers = new Map(proofs.map(({ node, proof }) => [node, `${ticket}.${proof}`]));
-    const pass: Pass = { own, requestedMs, ticketFor: (node) => headers.get(node) };
+    const pass: Pass = { own, gateway, requestedMs, ticketFor: (node) => headers.get(node) };
     this.#pass = pass;
     if (trust !== undefined) list.update(trust);
     onPass?.(pass);

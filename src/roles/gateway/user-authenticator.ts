@@ -68,7 +68,7 @@ export class UserAuthenticator {
 
   /** How the request reached this gateway, according to the `gateway` setting. */
   async routeOf({ request, peer }: HttpExchange): Promise<PublicRoute> {
-    const url = await this.#setting('gateway');
+    const url = await this.setting('gateway');
     return publicRouteOf(request.header, peer, { url, hasCertificate: this.#hasCertificate });
   }
 
@@ -78,7 +78,7 @@ export class UserAuthenticator {
   }
 
   async mustBeSecure(security: ConnectionSecurity): Promise<void> {
-    if (security !== 'plain' || !this.isClosed || (await this.#setting('console-http')) === 'on') return;
+    if (security !== 'plain' || !this.isClosed || (await this.setting('console-http')) === 'on') return;
     const hint =
       'Use https:// in the address. For a trusted certificate, start the gateway with --certificate, or put it behind a TLS proxy. On a trusted network, root can allow plain HTTP: offshore config set console-http on';
     throw new OffshoreError(
@@ -91,7 +91,7 @@ export class UserAuthenticator {
   /** Prevents DNS rebinding: any site can point its own name at this gateway, and an open cluster requires no key. */
   async mustBeAllowedHost({ header }: HttpRequest): Promise<void> {
     const host = header('host') ?? '';
-    if (this.isClosed || isAllowedHost(host) || host === hostOf(await this.#setting('gateway'))) return;
+    if (this.isClosed || isAllowedHost(host) || host === hostOf(await this.setting('gateway'))) return;
     throw new OffshoreError(
       'permission-denied',
       {},
@@ -101,7 +101,7 @@ export class UserAuthenticator {
 
   async mustBeSameOrigin({ header }: HttpRequest): Promise<void> {
     const origin = hostOf(header('origin') ?? '');
-    if (origin !== '' && (origin === header('host') || origin === hostOf(await this.#setting('gateway')))) return;
+    if (origin !== '' && (origin === header('host') || origin === hostOf(await this.setting('gateway')))) return;
     throw new OffshoreError('permission-denied', {}, { message: 'This request must come from the console page' });
   }
 
@@ -211,7 +211,7 @@ export class UserAuthenticator {
   }
 
   /** Cached for a second. Without a quorum the last known value is used, so that the console can say what is wrong. */
-  async #setting(name: string): Promise<string> {
+  async setting(name: string): Promise<string> {
     const { files, clock } = this.#deps;
     if (this.#refresh === undefined || this.#refresh.untilMs < clock.monotonicMs()) {
       const { signal } = new AbortController();

@@ -11,8 +11,10 @@ import { readPrivate } from '../../platform/private-files.ts';
 import { parseJson } from '../../protocol/problem.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
+import { noGateway, parseGatewayUrl } from '../../protocol/tunnel.ts';
 import { ownPath } from '../../shell/core/own-folders.ts';
 import { keyVariables } from '../../shell/options/variable-names.ts';
+import { readGateway } from '../access/known-gateway.ts';
 import { SavedKeys } from '../access/saved-keys.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -23,6 +25,8 @@ export interface FoundKey {
   readonly path?: string;
   /** Where the trackers are now, if they have left the addresses that the command was given. */
   readonly movedTo?: readonly string[] | undefined;
+  /** The gateway to use instead of the one that is saved with the key, or `none`. */
+  readonly gateway?: string | undefined;
 }
 
 export function userKeyStore(env: Env): SavedKeys {
@@ -34,12 +38,36 @@ export async function findKey(
   env: Env,
   deps: { readonly send: Send; readonly clock: Clock },
 ): Promise<FoundKey | undefined> {
+  const gateway = gatewayFromEnvironment(env);
+  const key = await findCredential(trackers, env, deps);
+  return key && { ...key, gateway: gateway ?? key.gateway };
+}
+
+export function gatewayFromEnvironment(env: Env): string | undefined {
+  const text = env['OFFSHORE_GATEWAY'] ?? '';
+  if (text === '') return undefined;
+  if (isGateway(text)) return parseGatewayUrl(text) ?? noGateway;
+  const message = 'OFFSHORE_GATEWAY must be a URL such as https://files.example.org, or none';
+  throw new OffshoreError('bad-option', {}, { message });
+}
+
+export function isGateway(text: string): boolean {
+  return text === noGateway || parseGatewayUrl(text) !== undefined;
+}
+
+async function findCredential(
+  trackers: readonly string[],
+  env: Env,
+  deps: { readonly send: Send; readonly clock: Clock },
+): Promise<FoundKey | undefined> {
   const fromEnvironment = keyFromEnvironment(env);
   if (fromEnvironment !== undefined) return { credential: fromEnvironment };
   const store = userKeyStore(env);
   const stored = store.forTrackers(trackers);
   if (stored !== undefined) return { ...stored, movedTo: store.movedFrom(stored.path, trackers) };
-  const fallback = sudoKeys(env)?.forTrackers(trackers)?.credential ?? (await localFirstKey(trackers, env));
+  const borrowed = sudoKeys(env)?.forTrackers(trackers);
+  if (borrowed !== undefined) return { credential: borrowed.credential, gateway: readGateway(borrowed.path)?.url };
+  const fallback = await localFirstKey(trackers, env);
   if (fallback !== undefined) return { credential: fallback };
   const all = store.all();
   // The cluster may be known under another name.

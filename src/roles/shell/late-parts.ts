@@ -60,7 +60,8 @@ export function lateLogins(load: () => Promise<Omit<Logins, 'machine'>>): Logins
     unlock: async (...call) => (await load()).unlock(...call),
     locate: async (...call) => (await load()).locate(...call),
     accept: async (...call) => (await load()).accept(...call),
-    check: async (...call) => (await load()).check(...call),
+    logIn: async (...call) => (await load()).logIn(...call),
+    askBrowser: async (...call) => (await load()).askBrowser(...call),
     save: async (...call) => (await load()).save(...call),
     remove: async (...call) => (await load()).remove(...call),
   };

@@ -3,6 +3,7 @@
 
 import { dirname } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
+import { ignoreOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { Authority, Trust } from '../../model/access.ts';
@@ -10,7 +11,7 @@ import { keyString } from '../../model/access-strings.ts';
 import type { HttpSend } from '../../platform/http-send.ts';
 import { localNetworkAddresses } from '../../platform/local-address.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
-import { addKeyAnswer, type LoginRequest, meAnswer } from '../../protocol/access-api.ts';
+import { addKeyAnswer, type LoginRequest, meAnswer, passAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import type { Headers, Send } from '../../protocol/send.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
@@ -21,11 +22,12 @@ import { Peers } from '../../security/peers.ts';
 import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
 import { findTrackers } from '../access/find-trackers.ts';
+import { KnownGateway, readGateway, saveGateway } from '../access/known-gateway.ts';
 import { orUndefined } from '../access/node-files.ts';
 import { initialTrust, PeerList } from '../access/peer-list.ts';
 import { probeNode } from '../access/probe-node.ts';
 import { SavedKeys, type SavedKey } from '../access/saved-keys.ts';
-import { type FoundKey, userKeyStore } from './find-key.ts';
+import { type FoundKey, gatewayFromEnvironment, userKeyStore } from './find-key.ts';
 
 export interface LoginDeps {
   readonly plain: Send;
@@ -35,7 +37,7 @@ export interface LoginDeps {
 
 /** `as`: the uid on whose behalf root's key acts, or `s3` for an import. */
 export function sendWithKey(
-  { credential, path }: FoundKey,
+  { credential, path, gateway: given }: FoundKey,
   { trackers, as }: { readonly trackers: readonly string[]; readonly as?: number | 's3' | undefined },
   deps: LoginDeps,
 ): HttpSend {
@@ -46,7 +48,10 @@ export function sendWithKey(
     ...(as === undefined ? {} : { [headerNames.as]: String(as) }),
   };
   const search = isOnNetwork(trackers) ? () => searchTrackers({ credential, path }, list.trust, trackers) : undefined;
-  return clientSend({ trackers, credential: headers }, { ...deps, list, search });
+  const gateway = new KnownGateway({ given, keyPath: path });
+  // The tunnel reaches trackers that have moved, so no search would find the direct route to them.
+  if (search !== undefined) list.onChange(() => gateway.route === 'tunnel' && saveMove(path, trackers, listedTrackers(list.trust)));
+  return clientSend({ trackers, credential: headers }, { ...deps, list, search, gateway });
 }
 
 /** A name is followed by DNS, and a cluster on this machine does not move. */
@@ -60,13 +65,20 @@ async function searchTrackers(
   trust: Trust,
   trackers: readonly string[],
 ): Promise<readonly string[]> {
-  const listed = trust.nodes.flatMap(({ role, state, url }) => (role === 'tracker' && state !== 'removed' ? url : []));
-  const known = await findTrackers({ trust, urls: [...listed, ...credential.trackers, ...trackers] });
+  const known = await findTrackers({ trust, urls: [...listedTrackers(trust), ...credential.trackers, ...trackers] });
   const found = known.length > 0 ? known : await findTrackers({ trust, urls: [], askFrom: localNetworkAddresses() });
   const to = found.map(({ url }) => url);
-  if (path !== undefined && to.length > 0 && !to.some((url) => trackers.includes(url)))
-    orUndefined(() => new SavedKeys(dirname(path)).saveMove(path, { from: trackers, to }));
+  saveMove(path, trackers, to);
   return to;
+}
+
+function listedTrackers({ nodes }: Trust): readonly string[] {
+  return nodes.flatMap(({ role, state, url }) => (role === 'tracker' && state !== 'removed' ? url : []));
+}
+
+function saveMove(path: string | undefined, from: readonly string[], to: readonly string[]): void {
+  if (path !== undefined && to.length > 0 && !to.some((url) => from.includes(url)))
+    orUndefined(() => new SavedKeys(dirname(path)).saveMove(path, { from, to }));
 }
 
 /** The saved key whose authority has endorsed the one that these trackers have now. */
@@ -87,14 +99,16 @@ export function machineLogins(
 ): Omit<Logins, 'machine'> {
   const withClient = async <Result>(
     to: { readonly trackers: readonly string[]; readonly authority: Authority; readonly credential: Headers },
-    use: (client: TrackerClient) => Promise<Result>,
+    typed: string | undefined,
+    use: (client: TrackerClient, gateway: KnownGateway) => Promise<Result>,
   ): Promise<Result> => {
-    const send = clientSend(to, { ...deps, list: new PeerList(initialTrust(to.authority, 'closed')) });
+    const gateway = new KnownGateway({ given: typed ?? gatewayFromEnvironment(env) });
+    const send = clientSend(to, { ...deps, gateway, list: new PeerList(initialTrust(to.authority, 'closed')) });
     const client = new TrackerClient(
       { trackers: to.trackers, timeoutMs: limits.requestTimeoutMs },
       { ...deps, send, identity: new ClusterIdentity() },
     );
-    return use(client).finally(() => send.close());
+    return use(client, gateway).finally(() => send.close());
   };
   return {
     generateKey: async (accessKey) => {
@@ -115,26 +129,31 @@ export function machineLogins(
       const key = isOnNetwork(trackers) ? userKeyStore(env).forTrackers(trackers) : undefined;
       return key === undefined ? [] : searchTrackers(key, initialTrust(key.credential.authority, 'closed'), trackers);
     },
-    accept: async ({ name: user, trackers: invitedTrackers, authority: invitedAuthority, token }, name, signal) => {
+    accept: async ({ name: user, trackers: invitedTrackers, authority: invitedAuthority, token }, name, signal, typed) => {
       const { id, secret } = generateAccessKey();
       const request: LoginRequest = { user, token, key: { id, hash: hashOfSecret(secret) }, name };
       const to = { trackers: invitedTrackers.map(({ url }) => url), authority: invitedAuthority, credential: {} };
-      const { authority, trackers } = await withClient(to, (client) =>
+      const { authority, trackers } = await withClient(to, typed, (client) =>
         client.ask('login', request, addKeyAnswer, signal),
       );
       return { id, secret, authority, trackers };
     },
-    check: (credential, signal) =>
-      withClient(
-        { ...credential, credential: { [headerNames.key]: toBearer(credential) } },
-        async (client) => (await client.read('me', {}, meAnswer, signal)).user?.name ?? '',
-      ),
+    logIn: (credential, signal, typed) =>
+      withClient({ ...credential, credential: { [headerNames.key]: toBearer(credential) } }, typed, async (client, gateway) => {
+        const user = (await client.read('me', {}, meAnswer, signal)).user?.name ?? '';
+        const pass = await client.ask('pass', { known: 0 }, passAnswer, signal).catch(ignoreOffshoreError);
+        const file = userKeyStore(env).save(credential);
+        const [url, source] = typed === undefined || typed === pass?.gateway ? [pass?.gateway, 'cluster' as const] : [typed, 'typed' as const];
+        if (url !== undefined && (typed !== undefined || readGateway(file)?.source !== 'typed')) saveGateway(file, { url, source, route: gateway.route });
+        return { user, file };
+      }),
+    askBrowser: async (request, signal) => (await import('./browser-login.ts')).beginBrowserLogin(request, { env, clock: deps.clock }, signal),
     save: async (credential) => userKeyStore(env).save(credential),
     remove: async (trackers) => {
       const stored = userKeyStore(env)
         .all()
         .filter(({ credential }) => credential.trackers.some((url) => trackers.includes(url)));
-      for (const { path } of stored) removePrivate(path);
+      for (const { path } of stored) for (const each of [path, `${path}.gateway`]) removePrivate(each);
       return stored.length > 0;
     },
   };

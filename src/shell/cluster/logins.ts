@@ -10,6 +10,19 @@ export interface GeneratedKey extends KeyPair {
   readonly hash: string;
 }
 
+/** A login that waits for its approval in the console. */
+export interface BrowserLogin {
+  /** The page that asks for the approval. */
+  readonly url: string;
+  /** Why the gateway opens no tunnel. */
+  readonly problem: string | undefined;
+  /** What the browser delivers. Undefined if no browser on this machine was opened. */
+  readonly invitation: Promise<string> | undefined;
+  /** Shows this HTML text in the browser, and stops listening. */
+  end(text: string): Promise<void>;
+}
+
+/** `gateway` is the URL that the user gave to `login`. */
 export interface Logins {
   /** With `accessKey`, the id is the one under which that S3 key is stored. */
   generateKey(accessKey?: string): Promise<GeneratedKey>;
@@ -27,9 +40,11 @@ export interface Logins {
   /** Searches the network for the trackers that had these addresses, if a key is saved for them. */
   locate(trackers: readonly string[]): Promise<readonly string[]>;
   /** Exchanges an invitation for a key with this name. */
-  accept(invitation: Invitation, name: string, signal: AbortSignal): Promise<Credential>;
-  /** Returns the key's user. Throws if the cluster rejects the key. */
-  check(credential: Credential, signal: AbortSignal): Promise<string>;
+  accept(invitation: Invitation, name: string, signal: AbortSignal, gateway?: string): Promise<Credential>;
+  /** Saves the key with the cluster's gateway. Returns its user and its file. Throws if the cluster rejects the key. */
+  logIn(credential: Credential, signal: AbortSignal, gateway?: string): Promise<{ readonly user: string; readonly file: string }>;
+  /** Opens the console of this gateway in a browser, for a key with this name. */
+  askBrowser(request: { readonly gateway: string; readonly name: string }, signal: AbortSignal): Promise<BrowserLogin>;
   /** Saves the credential as the one to use for its trackers. Returns the path of the file. */
   save(credential: Credential): Promise<string>;
   /** Returns false if no key was saved for these trackers. */

@@ -1,11 +1,17 @@
 // login, logout and whoami: manage the local user's saved key for a cluster.
 
+import { anySignal } from '../../../async/abort.ts';
+import { sleep } from '../../../async/sleep.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import { type Credential, invitationString, keyString, secretString } from '../../../model/access-strings.ts';
+import { tunnelLimits as limits } from '../../../base/limits/tunnels.ts';
+import { encodeUtf8 } from '../../../base/utf8.ts';
+import { type Credential, hasAccessString, invitationString, keyString, secretString } from '../../../model/access-strings.ts';
+import { parseGatewayUrl } from '../../../protocol/tunnel.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { replaceFirstKey } from '../../cluster/first-key.ts';
 import { keyVariables } from '../../options/variable-names.ts';
+import { readPasted } from '../../text/pasted-text.ts';
 import { AccessCommand } from './access-command.ts';
 import { rightsText } from './key.ts';
 
@@ -14,16 +20,19 @@ export class Login extends AccessCommand {
   static readonly help = {
     category: 'Access',
     description: 'Log in to a closed cluster from this machine',
-    details: `Exchanges an invitation for a key named after this machine, and saves the key. A key from \`key add\` is also accepted.
+    details: `With the URL of the console, opens it in a browser for your approval. Commands then work from any network, through that address.
+Over SSH, or if no browser opens, open the printed link elsewhere and paste the invitation that it shows.
+With an invitation, exchanges it for a key named after this machine, and saves the key. A key from \`key add\` is also accepted.
 Without an argument, reads the invitation from the terminal or a pipe, so that it does not appear in ps.
 To log in as root, paste the cluster secret, or use --data on a machine that runs a tracker.`,
     examples: [
+      ['log in through the browser', 'login https://files.example.org'],
       ['prompt for an invitation', 'login'],
       ["log in as root on a tracker's machine", 'login --data /var/lib/offshore/tracker'],
     ],
   } as const;
 
-  override words = Option.Rest({ name: '[INVITATION]' });
+  override words = Option.Rest({ name: '[URL | INVITATION]' });
   data = Option.String('--data', {
     description: 'Log in as root with the secret in this tracker data directory',
   });
@@ -33,17 +42,50 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     // A string that a mail program wrapped arrives as several words.
     const argument = this.words.length === 0 ? undefined : this.words.map((word) => this.literal(word)).join(' ');
     if (argument !== undefined && this.data !== undefined)
-      throw new UsageProblem('--data cannot be combined with an invitation or key');
+      throw new UsageProblem('--data cannot be combined with a URL, an invitation or a key');
     if (argument !== undefined && secretString.parse(argument) !== undefined)
       throw new UsageProblem(
         'the secret cannot be passed as an argument, because ps would show it. Run login and paste it',
       );
-    const { logins } = this.session.deps;
-    const credential = await (this.data === undefined
-      ? this.#credentialOf(argument ?? (await this.readSecret('the invitation')))
-      : this.#fromDataDirectory(this.data));
-    const user = await logins.check(credential, this.signal);
-    const file = await logins.save(credential);
+    if (argument !== undefined && /^https?:/i.test(argument) && !hasAccessString(argument)) return this.#throughBrowser(argument);
+    return this.#logIn(
+      await (this.data === undefined
+        ? this.#credentialOf(argument ?? (await this.readSecret('the invitation')))
+        : this.#fromDataDirectory(this.data)),
+    );
+  }
+
+  async #throughBrowser(typed: string): Promise<number> {
+    const { logins, clock } = this.session.deps;
+    const gateway = parseGatewayUrl(typed);
+    if (gateway === undefined) throw new UsageProblem('the URL must have the form https://files.example.org');
+    const browser = await logins.askBrowser({ gateway, name: this.name ?? logins.machine }, this.signal);
+    const waiting = new AbortController();
+    let outcome = 'The login failed. The terminal shows why.';
+    try {
+      if (browser.problem !== undefined) await this.warn(`${browser.problem}. Until then, this login works only on the cluster's network`);
+      // The link is needed even with --quiet and --json.
+      await this.run.stderr.write(encodeUtf8(`Approve this login in a browser:\n\n  ${browser.url}\n\n`));
+      const signal = anySignal([this.signal, waiting.signal]);
+      const pasted = readPasted(this.answers, 'If the page shows an invitation, paste it here: ', signal);
+      const expired = sleep(limits.browserLoginMs, clock, signal).then(() => {
+        throw new OffshoreError('timeout', {}, { message: 'The login was not approved in time. Run it again' });
+      });
+      // A script's input may be empty, and a person may press Enter.
+      const text = await Promise.race([pasted.then((each) => each || (browser.invitation ?? '')), browser.invitation ?? expired, expired]);
+      waiting.abort();
+      await pasted.catch(() => undefined);
+      const status = await this.#logIn(await this.#credentialOf(text, gateway), gateway);
+      outcome = 'You are logged in. You can close this tab.';
+      return status;
+    } finally {
+      waiting.abort();
+      await browser.end(outcome);
+    }
+  }
+
+  async #logIn(credential: Credential, gateway?: string): Promise<number> {
+    const { user, file } = await this.session.deps.logins.logIn(credential, this.signal, gateway);
     await this.#useTrackers(credential.trackers);
     await replaceFirstKey(this.session, this.signal, this.name);
     await this.reportSuccess(
@@ -55,10 +97,10 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     return exitStatus.ok;
   }
 
-  async #credentialOf(text: string): Promise<Credential> {
+  async #credentialOf(text: string, gateway?: string): Promise<Credential> {
     const { logins } = this.session.deps;
     const invitation = invitationString.parse(text);
-    if (invitation?.role === 'user') return logins.accept(invitation, this.name ?? logins.machine, this.signal);
+    if (invitation?.role === 'user') return logins.accept(invitation, this.name ?? logins.machine, this.signal, gateway);
     if (invitation !== undefined)
       throw new UsageProblem(
         `this invitation is for the ${invitation.role} ${invitation.name}. Start it with: offshore join`,
