@@ -28,6 +28,7 @@ const rules = {
   ifVersion: ['a version that stat returned', (value) => isText(value) && /^\d{1,15}-\d{1,15}$/.test(value)],
   key: text,
   mode: ['a file mode such as 0o644', (value) => isCount(value) && value <= 0o177777],
+  gateway: text,
   profile: text,
   recursive: boolean,
   shared: boolean,

@@ -198,9 +198,11 @@ export class UserAuthenticator {
         ? 'user'
         : user.uid === 0
           ? 'root'
-          : user.groups.includes(operators.gid)
-            ? 'operator'
-            : 'user';
+          : user.isAdmin
+            ? 'admin'
+            : user.groups.includes(operators.gid)
+              ? 'operator'
+              : 'user';
     const me =
       user === undefined
         ? cachedUser

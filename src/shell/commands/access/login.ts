@@ -4,7 +4,6 @@ import { anySignal } from '../../../async/abort.ts';
 import { sleep } from '../../../async/sleep.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { tunnelLimits as limits } from '../../../base/limits/tunnels.ts';
-import { encodeUtf8 } from '../../../base/utf8.ts';
 import { type Credential, hasAccessString, invitationString, keyString, secretString } from '../../../model/access-strings.ts';
 import { parseGatewayUrl } from '../../../protocol/tunnel.ts';
 import { Option } from '../../framework/base-command.ts';
@@ -65,7 +64,8 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     try {
       if (browser.problem !== undefined) await this.warn(`${browser.problem}. Until then, this login works only on the cluster's network`);
       // The link is needed even with --quiet and --json.
-      await this.run.stderr.write(encodeUtf8(`Approve this login in a browser:\n\n  ${browser.url}\n\n`));
+      await this.run.stderr.write(`Approve this login in a browser:\n\n  ${browser.url}\n\n`);
+      await this.run.stderr.flush();
       const signal = anySignal([this.signal, waiting.signal]);
       const pasted = readPasted(this.answers, 'If the page shows an invitation, paste it here: ', signal);
       const expired = sleep(limits.browserLoginMs, clock, signal).then(() => {
