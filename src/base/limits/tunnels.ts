@@ -20,7 +20,7 @@ export const tunnelLimits = {
   directMemoryMs: 1 * minute,
   /** A client that uses the tunnel tries the direct route this often. */
   directRetryMs: 15 * second,
-  /** A node's direct route is tested when requests have had no response for this long. */
+  /** A node's direct route is tested when a request has not moved for this long. */
   routeDoubtMs: 3 * second,
   /** The minimum interval between tests of one node's routes. */
   routeCheckMsMin: 1 * second,

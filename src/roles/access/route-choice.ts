@@ -4,7 +4,8 @@
 import { notNeeded, onAbort, orAborted } from '../../async/abort.ts';
 import { Canceller } from '../../async/canceller.ts';
 import { within } from '../../async/deadline.ts';
-import type { CancelTimer, Clock } from '../../base/clock.ts';
+import { Progress, progressOf } from '../../async/progress.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, type OffshoreError } from '../../base/errors.ts';
 import { limits as generalLimits } from '../../base/limits.ts';
 import { tunnelLimits as limits } from '../../base/limits/tunnels.ts';
@@ -62,13 +63,15 @@ export class RouteChoice {
     this.#noticeNewNetwork();
     const node = this.#nodeAt(original.to);
     for (;;) {
-      const [{ route }, message, attempt, startMs] = [node, { ...original }, new Canceller(), clock.monotonicMs()];
+      const [{ route }, message] = [node, { ...original }];
+      const progress = new Progress(clock.monotonicMs(), progressOf(signal));
+      const attempt = new Canceller(progress);
       const unsubscribe = onAbort(signal, () => attempt.abort(signal.reason));
       node.unwritten.set(message, attempt);
       try {
         return await (route === 'direct' ? this.#sendDirectly : this.#sendInTunnel)(node, message, attempt.signal);
       } catch (error) {
-        if (route === 'direct' && clock.monotonicMs() - startMs >= limits.routeDoubtMs) this.#check(node, 'in-turn');
+        if (route === 'direct' && clock.monotonicMs() - progress.lastMs >= limits.routeDoubtMs) this.#check(node, 'in-turn');
         if (!node.unwritten.has(message) || signal.aborted || !isOffshoreError(error)) throw error;
         if (!attempt.signal.aborted) await this.#mustFindOtherRoute(node, route, error, signal);
       } finally {
@@ -94,15 +97,12 @@ export class RouteChoice {
     const race = (): void => void (node.unwritten.has(message) && this.#check(node, 'at-once'));
     const cancelRace = this.#isInReach(node) ? undefined : clock.schedule(limits.directHeadStartMs, race);
     // A route that drops packets fails nothing until the timeouts.
-    let cancelDoubt: CancelTimer | undefined;
-    const doubtLater = (): void => {
-      cancelDoubt = clock.schedule(limits.routeDoubtMs, () => {
-        this.#noticeNewNetwork();
-        if (clock.monotonicMs() - node.directMs >= limits.routeDoubtMs) this.#check(node, 'in-turn');
-        doubtLater();
-      });
+    const doubt = (): void => {
+      this.#noticeNewNetwork();
+      this.#check(node, 'in-turn');
     };
-    if (!longPolls.some((start) => message.path.startsWith(start))) doubtLater();
+    const isLongPoll = longPolls.some((start) => message.path.startsWith(start));
+    const cancelDoubt = isLongPoll ? undefined : progressOf(signal)?.whenStalled(limits.routeDoubtMs, clock, doubt);
     try {
       const answer = await response;
       node.directMs = clock.monotonicMs();
