@@ -6,6 +6,7 @@ import { fileSystemOf } from './file-system.ts';
 import { openClient } from './open-client.ts';
 
 export const connect: Connect = (options = {}) =>
-  new Calls().run({ name: 'connect', options, supported: ['trackers', 'key', 'gateway', 'profile', 'timeout'] }, async (signal) =>
-    fileSystemOf(await openClient(options, signal)),
+  new Calls().run(
+    { name: 'connect', options, supported: ['trackers', 'key', 'gateway', 'profile', 'timeout'] },
+    async (signal) => fileSystemOf(await openClient(options, signal)),
   );

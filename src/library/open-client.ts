@@ -42,8 +42,12 @@ export async function openClient(options: ConnectOptions, signal: AbortSignal): 
   const credential = options.key === undefined ? undefined : parseKey(options.key);
   const trackers = await trackersOf(options, credential);
   const [plain, rng] = [httpSend({}, { clock }), nodeRng()];
-  const env = options.gateway === undefined ? process.env : { ...process.env, OFFSHORE_GATEWAY: mustBeGateway(options.gateway) };
-  const key = credential === undefined ? await findKey(trackers, env, { send: plain, clock }) : { credential, gateway: gatewayFromEnvironment(env) };
+  const env =
+    options.gateway === undefined ? process.env : { ...process.env, OFFSHORE_GATEWAY: mustBeGateway(options.gateway) };
+  const key =
+    credential === undefined
+      ? await findKey(trackers, env, { send: plain, clock })
+      : { credential, gateway: gatewayFromEnvironment(env) };
   const send = key === undefined ? plain : sendWithKey(key, { trackers }, { plain, clock, rng });
   const files = createServingClient(
     { trackers, hasKey: key !== undefined, timeoutMs: options.timeout ?? limits.requestTimeoutMs },

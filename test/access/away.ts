@@ -2,8 +2,8 @@
 // gateway. Real namespaces, nginx and Caddy are in the proof `laptops`.
 
 import { once } from 'node:events';
-import { createServer, request, type Server } from 'node:http';
-import { type AddressInfo, Socket } from 'node:net';
+import { createServer, request } from 'node:http';
+import { type AddressInfo, type Server, Socket } from 'node:net';
 import { WebSocket, WebSocketServer } from 'ws';
 
 /** While `use` runs, this process's connections to the ports of `urls` lead to `port` on 127.0.0.1. */
@@ -57,7 +57,7 @@ export async function startProxy(gateway: string, upgrades: 'reframe' | 'drop'):
   return { url: `http://127.0.0.1:${await listen(server)}/files`, seen, [Symbol.dispose]: () => void server.close() };
 }
 
-export async function listen(server: Pick<Server, 'listen' | 'address'>): Promise<number> {
+export async function listen(server: Server): Promise<number> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return (server.address() as AddressInfo).port;
 }

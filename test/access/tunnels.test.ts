@@ -34,7 +34,9 @@ const away = <T>(use: () => Promise<T>, port = closedPort): Promise<T> =>
 async function logInAway(name: string, url: string): Promise<{ user: ShellUser; file: string }> {
   const stdin = (await cluster.must(['user', 'add', name])).stdout;
   const user = new ShellUser(cluster, name);
-  const { stdout } = await away(() => user.must(['login', '--json', url], { stdin, env: { SSH_CONNECTION: 'yes', DISPLAY: '' } }));
+  const { stdout } = await away(() =>
+    user.must(['login', '--json', url], { stdin, env: { SSH_CONNECTION: 'yes', DISPLAY: '' } }),
+  );
   return { user, file: JSON.parse(stdout).file };
 }
 
@@ -66,7 +68,9 @@ test("a stranger at the tracker's address gets no key, and does not make the key
   const user = await ShellUser.add(cluster, 'bob');
   const received: Buffer[] = [];
   const stranger = createServer((socket) =>
-    socket.on('error', () => undefined).on('data', (bytes) => received.push(bytes) && socket.end('HTTP/1.1 400 No\r\n\r\n')),
+    socket
+      .on('error', () => undefined)
+      .on('data', (bytes) => received.push(bytes) && socket.end('HTTP/1.1 400 No\r\n\r\n')),
   );
   const port = await listen(stranger);
   const whoami = (OFFSHORE_GATEWAY: string) => away(() => user.run(['whoami'], { env: { OFFSHORE_GATEWAY } }), port);
@@ -86,7 +90,7 @@ test('the library connects through a gateway with a key whose tracker address is
     await files.writeFile('/home/carol/a', bytes);
     assert.ok(bytes.equals(await files.readFile('/home/carol/a').finally(() => files.close())));
   });
-  assert.match(await connect({ key, gateway: 'files.example.org' }).catch(String), 'must be a URL');
+  assert.match(await connect({ key, gateway: 'files.example.org' }).then(String, String), 'must be a URL');
 });
 
 test("a login at home saves the cluster's gateway, which follows the setting unless another was typed", async () => {
@@ -124,7 +128,14 @@ test('login fails at once if nothing responds at the URL', async () => {
 test('only listed trackers and seeders are targets, and web pages get no tunnel', async () => {
   let connections = 0;
   const other = createServer(() => (connections += 1));
-  const targets = [`http://127.0.0.1:${await listen(other)}`, gateway, `${cluster.url('seeder-1')}/`, 'seeder', '', '%'];
+  const targets = [
+    `http://127.0.0.1:${await listen(other)}`,
+    gateway,
+    `${cluster.url('seeder-1')}/`,
+    'seeder',
+    '',
+    '%',
+  ];
   for (const to of targets) assert.is(await knock(`to=${to}`), 'unlisted', to);
   other.close();
   assert.is(connections, 0);
@@ -134,7 +145,9 @@ test('only listed trackers and seeders are targets, and web pages get no tunnel'
 test('plain HTTP in a tunnel gets no response', async () => {
   const socket = (await knock(`to=${cluster.url('seeder-1')}`)) as WebSocket;
   const responses: unknown[] = [];
-  socket.on('message', (bytes) => responses.push(bytes)).send(Buffer.from('GET /version HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'));
+  socket
+    .on('message', (bytes) => responses.push(bytes))
+    .send(Buffer.from('GET /version HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'));
   await once(socket, 'close');
   assert.equal(responses, []);
 });

@@ -1,5 +1,7 @@
 // `offshore login URL` with Chromium as the user's browser.
 
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { test } from 'uvu';
@@ -9,8 +11,6 @@ import { ShellUser } from '../access/shell-user.ts';
 import { executable, LiveCluster, pause } from '../cluster/live-cluster.ts';
 import { skipGroupIf } from '../support/skip.ts';
 import { BrowserTab, launch, missingBrowser, phone } from './browser.ts';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 
 let cluster: LiveCluster;
 let browser: Browser;
@@ -20,7 +20,9 @@ let anna: ShellUser;
 async function startLogin(machine: string, variables: Readonly<Record<string, string>>) {
   const laptop = new ShellUser(cluster, machine);
   const args = [executable, 'login', '--name', machine, cluster.url('gateway-1')];
-  const child = spawn(process.execPath, args, { env: { ...process.env, SSH_CONNECTION: '', DISPLAY: '', ...laptop.env, ...variables } });
+  const child = spawn(process.execPath, args, {
+    env: { ...process.env, SSH_CONNECTION: '', DISPLAY: '', ...laptop.env, ...variables },
+  });
   let text = '';
   child.stderr.on('data', (part) => (text += part));
   const done = once(child, 'close').then(([code]) => assert.is(code, 0, text));
@@ -44,11 +46,15 @@ skipGroupIf(missingBrowser, () => {
     anna = await ShellUser.add(cluster, 'anna');
   });
 
-  test.after(() => Promise.all([browser?.close(), cluster?.down()]));
+  test.after(async () => {
+    await Promise.all([browser?.close(), cluster?.down()]);
+  });
 
   test('a person logs in, approves, and the command has a key; a wrong state does not get that far', async () => {
     const opened = cluster.path('opened');
-    writeFileSync(cluster.path('browser'), `#!/bin/sh\necho "$1" >${opened}.new && mv ${opened}.new ${opened}`, { mode: 0o755 });
+    writeFileSync(cluster.path('browser'), `#!/bin/sh\necho "$1" >${opened}.new && mv ${opened}.new ${opened}`, {
+      mode: 0o755,
+    });
     const { laptop, child, done, url } = await startLogin('<b>laptop', { BROWSER: cluster.path('browser') });
     while (!existsSync(opened)) await pause(20);
     assert.is(readFileSync(opened, 'utf8'), `${url}\n`);

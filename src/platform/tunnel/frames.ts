@@ -79,7 +79,9 @@ export class FrameReader {
     if (isData) this.#remaining = short === 127 ? head.readUIntBE(4, 6) : short === 126 ? head.readUInt16BE(2) : short;
     // A peer that does not read must not fill our memory with pongs.
     else if (opcode === opcodes.ping && !this.#socket.writableNeedDrain)
-      this.#socket.write(Buffer.concat([frameHead(this.#side, short, 'pong'), this.#unmask(head.subarray(end, end + short))]));
+      this.#socket.write(
+        Buffer.concat([frameHead(this.#side, short, 'pong'), this.#unmask(head.subarray(end, end + short))]),
+      );
     return short === 127 && head.readUInt16BE(2) !== 0 ? 'over' : 'more';
   }
 

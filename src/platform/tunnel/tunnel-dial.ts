@@ -66,7 +66,9 @@ export class Tunnel extends Duplex {
 
   constructor({ gateway, to }: TunnelTarget, clock: Clock) {
     super();
-    const url = new URL(`${gateway}${tunnelPath}?${new URLSearchParams(to.map((each): [string, string] => ['to', each]))}`);
+    const url = new URL(
+      `${gateway}${tunnelPath}?${new URLSearchParams(to.map((each): [string, string] => ['to', each]))}`,
+    );
     this.carrier = connectTo(url, { buffer: () => this.#room(), callback: (length) => this.#take(length) });
     this.carrier.on('error', (error) => this.#end(errnoCodeOf(error) ?? error.message));
     this.carrier.once('close', () => this.#end('connection closed'));
@@ -81,7 +83,8 @@ export class Tunnel extends Duplex {
 
   override _writev(writes: { chunk: Buffer }[], done: () => void): void {
     const parts = writes.map(({ chunk }) => chunk);
-    const write = (): void => writeParts(this.carrier, [frameHead('client', totalBytes(parts)), ...parts], () => done());
+    const write = (): void =>
+      writeParts(this.carrier, [frameHead('client', totalBytes(parts)), ...parts], () => done());
     if (this.#frames === undefined) this.once('open', write);
     else write();
   }
@@ -100,7 +103,8 @@ export class Tunnel extends Duplex {
 
   #take(length: number): boolean {
     if (this.#frames !== undefined) {
-      if (!this.carrier.destroyed && this.#frames.take(this.#buffer.subarray(0, length)) === 'over') this.carrier.destroy();
+      if (!this.carrier.destroyed && this.#frames.take(this.#buffer.subarray(0, length)) === 'over')
+        this.carrier.destroy();
       return true;
     }
     const progress = this.#response.take(length);
@@ -130,9 +134,15 @@ function connectTo({ protocol, hostname, port }: URL, onread: OnReadOpts): Socke
   const options = { host, port: Number(port || (protocol === 'https:' ? 443 : 80)), onread };
   // An empty list of roots avoids loading those that Node.js bundles.
   outerContext ??= createSecureContext({ ca: [] });
-  const tls: ConnectionOptions = { secureContext: outerContext, rejectUnauthorized: false, ALPNProtocols: ['http/1.1'] };
+  const tls: ConnectionOptions = {
+    secureContext: outerContext,
+    rejectUnauthorized: false,
+    ALPNProtocols: ['http/1.1'],
+  };
   const socket: Socket =
-    protocol === 'https:' ? connectTls({ ...options, ...tls, ...(isIP(host) === 0 && { servername: host }) }) : connect(options);
+    protocol === 'https:'
+      ? connectTls({ ...options, ...tls, ...(isIP(host) === 0 && { servername: host }) })
+      : connect(options);
   return socket.setNoDelay(true).once('connect', () => socket.setKeepAlive(true, generalLimits.keepAliveProbeMs));
 }
 

@@ -68,6 +68,7 @@ export class KnownGateway {
     const former = path === undefined ? this.#saved : readGateway(path);
     const saved = change(former);
     this.#saved = saved;
-    if (path !== undefined && JSON.stringify(saved) !== JSON.stringify(former)) orUndefined(() => saveGateway(path, saved));
+    if (path !== undefined && JSON.stringify(saved) !== JSON.stringify(former))
+      orUndefined(() => saveGateway(path, saved));
   }
 }

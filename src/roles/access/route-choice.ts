@@ -71,7 +71,8 @@ export class RouteChoice {
       try {
         return await (route === 'direct' ? this.#sendDirectly : this.#sendInTunnel)(node, message, attempt.signal);
       } catch (error) {
-        if (route === 'direct' && clock.monotonicMs() - progress.lastMs >= limits.routeDoubtMs) this.#check(node, 'in-turn');
+        if (route === 'direct' && clock.monotonicMs() - progress.lastMs >= limits.routeDoubtMs)
+          this.#check(node, 'in-turn');
         if (!node.unwritten.has(message) || signal.aborted || !isOffshoreError(error)) throw error;
         if (!attempt.signal.aborted) await this.#mustFindOtherRoute(node, route, error, signal);
       } finally {
@@ -124,7 +125,12 @@ export class RouteChoice {
     }
   };
 
-  async #mustFindOtherRoute(node: NodeRoutes, failed: NetworkRoute, error: OffshoreError, signal: AbortSignal): Promise<void> {
+  async #mustFindOtherRoute(
+    node: NodeRoutes,
+    failed: NetworkRoute,
+    error: OffshoreError,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { clock, explain } = this.#deps;
     if (error.code !== 'unreachable') throw error;
     node.errors[failed] = error;
@@ -226,7 +232,16 @@ export class RouteChoice {
     const unwritten = new Map<Message, Canceller>();
     const onAdmitted = (message: Message): void => void unwritten.delete(message);
     const pools = { direct: connect('direct', url, onAdmitted), tunnel: connect('tunnel', url, onAdmitted) };
-    const node = { url, pools, unwritten, errors: {}, route: usualRoute(), directMs: -Infinity, tunnelled: 0, check: unchecked };
+    const node = {
+      url,
+      pools,
+      unwritten,
+      errors: {},
+      route: usualRoute(),
+      directMs: -Infinity,
+      tunnelled: 0,
+      check: unchecked,
+    };
     this.#nodes.set(url, node);
     return node;
   }

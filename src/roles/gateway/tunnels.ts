@@ -66,7 +66,10 @@ export class Tunnels {
     const nodes = this.#nodesFor(new URLSearchParams(url.slice(tunnelPath.length)).getAll('to'));
     if (nodes.length === 0) return 'unlisted';
     const { clock } = this.#deps;
-    const tunnel = this.#add(client, clientAddressOf((name) => headers[name]?.toString(), connectionOf(client)));
+    const tunnel = this.#add(
+      client,
+      clientAddressOf((name) => headers[name]?.toString(), connectionOf(client)),
+    );
     const onBytes = (count: number): void => {
       tunnel.busyMs = Math.min(clock.monotonicMs(), tunnel.busyMs + count / limits.tunnelBusyBytesPerMs);
     };
@@ -83,9 +86,15 @@ export class Tunnels {
   }
 
   #nodesFor(targets: readonly string[]): readonly HttpNode[] {
-    const listed = this.#deps.trust()?.nodes.filter(({ role, state }) => !isFrontendRole(role) && state !== 'removed') ?? [];
-    const matching = (to: string) => listed.filter(({ url, role }) => (to === anyTracker ? role === 'tracker' : url === to));
-    const nodes = targets.slice(0, 2).map(matching).find((each) => each.length > 0) ?? [];
+    const listed =
+      this.#deps.trust()?.nodes.filter(({ role, state }) => !isFrontendRole(role) && state !== 'removed') ?? [];
+    const matching = (to: string) =>
+      listed.filter(({ url, role }) => (to === anyTracker ? role === 'tracker' : url === to));
+    const nodes =
+      targets
+        .slice(0, 2)
+        .map(matching)
+        .find((each) => each.length > 0) ?? [];
     return nodes.flatMap(({ url }) => parseNodeUrl(url) ?? []);
   }
 
@@ -107,7 +116,11 @@ export class Tunnels {
 
   #evictOne(): void {
     const excessOf = (tunnel: OpenTunnel): number => Math.max(0, this.#countOf(tunnel) - limits.tunnelsPerAddressShare);
-    this.#remove([...this.#open].reduce((worst, each) => ((excessOf(each) - excessOf(worst) || worst.busyMs - each.busyMs) > 0 ? each : worst)));
+    this.#remove(
+      [...this.#open].reduce((worst, each) =>
+        (excessOf(each) - excessOf(worst) || worst.busyMs - each.busyMs) > 0 ? each : worst,
+      ),
+    );
   }
 
   #countOf({ address }: OpenTunnel): number {
@@ -136,7 +149,12 @@ export class Tunnels {
 function responseFor(refusal: TunnelRefusal): { status: number; headers: Record<string, string>; body: string } {
   const { status, text } = tunnelRefusals[refusal];
   const body = `This gateway ${text}\n`;
-  const headers = { [refusalHeader]: refusal, 'content-type': 'text/plain', 'content-length': String(body.length), connection: 'close' };
+  const headers = {
+    [refusalHeader]: refusal,
+    'content-type': 'text/plain',
+    'content-length': String(body.length),
+    connection: 'close',
+  };
   return { status, headers, body };
 }
 

@@ -28,7 +28,11 @@ export async function beginBrowserLogin(
       const query = new URLSearchParams(url.slice(url.indexOf('?')));
       const given = Buffer.from(query.get('state') ?? '');
       if (browser !== undefined || given.length !== state.length || !timingSafeEqual(given, Buffer.from(state)))
-        return void respond(response, 403, 'This is not the login that the command is waiting for. Use the link that it printed.');
+        return void respond(
+          response,
+          403,
+          'This is not the login that the command is waiting for. Use the link that it printed.',
+        );
       browser = response;
       resolve(query.get('invitation') ?? '');
     }),

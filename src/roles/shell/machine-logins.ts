@@ -50,7 +50,8 @@ export function sendWithKey(
   const search = isOnNetwork(trackers) ? () => searchTrackers({ credential, path }, list.trust, trackers) : undefined;
   const gateway = new KnownGateway({ given, keyPath: path });
   // The tunnel reaches trackers that have moved, so no search would find the direct route to them.
-  if (search !== undefined) list.onChange(() => gateway.route === 'tunnel' && saveMove(path, trackers, listedTrackers(list.trust)));
+  if (search !== undefined)
+    list.onChange(() => gateway.route === 'tunnel' && saveMove(path, trackers, listedTrackers(list.trust)));
   return clientSend({ trackers, credential: headers }, { ...deps, list, search, gateway });
 }
 
@@ -129,7 +130,12 @@ export function machineLogins(
       const key = isOnNetwork(trackers) ? userKeyStore(env).forTrackers(trackers) : undefined;
       return key === undefined ? [] : searchTrackers(key, initialTrust(key.credential.authority, 'closed'), trackers);
     },
-    accept: async ({ name: user, trackers: invitedTrackers, authority: invitedAuthority, token }, name, signal, typed) => {
+    accept: async (
+      { name: user, trackers: invitedTrackers, authority: invitedAuthority, token },
+      name,
+      signal,
+      typed,
+    ) => {
       const { id, secret } = generateAccessKey();
       const request: LoginRequest = { user, token, key: { id, hash: hashOfSecret(secret) }, name };
       const to = { trackers: invitedTrackers.map(({ url }) => url), authority: invitedAuthority, credential: {} };
@@ -139,15 +145,24 @@ export function machineLogins(
       return { id, secret, authority, trackers };
     },
     logIn: (credential, signal, typed) =>
-      withClient({ ...credential, credential: { [headerNames.key]: toBearer(credential) } }, typed, async (client, gateway) => {
-        const user = (await client.read('me', {}, meAnswer, signal)).user?.name ?? '';
-        const pass = await client.ask('pass', { known: 0 }, passAnswer, signal).catch(ignoreOffshoreError);
-        const file = userKeyStore(env).save(credential);
-        const [url, source] = typed === undefined || typed === pass?.gateway ? [pass?.gateway, 'cluster' as const] : [typed, 'typed' as const];
-        if (url !== undefined && (typed !== undefined || readGateway(file)?.source !== 'typed')) saveGateway(file, { url, source, route: gateway.route });
-        return { user, file };
-      }),
-    askBrowser: async (request, signal) => (await import('./browser-login.ts')).beginBrowserLogin(request, { env, clock: deps.clock }, signal),
+      withClient(
+        { ...credential, credential: { [headerNames.key]: toBearer(credential) } },
+        typed,
+        async (client, gateway) => {
+          const user = (await client.read('me', {}, meAnswer, signal)).user?.name ?? '';
+          const pass = await client.ask('pass', { known: 0 }, passAnswer, signal).catch(ignoreOffshoreError);
+          const file = userKeyStore(env).save(credential);
+          const [url, source] =
+            typed === undefined || typed === pass?.gateway
+              ? [pass?.gateway, 'cluster' as const]
+              : [typed, 'typed' as const];
+          if (url !== undefined && (typed !== undefined || readGateway(file)?.source !== 'typed'))
+            saveGateway(file, { url, source, route: gateway.route });
+          return { user, file };
+        },
+      ),
+    askBrowser: async (request, signal) =>
+      (await import('./browser-login.ts')).beginBrowserLogin(request, { env, clock: deps.clock }, signal),
     save: async (credential) => userKeyStore(env).save(credential),
     remove: async (trackers) => {
       const stored = userKeyStore(env)

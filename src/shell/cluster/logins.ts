@@ -42,7 +42,11 @@ export interface Logins {
   /** Exchanges an invitation for a key with this name. */
   accept(invitation: Invitation, name: string, signal: AbortSignal, gateway?: string): Promise<Credential>;
   /** Saves the key with the cluster's gateway. Returns its user and its file. Throws if the cluster rejects the key. */
-  logIn(credential: Credential, signal: AbortSignal, gateway?: string): Promise<{ readonly user: string; readonly file: string }>;
+  logIn(
+    credential: Credential,
+    signal: AbortSignal,
+    gateway?: string,
+  ): Promise<{ readonly user: string; readonly file: string }>;
   /** Opens the console of this gateway in a browser, for a key with this name. */
   askBrowser(request: { readonly gateway: string; readonly name: string }, signal: AbortSignal): Promise<BrowserLogin>;
   /** Saves the credential as the one to use for its trackers. Returns the path of the file. */

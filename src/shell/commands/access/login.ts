@@ -4,7 +4,13 @@ import { anySignal } from '../../../async/abort.ts';
 import { sleep } from '../../../async/sleep.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { tunnelLimits as limits } from '../../../base/limits/tunnels.ts';
-import { type Credential, hasAccessString, invitationString, keyString, secretString } from '../../../model/access-strings.ts';
+import {
+  type Credential,
+  hasAccessString,
+  invitationString,
+  keyString,
+  secretString,
+} from '../../../model/access-strings.ts';
 import { parseGatewayUrl } from '../../../protocol/tunnel.ts';
 import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
@@ -46,7 +52,8 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
       throw new UsageProblem(
         'the secret cannot be passed as an argument, because ps would show it. Run login and paste it',
       );
-    if (argument !== undefined && /^https?:/i.test(argument) && !hasAccessString(argument)) return this.#throughBrowser(argument);
+    if (argument !== undefined && /^https?:/i.test(argument) && !hasAccessString(argument))
+      return this.#throughBrowser(argument);
     return this.#logIn(
       await (this.data === undefined
         ? this.#credentialOf(argument ?? (await this.readSecret('the invitation')))
@@ -62,7 +69,8 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
     const waiting = new AbortController();
     let outcome = 'The login failed. The terminal shows why.';
     try {
-      if (browser.problem !== undefined) await this.warn(`${browser.problem}. Until then, this login works only on the cluster's network`);
+      if (browser.problem !== undefined)
+        await this.warn(`${browser.problem}. Until then, this login works only on the cluster's network`);
       // The link is needed even with --quiet and --json.
       await this.run.stderr.write(`Approve this login in a browser:\n\n  ${browser.url}\n\n`);
       await this.run.stderr.flush();
@@ -72,7 +80,11 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
         throw new OffshoreError('timeout', {}, { message: 'The login was not approved in time. Run it again' });
       });
       // A script's input may be empty, and a person may press Enter.
-      const text = await Promise.race([pasted.then((each) => each || (browser.invitation ?? '')), browser.invitation ?? expired, expired]);
+      const text = await Promise.race([
+        pasted.then((each) => each || (browser.invitation ?? '')),
+        browser.invitation ?? expired,
+        expired,
+      ]);
       waiting.abort();
       await pasted.catch(() => undefined);
       const status = await this.#logIn(await this.#credentialOf(text, gateway), gateway);
@@ -100,7 +112,8 @@ To log in as root, paste the cluster secret, or use --data on a machine that run
   async #credentialOf(text: string, gateway?: string): Promise<Credential> {
     const { logins } = this.session.deps;
     const invitation = invitationString.parse(text);
-    if (invitation?.role === 'user') return logins.accept(invitation, this.name ?? logins.machine, this.signal, gateway);
+    if (invitation?.role === 'user')
+      return logins.accept(invitation, this.name ?? logins.machine, this.signal, gateway);
     if (invitation !== undefined)
       throw new UsageProblem(
         `this invitation is for the ${invitation.role} ${invitation.name}. Start it with: offshore join`,
