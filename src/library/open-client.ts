@@ -16,6 +16,7 @@ import { httpSend } from '../platform/http-send.ts';
 import { nodeClock as clock } from '../platform/node-clock.ts';
 import { sha256Of } from '../platform/node-crypto.ts';
 import { nodeRng } from '../platform/node-rng.ts';
+import { userEnvironment } from '../platform/user-environment.ts';
 import { findKey, gatewayFromEnvironment, isGateway, keyFromEnvironment } from '../roles/shell/find-key.ts';
 import { sendWithKey } from '../roles/shell/machine-logins.ts';
 import { findTrackers, parseTrackers } from '../shell/cluster/trackers.ts';
@@ -43,7 +44,7 @@ export async function openClient(options: ConnectOptions, signal: AbortSignal): 
   const trackers = await trackersOf(options, credential);
   const [plain, rng] = [httpSend({}, { clock }), nodeRng()];
   const env =
-    options.gateway === undefined ? process.env : { ...process.env, OFFSHORE_GATEWAY: mustBeGateway(options.gateway) };
+    options.gateway === undefined ? userEnvironment() : { ...userEnvironment(), OFFSHORE_GATEWAY: mustBeGateway(options.gateway) };
   const key =
     credential === undefined
       ? await findKey(trackers, env, { send: plain, clock })
@@ -93,7 +94,7 @@ async function trackersOf(
 ): Promise<readonly string[]> {
   if (trackers !== undefined) return parseTrackers([trackers].flat().join(','));
   if (credential !== undefined) return credential.trackers;
-  const { env } = process;
+  const env = userEnvironment();
   const { problem, options } = await Configuration.load(env, profile);
   if (problem !== undefined) throw invalidArgument(`Cannot use the configuration file: ${problem}`);
   const saved = keyFromEnvironment(env)?.trackers.join(',') ?? options.get('tracker');

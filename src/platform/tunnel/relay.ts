@@ -51,6 +51,7 @@ export function relay(
       client.write(
         `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: ${acceptOf(key)}\r\n\r\n`,
       );
+      client.setTimeout(generalLimits.socketIdleMsMax, () => client.destroy());
       node.once('close', () => client.end(frameHead('server', 0, 'close'), () => client.destroy()));
       forwardToNode(client, node, onBytes);
       resolve('relaying');

@@ -5,7 +5,6 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import type { Socket } from 'node:net';
 import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
-import { limits as generalLimits } from '../../base/limits.ts';
 import { tunnelLimits as limits } from '../../base/limits/tunnels.ts';
 import { isFrontendRole, type Trust } from '../../model/access.ts';
 import type { HttpNode } from '../../platform/http-connection.ts';
@@ -44,7 +43,7 @@ export class Tunnels {
   }
 
   readonly accept = (request: IncomingMessage, client: Socket, head: Buffer): void => {
-    client.on('error', () => client.destroy()).setTimeout(generalLimits.socketIdleMsMax, () => client.destroy());
+    client.on('error', () => client.destroy());
     // A client must wait for the response before it sends frames (RFC 6455, 4.1).
     if (head.length > 0) client.destroy();
     else this.#connect(request, client).then((refusal) => refusal && refuse(client, refusal), this.#deps.onBug);
