@@ -118,6 +118,12 @@ export const views: readonly ConsoleView[] = [
       { name: 'alarms', path: '/cluster/alarms', text: 'Webhook URL' },
       { name: 'settings', path: '/cluster/settings', text: 'Single sign-on' },
       {
+        name: 'domain',
+        path: '/cluster/settings',
+        text: 'Get a certificate',
+        steps: (tab) => tab.button('Set up a domain').click(),
+      },
+      {
         name: 'provider',
         path: '/cluster/settings',
         text: 'Issuer URL',

@@ -8,8 +8,9 @@ import { Field } from '../parts/fields.tsx';
 import { Button, Card, Page, Table } from '../parts/page.tsx';
 import { call, type Item } from '../state/api.ts';
 import { attempt, notice } from '../state/notice.ts';
-import { currentUser } from '../state/session.ts';
+import { currentUser, mayAdminister } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
+import { DomainCard } from './domain.tsx';
 import { OpenIdCard } from './openid-settings.tsx';
 
 type Setting = Item<'settings'>[number];
@@ -90,6 +91,7 @@ export function Settings() {
           />
         </>
       )}
+      {mayAdminister() && <DomainCard />}
       {currentUser.value?.name === 'root' && <OpenIdCard />}
       <details class="card" open={settings.failure !== undefined}>
         <summary>Advanced</summary>

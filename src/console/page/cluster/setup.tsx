@@ -16,6 +16,7 @@ import { allPeople, ownerAccount } from '../state/people.ts';
 import { href } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
+import { DomainButtons, DomainSummary, useDomain } from './domain.tsx';
 import { showAddPersonDialog } from './person-dialogs.tsx';
 
 const rootOnlyText =
@@ -25,6 +26,7 @@ export function Setup() {
   const isRoot = currentUser.value?.rank === 'root';
   const isSecretSaved = status.value?.secret?.copy === 'saved';
   const alarms = useQuery('alarms', {}).item;
+  const { domain } = useDomain();
   const people = allPeople();
   const owner = ownerAccount();
   const machines = status.value?.trackers.length ?? 1;
@@ -36,7 +38,7 @@ export function Setup() {
   return (
     <Page
       title="Welcome to OFFSHORE"
-      description="Seven steps to storage that is safe and shared. You can return here from the Overview."
+      description="Eight steps to storage that is safe and shared. You can return here from the Overview."
     >
       <ol class="setup">
         <Step
@@ -92,6 +94,9 @@ export function Setup() {
             Add a machine
           </a>
         </Step>
+        <Step title="Get a name" isDone={domain?.state === 'ok'} text={<DomainSummary domain={domain} />}>
+          <DomainButtons domain={domain} />
+        </Step>
         <Step
           title="Invite people"
           isDone={people.length > 1}
@@ -129,7 +134,7 @@ function Step({
   children,
 }: {
   readonly title: string;
-  readonly text: string;
+  readonly text: ComponentChildren;
   readonly isDone: boolean;
   readonly children: ComponentChildren;
 }) {
