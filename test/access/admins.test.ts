@@ -84,7 +84,6 @@ test("administering opens neither other people's files nor root's account", asyn
     'key add spy --user bob',
     'key ls --user root',
     'invite user root',
-    'invite user Root',
     'user groups anna bob',
     'user groups anna root',
     'user add mole --group bob',
@@ -101,6 +100,8 @@ test("administering opens neither other people's files nor root's account", asyn
   for (const [name, body] of [
     ['changeAccount', { change: { kind: 'password', user: 'bob', password } }],
     ['changeUser', { change: { kind: 'remove', name: 'bob', heir: 'anna' } }],
+    ['invite', { role: 'user', name: 'Root' }],
+    ['changeUser', { change: { kind: 'groups', name: 'Anna', groups: ['BOB'] } }],
     ['secret', {}],
   ] as const)
     assert.match(await outcomeOf(browser.call(name, body)), /permission.denied|403/i, name);
