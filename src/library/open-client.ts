@@ -44,7 +44,9 @@ export async function openClient(options: ConnectOptions, signal: AbortSignal): 
   const trackers = await trackersOf(options, credential);
   const [plain, rng] = [httpSend({}, { clock }), nodeRng()];
   const env =
-    options.gateway === undefined ? userEnvironment() : { ...userEnvironment(), OFFSHORE_GATEWAY: mustBeGateway(options.gateway) };
+    options.gateway === undefined
+      ? userEnvironment()
+      : { ...userEnvironment(), OFFSHORE_GATEWAY: mustBeGateway(options.gateway) };
   const key =
     credential === undefined
       ? await findKey(trackers, env, { send: plain, clock })

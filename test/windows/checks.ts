@@ -194,14 +194,7 @@ export const checks: Readonly<Record<string, (laptop: Laptop) => Promise<void>>>
   },
 
   'servers and mounts refuse': async ({ wine }) => {
-    for (const line of [
-      'serve --no-such-option',
-      'join',
-      'cluster status',
-      '--role=seeder',
-      'mount X',
-      'umount X',
-    ]) {
+    for (const line of ['serve --no-such-option', 'join', 'cluster status', '--role=seeder', 'mount X', 'umount X']) {
       const { code, stderr } = await wine.offshore(line.split(' '));
       assert.deepEqual([code, /require Linux/.test(stderr)], [2, true], stderr);
     }

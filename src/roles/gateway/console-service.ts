@@ -13,6 +13,7 @@ import type { ConsoleCallContext } from '../../console/api/call.ts';
 import { serveFileContent } from '../../console/api/file-content.ts';
 import { ChangeFeed, type LiveSubscription } from '../../console/api/change-feed.ts';
 import { parsePointInTime } from '../../gateway/point-in-time.ts';
+import type { Thumbnails } from '../../gateway/thumbnails.ts';
 import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { HttpRequest } from '../../http/request.ts';
@@ -33,6 +34,7 @@ export interface ConsoleServiceDeps extends Pick<RoleDeps, 'clock' | 'metrics'> 
   readonly name: string;
   readonly users: UserRequests;
   readonly logins: ConsoleLogins;
+  readonly thumbnails: Thumbnails;
   readonly nodes: () => readonly TrustedNode[];
   /** Absent for a gateway without a key. */
   readonly alarms: AlarmMonitor | undefined;
@@ -44,6 +46,7 @@ export class ConsoleService implements HttpService {
   readonly #users: UserRequests;
   readonly #clock: Clock;
   readonly #logins: ConsoleLogins;
+  readonly #thumbnails: Thumbnails;
   readonly #gateway: Pick<ConsoleCallContext, 'gatewayLoad' | 'alarms' | 's3Urls'>;
   readonly #changeFeed: ChangeFeed;
   readonly #requests = new FairPool({ resource: 'console requests', size: limits.consoleRequestsMax });
@@ -57,7 +60,8 @@ export class ConsoleService implements HttpService {
     return this.#backups;
   };
 
-  constructor({ users, logins, alarms, nodes, clock, name, metrics }: ConsoleServiceDeps) {
+  constructor({ users, logins, alarms, nodes, clock, name, metrics, thumbnails }: ConsoleServiceDeps) {
+    this.#thumbnails = thumbnails;
     const s3Urls = () => nodes().flatMap(({ role, state, url }) => (role === 's3' && state !== 'removed' ? [url] : []));
     this.#gateway = { alarms, s3Urls, gatewayLoad: () => ({ name, minutes: metrics.lastDay?.() ?? [] }) };
     this.#logins = logins;
@@ -113,7 +117,12 @@ export class ConsoleService implements HttpService {
       holdFiles: () => authenticator.authenticate(key, { use: 'request', address: '' }, signal),
       ...this.#gateway,
     };
-    if (!isCall) return serveFileContent(request, context);
+    if (!isCall)
+      return serveFileContent(
+        request,
+        context,
+        this.#thumbnails.forCaller({ user: user.me.name, credential: key?.id ?? '' }),
+      );
     const items = await dispatchCall(request, context);
     if (typeof items === 'string') throw new OffshoreError(items === 'unknown' ? 'no-such-route' : 'permission-denied');
     const isRenewed = path === '/api/me' && key !== undefined && route.security !== 'plain';
