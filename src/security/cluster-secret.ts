@@ -52,6 +52,11 @@ export class ClusterSecret {
     return secretString.format(this.#bytes.toString('hex'));
   }
 
+  /** Includes the authority's private key, which reveals nothing else of the secret. */
+  get issuer(): Issuer {
+    return this.#issuer;
+  }
+
   issue(subject: Subject, publicKey: KeyObject): Buffer {
     return issueCertificate(subject, publicKey, this.#issuer);
   }

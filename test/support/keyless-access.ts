@@ -29,6 +29,7 @@ export const keylessAccess: AccessAdmin = {
   survey: deny,
   setAccess: deny,
   secret: deny,
+  authority: deny,
   checkSecret: deny,
   rotate: deny,
   encrypt: deny,

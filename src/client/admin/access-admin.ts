@@ -7,6 +7,8 @@ import {
   type AddKeyRequest,
   accessAnswer,
   addKeyAnswer,
+  type AuthorityAnswer,
+  authorityAnswer,
   type DeedsAnswer,
   deedsAnswer,
   type InvitationsAnswer,
@@ -64,6 +66,7 @@ export interface AccessAdmin {
   survey(signal: AbortSignal): Promise<AccessAnswer>;
   setAccess(access: Access, signal: AbortSignal): Promise<void>;
   secret(signal: AbortSignal): Promise<SecretAnswer>;
+  authority(signal: AbortSignal): Promise<AuthorityAnswer>;
   /** `key`: the key of the certificate authority derived from the owner's copy of the secret. */
   checkSecret(key: string, signal: AbortSignal): Promise<void>;
   rotate(request: RotateRequest, signal: AbortSignal): Promise<SecretAnswer>;
@@ -165,6 +168,10 @@ export class ClusterAccess implements AccessAdmin {
 
   secret(signal: AbortSignal): Promise<SecretAnswer> {
     return this.#trackers.ask('secret', {}, secretAnswer, signal);
+  }
+
+  authority(signal: AbortSignal): Promise<AuthorityAnswer> {
+    return this.#trackers.read('authority', {}, authorityAnswer, signal, 'lead');
   }
 
   async checkSecret(key: string, signal: AbortSignal): Promise<void> {

@@ -75,6 +75,15 @@ export function Connect() {
             description="restic, Duplicati and others store their data in S3 buckets."
             actions={<Button onClick={() => showS3KeyDialog(user.name)}>New S3 key</Button>}
           />
+          <Card
+            title="Certificate warnings"
+            description="Without a domain name, each device must trust the cluster’s own certificate authority."
+            actions={
+              <a class="button" href={href('certificate')}>
+                Trust this cluster
+              </a>
+            }
+          />
           <Card title="Devices and apps">
             <KeyTable user={undefined} />
           </Card>

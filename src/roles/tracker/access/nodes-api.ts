@@ -1,11 +1,17 @@
 // Routes about invitations and the list of nodes, and the pass that clients, seeders and gateways fetch from the leader.
 
-import { X509Certificate } from 'node:crypto';
 import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
-import { OffshoreError } from '../../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { type Actor, hasExpired, timeAfter, type LeaderTime, type Trust } from '../../../model/access.ts';
+import {
+  type Actor,
+  hasExpired,
+  isFrontendRole,
+  timeAfter,
+  type LeaderTime,
+  type Trust,
+} from '../../../model/access.ts';
 import { invitationString } from '../../../model/access-strings.ts';
 import {
   type InvitationsAnswer,
@@ -20,7 +26,6 @@ import {
   withdrawRequest,
   type InviteRequest,
 } from '../../../protocol/access-api.ts';
-import { toPem } from '../../../base/certificate-file.ts';
 import { certifiedAddressOf, keyFingerprint } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
@@ -43,6 +48,7 @@ import type { Vault } from './vault.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { validateInvitation, type AdmissionDeps, mustBeTls } from './admission.ts';
+import { certificateFor } from './node-certificate.ts';
 import type { SecretManager } from './secret-manager.ts';
 import {
   type AccessRouteDeps,
@@ -53,10 +59,11 @@ import {
   readRows,
 } from './route-helpers.ts';
 import type { SeederTrust } from './seeder-trust.ts';
+import { tunnelGatewayOf } from './tunnel-gateway.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 
 export interface NodesApiDeps extends AccessRouteDeps, AdmissionDeps {
-  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'reconcile'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'reconcile' | 'deviceAuthority' | 'ensureDeviceAuthority'>;
   readonly list: Pick<PeerList, 'peers'> | undefined;
   readonly drawSecret: () => string;
   readonly vault: Vault;
@@ -171,6 +178,11 @@ async function issuePass(c: Context, deps: NodesApiDeps, signal: AbortSignal): P
   const { known, certified } = await readJson(c, passRequest, limits.unauthenticatedBodyBytesMax, signal);
   mustLead(deps.raft);
   const { caller } = frameOf(c);
+  // A pass must not depend on a write to the log. The next pass tries again.
+  if (caller.peer !== undefined && isFrontendRole(caller.peer.role))
+    await deps.secretManager
+      .ensureDeviceAuthority(signal)
+      .catch((error: unknown) => (isOffshoreError(error) ? undefined : Promise.reject(error)));
   const secret = deps.secretManager.mustSecret();
   const trust = currentTrust(deps);
   const now = nowOf(deps);
@@ -182,7 +194,13 @@ async function issuePass(c: Context, deps: NodesApiDeps, signal: AbortSignal): P
   const proofs = nodes.map(({ key }) => ({ node: key, proof: proofOf(ticket, secret.ticketKey(key, dayOf(now.age))) }));
   const own = caller.peer === undefined ? {} : { own: nodeCredentials(c, { secret, now, certified }, deps) };
   if (caller.peer?.role === 'seeder') deps.seederTrust.recordSent(caller.peer.name, trust.changed);
-  return answerJson(c, { ...(trust.changed === known ? {} : { trust }), ticket, proofs, ...own } satisfies PassAnswer);
+  return answerJson(c, {
+    ...(trust.changed === known ? {} : { trust }),
+    ticket,
+    proofs,
+    ...own,
+    ...tunnelGatewayOf(deps.raft),
+  } satisfies PassAnswer);
 }
 
 /** A ticket expires no later than its key. */
@@ -213,7 +231,7 @@ function nodeCredentials(
     now,
     certified,
   }: { readonly secret: ClusterSecret; readonly now: LeaderTime; readonly certified: number | undefined },
-  { raft }: NodesApiDeps,
+  { raft, secretManager }: NodesApiDeps,
 ): NonNullable<PassAnswer['own']> {
   const { role, name, key } = mustExist(frameOf(c).caller.peer, 'only nodes get keys');
   const { rows } = metaMachine(raft);
@@ -226,18 +244,16 @@ function nodeCredentials(
     return row !== undefined && rows.get(userTable, row.user)?.state === 'on' ? [{ id, hash: row.hash }] : [];
   });
   const { number } = secret.authority;
-  const [leafCertificate] = knockOf(c).connection.certificate?.chain ?? [];
   const address = certifiedAddressOf(rows.get(nodesFact, 'only')?.find((node) => node.key === key));
-  const certificate =
-    certified === number || leafCertificate === undefined
-      ? {}
-      : {
-          certificate: {
-            number,
-            pem: toPem(secret.issue({ role, name, address }, new X509Certificate(leafCertificate).publicKey)),
-          },
-        };
-  return { age: now.age, ticketKeys, metricsKeys, ...certificate };
+  const pem = certificateFor(
+    { subject: { role, name, address }, certified, presented: knockOf(c).connection.certificate?.chain ?? [] },
+    {
+      secret,
+      devices: isFrontendRole(role) ? secretManager.deviceAuthority() : undefined,
+      endorsements: rows.get(accessFact, 'only')?.endorsements ?? [],
+    },
+  );
+  return { age: now.age, ticketKeys, metricsKeys, ...(pem !== undefined && { certificate: { number, pem } }) };
 }
 
 export function currentTrust({ raft }: Pick<AccessRouteDeps, 'raft'>): Trust {

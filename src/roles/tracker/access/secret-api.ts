@@ -1,8 +1,10 @@
 // Routes about the secret, and about closing and opening the cluster.
 
+import { X509Certificate } from 'node:crypto';
 import type { Context, Hono } from 'hono';
-import { OffshoreError } from '../../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
+import { memoizeLast } from '../../../base/memoize-last.ts';
 import {
   type AccessAnswer,
   type AuthorityAnswer,
@@ -15,6 +17,7 @@ import {
 import type { TrackerClient } from '../../../rpc/tracker-client.ts';
 import { toPem } from '../../../base/certificate-file.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
+import type { DeviceAuthority } from '../../../security/device-authority.ts';
 import { accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
 import { seeders } from '../../../storage/meta/query-cluster.ts';
 import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
@@ -31,7 +34,10 @@ import { isFrontendRole } from '../../../model/access.ts';
 
 export interface SecretApiDeps extends AccessRouteDeps, TrackerViewDeps {
   readonly identity: TrackerIdentity | undefined;
-  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'rotate' | 'secretFile'>;
+  readonly secretManager: Pick<
+    SecretManager,
+    'mustSecret' | 'rotate' | 'secretFile' | 'deviceAuthority' | 'ensureDeviceAuthority'
+  >;
   readonly credentialManager: Pick<CredentialManager, 'fetchSecrets'>;
   readonly gate: Pick<TrackerGate, 'keylessClients'>;
   readonly seederTrust: Pick<SeederTrust, 'waitUntilSent'>;
@@ -39,18 +45,27 @@ export interface SecretApiDeps extends AccessRouteDeps, TrackerViewDeps {
 }
 
 export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
-  const rootCertificates = new WeakMap<ClusterSecret, AuthorityAnswer>();
+  const rootOf = memoizeLast((secret: ClusterSecret) => toPem(secret.endorse(secret)));
+  const fingerprintOf = memoizeLast((pem: string) => new X509Certificate(pem).fingerprint256);
   mount(app, 'authority', (c) => {
     const secret = deps.identity?.secrets.newest;
     if (secret === undefined) return answerJson(c, {});
-    if (!rootCertificates.has(secret))
-      rootCertificates.set(secret, { authority: secret.authority, certificate: toPem(secret.endorse(secret)) });
-    return answerJson(c, rootCertificates.get(secret));
+    const { authority } = secret;
+    const devices = deviceAuthorityIfKnown(deps);
+    // The chains of gateways skip this authority after the next rotation, unless it is the one that the CA certified.
+    const lasting = devices === undefined || devices.number === authority.number ? '' : devices.root;
+    return answerJson(c, {
+      authority,
+      certificate: rootOf(secret) + lasting,
+      ...(devices && { devices: { certificate: devices.root, fingerprint: fingerprintOf(devices.root) } }),
+    } satisfies AuthorityAnswer);
   });
   mount(app, 'access', async (c, signal) => answerJson(c, await readAccessStatus(deps, signal)));
   mount(app, 'setAccess', (c, signal) => setAccess(c, deps, signal));
   mount(app, 'secret', async (c, signal) => {
-    await auditCommand(c, deps, 'secret show', signal);
+    mustBeTrustedWithSecret(c);
+    const isRoot = frameOf(c).caller.parties.includes('root');
+    await auditCommand(c, deps, isRoot ? 'secret show' : 'had a gateway read the secret, to add a backup', signal);
     return answerJson(c, toSecretResponse(deps.secretManager.mustSecret()));
   });
   mount(app, 'checkSecret', async (c, signal) => {
@@ -69,10 +84,11 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
   mount(app, 'rotateSecret', async (c, signal) => {
     const request = await readJson(c, rotateRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    return answerJson(
-      c,
-      toSecretResponse(await deps.secretManager.rotate({ ...request, by: frameOf(c).caller.by }, signal)),
-    );
+    const hadDevices = deviceAuthorityIfKnown(deps) !== undefined;
+    const secret = await deps.secretManager.rotate({ ...request, by: frameOf(c).caller.by }, signal);
+    // The caller needs the new secret even if this fails. A gateway's next pass tries again.
+    if (hadDevices) await deps.secretManager.ensureDeviceAuthority(signal).catch(() => undefined);
+    return answerJson(c, toSecretResponse(secret));
   });
   mount(app, 'secrets', (c) => {
     // A removed tracker can issue itself any certificate with the old secret, but cannot add itself to the list.
@@ -91,6 +107,16 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
     await deps.credentialManager.fetchSecrets(deps.clientOf([from.url]), signal);
     return answerJson(c, {});
   });
+}
+
+/** Undefined also while this tracker lacks the state or the secret. */
+function deviceAuthorityIfKnown({ secretManager }: SecretApiDeps): DeviceAuthority | undefined {
+  try {
+    return secretManager.deviceAuthority();
+  } catch (error) {
+    if (isOffshoreError(error)) return undefined;
+    throw error;
+  }
 }
 
 async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): Promise<Response> {
@@ -167,6 +193,20 @@ function secretFileOf(tracker: { readonly secretFile?: string | undefined } | un
   readonly secretFile?: string;
 } {
   return tracker?.secretFile === undefined ? {} : { secretFile: tracker.secretFile };
+}
+
+/**
+ * An administrator must never hold the secret or a backup's key, because either opens everybody's files. A gateway may
+ * read them on an administrator's behalf, and does not pass them on.
+ */
+export function mustBeTrustedWithSecret(c: Context): void {
+  const { parties, isMediated } = frameOf(c).caller;
+  if (parties.includes('root') || isMediated === true) return;
+  throw new OffshoreError(
+    'permission-denied',
+    { hint: 'Administrators can add, browse and restore backups in the console.' },
+    { message: 'This needs the cluster secret, which only root may read' },
+  );
 }
 
 export function toSecretResponse(secret: ClusterSecret): SecretAnswer {

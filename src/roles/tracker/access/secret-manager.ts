@@ -4,14 +4,17 @@
 
 import { resolve } from 'node:path';
 import { Mutex } from '../../../async/mutex.ts';
+import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Requester, type ChunkTransport, isLoopbackUrl } from '../../../model/access.ts';
+import { domainNameOf } from '../../../model/domain.ts';
 import type { Member } from '../../../raft/driver/members/members.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import { sendWithin } from '../../../rpc/send-within.ts';
 import { ClusterSecret } from '../../../security/cluster-secret.ts';
+import { createDeviceAuthority, type DeviceAuthority } from '../../../security/device-authority.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import { linksToSweep } from '../../../storage/meta/access/lists.ts';
 import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/change.ts';
@@ -19,7 +22,8 @@ import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/co
 import type { VaultName } from '../../../storage/meta/core/accounts/records.ts';
 import { backupsFact, backupsOf } from '../../../storage/meta/core/backup/records.ts';
 import { encryptionFact } from '../../../storage/meta/core/encryption/records.ts';
-import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
+import { foundedFact, settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
+import { noGateway } from '../../../storage/meta/core/settings.ts';
 import { retireLastingKey } from '../../access/lasting-keys.ts';
 import type { Duty } from '../duties/duty.ts';
 import type { Proposer } from '../proposer.ts';
@@ -38,6 +42,7 @@ export interface SecretManagerDeps extends TrackerViewDeps {
 }
 
 const accessLevel = 4;
+const vaultLevel = 5;
 
 export class SecretManager implements Duty {
   readonly name = 'keys';
@@ -138,16 +143,32 @@ export class SecretManager implements Duty {
 
   /** Encrypts a secret with the vault's key. The first call generates the encryption key. */
   seal(id: string, secret: string, signal: AbortSignal): Promise<string> {
-    const { vault, drawSecret } = this.#deps;
-    return this.#mutex.run(signal, async () => {
-      const keyChange =
-        vault.seal(this.#rows(), id, secret) === undefined
-          ? vault.wrapKey(this.#rows(), this.mustSecret(), drawSecret())
-          : undefined;
-      if (keyChange !== undefined) await this.#propose(keyChange, signal);
-      const sealed = vault.seal(this.#rows(), id, secret);
-      if (sealed === undefined) throw new OffshoreError('starting', { reason: 'the secret has just changed' });
-      return sealed;
+    return this.#mutex.run(signal, () => this.#seal(id, secret, signal));
+  }
+
+  /** The CA that devices install. It is in the vault, so only a rotation after a theft discards it. */
+  deviceAuthority(): DeviceAuthority | undefined {
+    return this.#deps.vault.read<DeviceAuthority>(this.#rows(), 'device authority');
+  }
+
+  /** Holds the mutex throughout, or the key of a secret that has just been reported stolen could enter the new vault. */
+  async ensureDeviceAuthority(signal: AbortSignal): Promise<void> {
+    const { raft, clock } = this.#deps;
+    if (this.deviceAuthority() !== undefined || metaMachine(raft).level() < vaultLevel) return;
+    // The CA's names are final, and a cluster's first gateway sets the URL of links while it asks for its first pass.
+    const linkUrl = (): string => this.#rows().get(settingsFact, 'only')?.gateway ?? noGateway;
+    const hasGateway = this.#rows()
+      .get(nodesFact, 'only')
+      ?.some(({ role, state }) => role === 'gateway' && state !== 'removed');
+    const untilMs = clock.monotonicMs() + limits.gatewayUrlWaitMs;
+    while (hasGateway && linkUrl() === noGateway && clock.monotonicMs() < untilMs) await sleep(20, clock, signal);
+    await this.#mutex.run(signal, async () => {
+      await raft.readBarrier(signal);
+      if (this.deviceAuthority() !== undefined) return;
+      const name = 'device authority';
+      const devices = createDeviceAuthority(this.mustSecret(), domainNameOf(linkUrl()));
+      const sealed = await this.#seal(name, JSON.stringify(devices), signal);
+      await this.#propose({ kind: 'set-secret', name, sealed }, signal);
     });
   }
 
@@ -160,6 +181,18 @@ export class SecretManager implements Duty {
     if (secret === undefined)
       throw new OffshoreError('starting', { reason: 'the leader does not have the secret yet' });
     return secret;
+  }
+
+  async #seal(id: string, secret: string, signal: AbortSignal): Promise<string> {
+    const { vault, drawSecret } = this.#deps;
+    const keyChange =
+      vault.seal(this.#rows(), id, secret) === undefined
+        ? vault.wrapKey(this.#rows(), this.mustSecret(), drawSecret())
+        : undefined;
+    if (keyChange !== undefined) await this.#propose(keyChange, signal);
+    const sealed = vault.seal(this.#rows(), id, secret);
+    if (sealed === undefined) throw new OffshoreError('starting', { reason: 'the secret has just changed' });
+    return sealed;
   }
 
   /** False while a tracker lacks the secret, or runs an older program. */

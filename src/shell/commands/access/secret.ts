@@ -18,8 +18,9 @@ secret make      generate a secret, to be saved as secrets/1 in each tracker's d
 secret show      print the current secret
 secret check     verify your copy, read from the terminal or a pipe, and mark the secret as saved
 secret rotate    switch to a new secret and print it; nodes and users keep their access
+secret ca        print the CA certificate that devices install to trust the gateways, and its fingerprint
 Keep a copy of the secret away from the trackers: a backup cannot be restored without it.
-If the secret is compromised, run \`secret rotate --stolen\`. This revokes all keys, links and invitations, so users need new invitations to log in.`,
+If the secret is compromised, run \`secret rotate --stolen\`. This revokes all keys, links and invitations, so users need new invitations to log in. It also replaces the CA, which devices must install again.`,
     examples: [
       ['save a copy', 'secret show > /media/stick/offshore.secret'],
       ['verify the copy', 'secret check < /media/stick/offshore.secret'],
@@ -38,6 +39,7 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
       },
       { form: 'show', run: async () => this.#print(await (await this.access()).secret(this.signal)) },
       { form: 'check', run: () => this.#check() },
+      { form: 'ca', run: () => this.#printAuthority() },
       { form: 'rotate', run: () => this.#rotate() },
     ]);
   }
@@ -73,6 +75,19 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
     await this.reportSuccess({ type: 'secret-checked' }, 'Your copy matches the cluster secret');
   }
 
+  async #printAuthority(): Promise<void> {
+    const { devices } = await (await this.access()).authority(this.signal);
+    if (devices === undefined)
+      throw new OffshoreError(
+        'not-found',
+        { hint: 'It requires a closed cluster at format level 5 or later, with a gateway or an S3 role.' },
+        { message: 'This cluster has no CA for devices yet' },
+      );
+    if (this.json) return this.jsonLine({ type: 'secret-ca', ...devices });
+    await this.print(devices.certificate);
+    await this.note(`SHA-256 fingerprint: ${devices.fingerprint}`);
+  }
+
   async #rotate(): Promise<number> {
     const { number: replaces } = await this.#current();
     if (
@@ -82,7 +97,8 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
       return exitStatus.failed;
     if (!this.stolen) await replaceFirstKey(this.session, this.signal);
     const next = await (await this.access()).rotate({ replaces, why: this.stolen ? 'stolen' : 'planned' }, this.signal);
-    await this.#print(next);
+    if (this.stolen && this.json) await this.jsonLine({ type: 'secret', ...next, isCaReplaced: true });
+    else await this.#print(next);
     if (this.stolen) {
       const { logins } = this.session.deps;
       const { authority, firstKey } = mustExist(
@@ -94,6 +110,10 @@ If the secret is compromised, run \`secret rotate --stolen\`. This revokes all k
     }
     if (!this.json) await this.note(`This is secret number ${next.number}. Save it, then run: secret check`);
     if (this.stolen && !this.json) await this.note('Keep the old secret: the new one does not open existing backups.');
+    if (this.stolen && !this.json)
+      await this.note(
+        "The cluster's CA is replaced. Remove the old one from every device that has it: until then, the thief can pose as your gateways. Then install the new one from the console's login page, or from: secret ca",
+      );
     return exitStatus.ok;
   }
 }
