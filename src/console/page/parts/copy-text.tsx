@@ -5,6 +5,7 @@ import { useRef } from 'preact/hooks';
 import { isLocalUrl } from '../../../model/access.ts';
 import { Button } from './page.tsx';
 import { QrCode } from './qr-code.tsx';
+import { ReachNote } from './reach-note.tsx';
 
 export function CopyText({ label, text }: { readonly label: string; readonly text: string }) {
   const [element, isCopied] = [useRef<HTMLPreElement>(null), useSignal(false)];
@@ -29,7 +30,8 @@ export function CopyLink({ url }: { readonly url: string }) {
   return (
     <>
       <CopyText label="Link" text={url} />
-      {isLocalUrl(url) ? <p class="warning">This link works on this machine only.</p> : <QrCode text={url} />}
+      <ReachNote url={url} />
+      {!isLocalUrl(url) && <QrCode text={url} />}
     </>
   );
 }

@@ -4,6 +4,7 @@ import { showConfirmation } from '../parts/dialog.tsx';
 import { invalidInput } from '../parts/fields.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
+import { ReachNote } from '../parts/reach-note.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { attempt, notice } from '../state/notice.ts';
@@ -11,13 +12,14 @@ import { displayNameOf } from '../state/people.ts';
 import { href, nameOf } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
 import { useQuery } from '../state/use-query.ts';
-import { neverExpires, showLink } from './share-dialog.tsx';
+import { linkBase, neverExpires, showLink } from './share-dialog.tsx';
 
 const accessLabels = { read: 'View and download', write: 'Upload this file', add: 'Upload files' };
 
 export function Links() {
   const isClosed = currentUser.value?.key !== undefined;
   const links = useQuery('links', isClosed ? {} : undefined);
+  const gateway = useQuery('linkGateway', links.items.length > 0 ? {} : undefined).item;
   const mayRevokeAll = currentUser.value?.rank === 'root' && (!isClosed || links.items.length > 1);
   return (
     <Page
@@ -25,6 +27,7 @@ export function Links() {
       description="Shared links let people view a file or folder, or upload files, without logging in."
       actions={mayRevokeAll && <Button onClick={() => confirmRevoke(undefined)}>Revoke all links</Button>}
     >
+      {gateway !== undefined && <ReachNote url={linkBase(gateway.url)} subject="Each link" />}
       {isClosed ? (
         <Table
           query={links}

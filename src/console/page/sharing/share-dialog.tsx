@@ -45,12 +45,15 @@ export function neverExpires(endsMs: number): boolean {
   return endsMs - Date.now() > neverMs / 2;
 }
 
+/** A gateway on the loopback address is of no use to other people. */
+export function linkBase(gateway: string | undefined): string {
+  return gateway === undefined || isLocalUrl(gateway) ? location.origin + base : gateway;
+}
+
 export function showLink(
   { path, kind, endsMs, hasPassword }: Pick<Item<'links'>, 'path' | 'kind' | 'endsMs' | 'hasPassword'>,
   url: NonNullable<Item<'linkUrl'>>,
 ): void {
-  // A gateway on the loopback address is of no use to other people.
-  const gateway = url.gateway === undefined || isLocalUrl(url.gateway) ? location.origin + base : url.gateway;
   void showDialog(
     `Link to “${nameOf(path)}”`,
     <>
@@ -59,7 +62,7 @@ export function showLink(
         {kind === 'read' ? 'view and download this item' : 'upload files here'} until{' '}
         {neverExpires(endsMs) ? 'you revoke it' : exactText(endsMs).replace(/:\d\d$/, '')}.
       </p>
-      <CopyLink url={gateway + url.path} />
+      <CopyLink url={linkBase(url.gateway) + url.path} />
       <CloseButton />
     </>,
   );
