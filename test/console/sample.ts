@@ -5,6 +5,7 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { rootOf, type ShellHost, ShellUser } from '../access/shell-user.ts';
+import { saveSecret } from '../backup/targets.ts';
 
 export const hostileName = '<img src=x onerror=alert(1)>';
 const dayMs = 86_400_000;
@@ -98,5 +99,8 @@ grant view Documents/Taxes ben
     share Photos
     share --method PUT Inbox
     echo 'open sesame' | share --password --expires 30d Documents/Letter.txt`);
+  // The rotation leaves the secret unsaved again, as the setup finds it.
+  await saveSecret(cluster);
+  await rootOf(cluster).script(`backup add usb ${cluster.path('usb')}; backup now usb; secret rotate`);
   return { anna, links: output.match(/^http\S+/gm) ?? [] };
 }

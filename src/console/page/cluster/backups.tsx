@@ -7,9 +7,10 @@ import { Icon } from '../parts/icon.tsx';
 import { Button, Card, Empty, ErrorMessage, Page, Table } from '../parts/page.tsx';
 import { call, type CallParams, type Item } from '../state/api.ts';
 import { attempt } from '../state/notice.ts';
-import { href } from '../state/router.ts';
+import { href, route } from '../state/router.ts';
 import { status } from '../state/change-feed.ts';
 import { useQuery } from '../state/use-query.ts';
+import { BackupBrowse, browseHref, Restores } from './backup-browse.tsx';
 import { showAddBackupDialog, showEditBackupDialog, showSkipDialog } from './backup-dialogs.tsx';
 
 type Target = Item<'backups'>['targets'][number];
@@ -18,6 +19,11 @@ const change = (request: CallParams<'changeBackups'>['change']) =>
   attempt('Could not update the backup', () => call('changeBackups', { change: request }));
 
 export function Backups() {
+  const name = route.value.query.get('name');
+  return name === null ? <Targets /> : <BackupBrowse name={name} />;
+}
+
+function Targets() {
   const { item, failure } = useQuery('backups', {}, 3000);
   const isSecretSaved = status.value?.secret?.copy !== 'unsaved';
   const names = item?.targets.map(({ settings }) => settings.name) ?? [];
@@ -36,6 +42,7 @@ export function Backups() {
       }
     >
       <ErrorMessage failure={failure} />
+      <Restores />
       {!isSecretSaved && (
         <p class="callout is-look">
           <Icon name="warning" />
@@ -124,6 +131,9 @@ function TargetCard({
       }
       actions={
         <>
+          <a class="button" href={browseHref(name)} aria-label={`Browse ${name}`}>
+            Browse
+          </a>
           {isActive && (
             <Button isDisabled={isDue} onClick={() => change({ kind: 'report', name, report: { dueMs: nowMs } })}>
               {isDue ? 'Pending…' : 'Back up now'}

@@ -1,6 +1,6 @@
 // Routes for off-site backup targets. Trackers store the settings, secrets and reports, and never contact a target.
 
-import type { Hono } from 'hono';
+import type { Context, Hono } from 'hono';
 import { unreachable } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
@@ -24,7 +24,7 @@ import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
 import type { RoleDeps } from '../../role.ts';
 import type { AdmissionDeps } from '../access/admission.ts';
 import { auditCommand, nowOf, proposeAccessChange, readRows } from '../access/route-helpers.ts';
-import { toSecretResponse } from '../access/secret-api.ts';
+import { mustBeTrustedWithSecret, toSecretResponse } from '../access/secret-api.ts';
 import type { AccountApiDeps } from '../accounts/account-api.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Proposer } from '../proposer.ts';
@@ -52,6 +52,7 @@ export function mountBackupTargetApi(
   mount(app, 'changeBackups', async (c, signal) => {
     const change = await readJson(c, backupChangeRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
+    mustAuthorize(c, change);
     if (change.kind !== 'report' && change.kind !== 'risk')
       await auditCommand(c, deps, await readRows(deps, signal, (rows) => validate(rows, change)), signal);
     await deps.proposer.one({ kind: 'backup', change }, signal, 'frees');
@@ -67,6 +68,7 @@ export function mountBackupTargetApi(
   mount(app, 'backupAccess', async (c, signal) => {
     const { name } = await readJson(c, backupAccessRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
+    mustBeTrustedWithSecret(c);
     const access = await readRows(deps, signal, (rows) => {
       const { url } = mustTarget(rows, name);
       const secrets = deps.vault.read<TargetSecrets>(rows, `backup ${name}`);
@@ -76,7 +78,9 @@ export function mountBackupTargetApi(
       throw new OffshoreError('precondition-failed', { hint }, { message: `The backup target ${name} has no key` });
     });
     const use = `${frameOf(c).caller.by?.id} ${name} ${access.secret.number}`;
-    if (!audited.has(use)) await auditCommand(c, deps, `read the secret and the key of backup ${name}`, signal);
+    const what = frameOf(c).caller.isMediated ? 'opened backup' : 'read the secret and the key of backup';
+    if (!audited.has(use))
+      await auditCommand(c, deps, `${what} ${name}${frameOf(c).caller.isMediated ? ' in the console' : ''}`, signal);
     audited.set(use, true);
     return answerJson(c, access satisfies BackupAccess);
   });
@@ -101,6 +105,17 @@ export function measureBackups(rows: Rows, { metrics, clock }: Pick<RoleDeps, 'm
     const ageMs = Math.abs(clock.wallMs() - (report.completeMs ?? report.addedMs));
     metrics.set('offshore_backup_age_seconds', { target: settings.name }, Math.round(ageMs / 1000));
   }
+}
+
+/** An administrator who chose a backup's key could read it. One who wrote its reports could hide that it fails. */
+function mustAuthorize(c: Context, change: BackupChangeRequest): void {
+  if (frameOf(c).caller.parties.includes('root')) return;
+  if (change.kind === 'set-target' && change.secrets !== undefined) mustBeTrustedWithSecret(c);
+  const isRunners =
+    change.kind === 'report'
+      ? Object.keys(change.report).some((field) => field !== 'dueMs')
+      : change.kind === 'risk' || change.kind === 'finish-restore';
+  if (isRunners) throw new OffshoreError('permission-denied', { hint: 'Only root can run backups and refills.' });
 }
 
 /** Returns the text of the audit record. */

@@ -43,7 +43,8 @@ backup fetch TARGET FILE         download the metadata, to restore a whole clust
 backup refill [TARGET]           store the file contents that this cluster lacks
 
 TARGET is a NAME or a LOCATION. Reading a LOCATION needs no cluster, only the cluster secret, from
-OFFSHORE_SECRET_FILE or a prompt. Everything else requires root. The key of a bucket comes from
+OFFSHORE_SECRET_FILE or a prompt. Administrators can list, change and remove targets,
+and use the console for the rest. Everything else requires root. The key of a bucket comes from
 AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a prompt. To change it, add the target again.
 
 \`verify NAME\` also repairs. It exits with 1 if it found damage, and with 9 if a point has lost data.`,
