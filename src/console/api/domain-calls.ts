@@ -4,8 +4,8 @@ import { setDomainRequest } from '../../protocol/domain-api.ts';
 import { unaryCall } from './call.ts';
 
 export const domainCalls = {
-  domain: unaryCall('root', {}, async (_, { files, signal }) => ({ domain: await files.accounts.domain(signal) })),
-  setDomain: unaryCall('root', setDomainRequest.entries, (request, { files, signal }) =>
+  domain: unaryCall('admin', {}, async (_, { files, signal }) => ({ domain: await files.accounts.domain(signal) })),
+  setDomain: unaryCall('admin', setDomainRequest.entries, (request, { files, signal }) =>
     files.accounts.setDomain(request, signal),
   ),
 };
