@@ -11,7 +11,7 @@ export interface Subject {
   readonly name: string;
   /** From `certifiedAddressOf`. */
   readonly address?: string | undefined;
-  /** A name that root has chosen. It replaces `serverName`. */
+  /** A name that root has chosen. It is certified besides `serverName`. */
   readonly hostName?: string;
 }
 
@@ -78,7 +78,7 @@ export function issueCertificate(
     der(tags.sequence, oid(type), ...critical, der(tags.octets, value));
   const addresses =
     subject.address === undefined ? [] : [der(tags.address, Buffer.from(subject.address.split('.').map(Number)))];
-  const hostName = der(tags.hostName, Buffer.from(subject.hostName ?? serverName));
+  const names = [serverName, subject.hostName ?? []].flat().map((name) => der(tags.hostName, Buffer.from(name)));
   // Strict verifiers require both key identifiers, and the key usage of an authority (RFC 5280, 4.2.1.1 to 4.2.1.3).
   const extensions = [
     extension(oids.subjectKeyId, der(tags.octets, keyIdOf(publicKey))),
@@ -88,7 +88,7 @@ export function issueCertificate(
           extension(oids.basicConstraints, der(tags.sequence, derTrue), derTrue),
           extension(oids.keyUsage, der(tags.bits, caKeyUsage), derTrue),
         ]
-      : [extension(oids.subjectAltName, der(tags.sequence, hostName, ...addresses))]),
+      : [extension(oids.subjectAltName, der(tags.sequence, ...names, ...addresses))]),
   ];
   const body = der(
     tags.sequence,

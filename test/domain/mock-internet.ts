@@ -87,6 +87,11 @@ export class MockInternet {
     return `${this.#folder}/root.pem`;
   }
 
+  /** Of Pebble's own HTTPS. */
+  get serverFiles(): { readonly chain: string; readonly key: string } {
+    return { chain: `${this.#folder}/server.pem`, key: `${this.#folder}/server.key` };
+  }
+
   /** As Pebble has counted them. */
   get orders(): number {
     return this.#log.match(/Added order /g)?.length ?? 0;

@@ -1,5 +1,6 @@
 // `offshore domain` on a machine that runs `serve`, with Pebble and mock DNS providers. The tests share one cluster.
 
+import { X509Certificate } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -76,7 +77,7 @@ skipGroupIf(missingProgram('pebble'), () => {
     );
   });
 
-  test('a damaged copy of the certificate is fetched again, and no log has the token', async () => {
+  test('a damaged copy of the certificate is fetched again, also with --certificate, and no log has the token', async () => {
     internet.providers.isFailing = true;
     assert.match((await set(name)).stderr, /HTTP status 403: Account locked: Token …/);
     internet.providers.isFailing = false;
@@ -85,8 +86,10 @@ skipGroupIf(missingProgram('pebble'), () => {
     assert.not.match(stdout + stderr, internet.providers.token);
     const copy = cluster.path('pc1/gateway/domain.json');
     writeFileSync(copy, readFileSync(copy).subarray(0, 100));
-    await start();
+    await start(`--certificate=${internet.serverFiles.chain}`, `--certificate-key=${internet.serverFiles.key}`);
     await until(async () => (await served(name)).isTrusted);
+    const own = new X509Certificate(readFileSync(internet.serverFiles.chain));
+    assert.is((await served('other.example.test')).fingerprint, own.fingerprint256);
   });
 
   test('the domain survives a new secret, but after a theft it needs a new token', async () => {

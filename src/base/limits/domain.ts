@@ -3,7 +3,7 @@
 import { day, hour, minute, second } from './measures.ts';
 
 export const domainLimits = {
-  /** How often the leader checks the gateway that the name points at. After two failed checks, the name moves. */
+  /** How often the leader checks the gateway that the name points at. If it stays down that long, the name moves. */
   domainCheckMs: 10 * second,
   /** How often a public name is compared with the router's address. */
   domainPublicCheckMs: 5 * minute,

@@ -118,7 +118,7 @@ export class DomainCertificate implements ServerTls {
       return false;
     }
     this.#version = version;
-    allowClusterName(certificate?.name);
+    allowClusterName(certificate?.key === undefined ? undefined : certificate.name);
     return true;
   }
 

@@ -13,9 +13,13 @@ export function allowHostNames(names: Iterable<string>): void {
   for (const name of names) allowedNames.add(hostOf(name.replace(/^[a-z]+:\/\//i, '')));
 }
 
-/** Called when the name in the cluster's certificate changes. */
+/** Called when this process gets a publicly trusted certificate for the cluster's domain, or loses it. */
 export function allowClusterName(name: string | undefined): void {
   clusterName = name;
+}
+
+export function isClusterName(host: string): boolean {
+  return hostOf(host) === clusterName;
 }
 
 /** `host` is the value of the Host header, with or without a port. */

@@ -26,7 +26,8 @@ export interface AddressDutyDeps {
 /** What one leader has seen under one version of the settings. */
 interface Observations {
   readonly id: string;
-  wasDown: boolean;
+  /** Since when the gateway that the name points at has not responded. */
+  downSinceMs: number | undefined;
   nextUpdateMs: number;
   nextLookupMs: number;
   isUnresolved: boolean;
@@ -59,7 +60,7 @@ export class AddressDuty implements Duty {
   #observations({ settings, term }: Mandate): Observations {
     const id = `${settings.id} ${term}`;
     if (this.#seen?.id !== id)
-      this.#seen = { id, wasDown: false, nextUpdateMs: 0, nextLookupMs: 0, isUnresolved: false };
+      this.#seen = { id, downSinceMs: undefined, nextUpdateMs: 0, nextLookupMs: 0, isUnresolved: false };
     return this.#seen;
   }
 
@@ -88,15 +89,18 @@ export class AddressDuty implements Duty {
 
   /** The name stays where it is while that gateway runs, and while no other one does. */
   async #chooseGateway(current: string | undefined, seen: Observations): Promise<string> {
-    const { store, finder } = this.#deps;
+    const { store, finder, clock } = this.#deps;
     const all = store.gateways.filter(({ hostname }) => isIPv4(hostname));
     // Links contain the port, so the name cannot move to a gateway with another one.
     const samePort = all.filter(({ port }) => port === this.#port());
     const candidates = samePort.length > 0 ? samePort : all;
     const own = candidates.find(({ hostname }) => hostname === current);
-    const wasDown = seen.wasDown;
-    seen.wasDown = own !== undefined && !(await finder.isUp(own.origin));
-    if (own !== undefined && !(wasDown && seen.wasDown)) return own.hostname;
+    if (own !== undefined) {
+      const nowMs = clock.monotonicMs();
+      seen.downSinceMs = (await finder.isUp(own.origin)) ? undefined : (seen.downSinceMs ?? nowMs);
+      if (nowMs - (seen.downSinceMs ?? nowMs) < domainLimits.domainCheckMs) return own.hostname;
+    }
+    seen.downSinceMs = undefined;
     const areUp = await Promise.all(candidates.map(({ origin }) => finder.isUp(origin)));
     const chosen = candidates[areUp.indexOf(true)] ?? own ?? candidates[0];
     if (chosen !== undefined) return chosen.hostname;

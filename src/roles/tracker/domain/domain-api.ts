@@ -133,7 +133,7 @@ export function domainStatusOf(deps: DomainApiDeps): DomainStatus | undefined {
 }
 
 function unresolvedText(name: string): string {
-  return `The name does not resolve to this address on your network. If that lasts for more than a few minutes, the router blocks it: add ${name} to the exceptions of its DNS rebind protection`;
+  return `The name does not resolve to this address on your network. If that lasts for minutes while the internet works, the router blocks it: add ${name} to the exceptions of its DNS rebind protection`;
 }
 
 async function mustBeUsable(c: Context, settings: DomainSettings, signal: AbortSignal): Promise<void> {
