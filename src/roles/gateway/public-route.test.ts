@@ -2,6 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { allowClusterName } from '../http/host-names.ts';
 import { type PublicRoute, publicRouteOf } from './public-route.ts';
 
 interface ConnectionOptions {
@@ -29,6 +30,13 @@ test("plain HTTP to the gateway's own https address is not encrypted", () => {
   );
   assert.is(routeOf('https://nas:7200', { host: 'nas:7200' }, { protocol: 'tls' }).security, 'tls');
   assert.is(routeOf('https://nas:7200', { host: 'localhost:7200' }).security, 'local');
+});
+
+test("plain HTTP to the cluster's domain, through a forwarded port 80, is not encrypted", () => {
+  allowClusterName('smith.dedyn.io');
+  const { security } = routeOf('https://smith.dedyn.io', { host: 'smith.dedyn.io' });
+  allowClusterName(undefined);
+  assert.is(security, 'plain');
 });
 
 test('a TLS proxy is recognized by Host or X-Forwarded-Proto, and a plain HTTP proxy does not count as encrypted', () => {

@@ -3,7 +3,7 @@
 
 import type { HeaderGetter } from '../../http/conditions.ts';
 import type { HttpPeer } from '../../http/service.ts';
-import { isAllowedHost } from '../http/host-names.ts';
+import { isAllowedHost, isClusterName } from '../http/host-names.ts';
 
 /** `plain`: unencrypted HTTP from another machine. */
 export type ConnectionSecurity = 'tls' | 'local' | 'plain';
@@ -51,7 +51,7 @@ export function publicRouteOf(
   // gateway itself.
   const mayBeOwnUrl =
     Number(/:(\d+)$/.exec(publicHost)?.[1] ?? 443) === peer.localPort ||
-    (hasCertificate && !loopbackAddress.test(peer.address));
+    ((hasCertificate || isClusterName(publicHost)) && !loopbackAddress.test(peer.address));
   const isBehindTls = scheme === 'https' && forwardedScheme === undefined && host === publicHost && !mayBeOwnUrl;
   return { security: isBehindTls ? 'tls' : 'plain', base };
 }
