@@ -52,7 +52,13 @@ export const views: readonly ConsoleView[] = [
   { name: 'search', path: '/search/?words=t', text: /results found\./ },
   { name: 'activity', path: '/activity/home/anna', text: /created the folder/ },
   { name: 'trash', path: '/trash', text: 'Old draft.txt' },
-  { name: 'links', path: '/links', text: 'Inbox' },
+  { name: 'links', path: '/links', text: 'Each link works' },
+  {
+    name: 'link-dialog',
+    path: '/links',
+    text: 'This link works',
+    steps: (tab) => tab.button('Copy link').first().click(),
+  },
   {
     name: 'connect',
     path: '/connect',
@@ -115,6 +121,24 @@ export const views: readonly ConsoleView[] = [
         steps: (tab) => tab.choose('More actions for ben', 'Remove'),
       },
       { name: 'backups', path: '/cluster/backups', text: 'Skipped folders' },
+      { name: 'backup-points', path: '/cluster/backups?name=usb', text: 'Complete' },
+      { name: 'backup-folder', path: '/cluster/backups?name=usb&point=1&path=/home/anna/Documents', text: 'Taxes' },
+      {
+        name: 'backup-restore',
+        path: '/cluster/backups?name=usb&point=1&path=/home/ben',
+        text: 'Nothing is overwritten',
+        steps: (tab) => tab.button('Restore Garden plans').click(),
+      },
+      {
+        name: 'backup-restored',
+        path: '/cluster/backups?name=usb&point=1&path=/home/ben',
+        text: /^Restored/,
+        steps: (tab) =>
+          tab
+            .button('Restore Garden plans')
+            .click()
+            .then(() => tab.button('Restore').click()),
+      },
       { name: 'alarms', path: '/cluster/alarms', text: 'Webhook URL' },
       { name: 'settings', path: '/cluster/settings', text: 'Single sign-on' },
       {
@@ -137,6 +161,7 @@ export const views: readonly ConsoleView[] = [
 export function publicViews([photos = '', inbox = '', locked = '']: readonly string[]): readonly ConsoleView[] {
   return [
     { name: 'login', path: '/', text: 'Log in with a link' },
+    { name: 'certificate', path: '/certificate', text: 'SHA-256 fingerprint' },
     { name: 'link', path: photos, text: 'Download all as a zip' },
     {
       name: 'link-viewer',
