@@ -1,5 +1,5 @@
-// From where a link can be opened, judged by its host, and what the shell and the console say about it. A name that
-// cannot be resolved counts as public, so that a broken resolver causes no false warning.
+// From where a link can be opened, judged by its host, and what the shell and the console say about it.
+// Resolving a name is left to the caller.
 
 export type LinkReach = 'machine' | 'network' | 'anywhere';
 
@@ -21,14 +21,18 @@ const privateName = /^[^.]+$|\.(?:local|lan|home|internal|localdomain|home\.arpa
 /** RFC 2606. */
 const reservedName = /(?:^|\.)(?:test|example|invalid|example\.(?:com|net|org))$/;
 
-export async function reachOfLink(url: string, lookUp?: LookUpHost): Promise<LinkReach> {
+/** Returns the host if it must be resolved first. */
+export function judgeLink(url: string): LinkReach | { readonly host: string } {
   const [, ipv6, name = ''] = /^https?:\/\/(?:\[([^\]]+)\]|([^/:?#]+))/.exec(url.toLowerCase()) ?? [];
   const host = name.replace(/\.$/, '');
   if (ipv6 !== undefined || /^[\d.]+$/.test(host)) return reachOfAddress(ipv6 ?? host);
   if (/(?:^|\.)localhost$/.test(host)) return 'machine';
   if (privateName.test(host)) return 'network';
-  const addresses = host === '' || reservedName.test(host) ? [] : ((await lookUp?.(host)) ?? []);
-  // Other machines may resolve the name differently, so loopback addresses do not prove `machine`.
+  return host === '' || reservedName.test(host) ? 'anywhere' : { host };
+}
+
+/** Other machines may resolve the name differently, so loopback addresses do not prove `machine`. */
+export function reachOfAddresses(addresses: readonly string[]): LinkReach {
   return addresses.length > 0 && addresses.every((each) => reachOfAddress(each) !== 'anywhere')
     ? 'network'
     : 'anywhere';
@@ -37,4 +41,9 @@ export async function reachOfLink(url: string, lookUp?: LookUpHost): Promise<Lin
 function reachOfAddress(text: string): LinkReach {
   const address = text.replace(/^::ffff:(?=\d+\.)/, '');
   return loopback.test(address) ? 'machine' : privateAddress.test(address) ? 'network' : 'anywhere';
+}
+
+export async function reachOfLink(url: string, lookUp?: LookUpHost): Promise<LinkReach> {
+  const verdict = judgeLink(url);
+  return typeof verdict === 'string' ? verdict : reachOfAddresses((await lookUp?.(verdict.host)) ?? []);
 }

@@ -2,12 +2,11 @@
 
 import { lookup, Resolver } from 'node:dns/promises';
 import { limits } from '../../base/limits.ts';
-import type { LookUpHost } from '../../model/link-reach.ts';
 
 /** A lookup occupies one of the few threads that also read disks, and cannot be cancelled. So only one runs. */
 let running: { readonly host: string; readonly addresses: Promise<readonly string[]> } | undefined;
 
-export const lookUpHost: LookUpHost = async (host) => {
+export async function lookUpHost(host: string): Promise<readonly string[]> {
   running ??= {
     host,
     addresses: addressesOf(host).finally(() => {
@@ -20,7 +19,7 @@ export const lookUpHost: LookUpHost = async (host) => {
     const timer = setTimeout(resolve, limits.linkLookupMsMax, []);
     void addresses.then(resolve).finally(() => clearTimeout(timer));
   });
-};
+}
 
 async function addressesOf(host: string): Promise<readonly string[]> {
   const addresses = (await lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);

@@ -3,7 +3,7 @@
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { invitationString } from '../../../model/access-strings.ts';
 import { toLoginCode } from '../../../model/console.ts';
-import { reachOfLink } from '../../../model/link-reach.ts';
+import { reachOfLink } from '../../../client/reach-of-link.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { Option } from '../../framework/base-command.ts';

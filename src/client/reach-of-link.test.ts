@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { reachOfLink } from './link-reach.ts';
+import { reachOfLink } from './reach-of-link.ts';
 
 const hosts = {
   machine: ['127.0.0.1', '127.8.0.1', 'localhost', 'a.LOCALHOST', '[::1]', '0.0.0.0', '[::ffff:127.0.0.1]'],
