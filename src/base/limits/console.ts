@@ -18,6 +18,9 @@ export const consoleLimits = {
   /** nginx closes a response that has been idle for a minute. */
   consoleKeepAliveMs: 15 * second,
   consoleSweepMs: 6 * hour,
+  /** A purge starts a sweep, at most this often, and a second one later. */
+  consoleSweepRestMs: minute,
+  consoleSweepAgainMs: 10 * minute,
   thumbnailBytesMax: 64 * KiB,
   /** The area of a generated thumbnail. Its quality is lowered until it fits the size: 200 tiles take under 6 MB. */
   thumbnailPixels: 384 * 288,
@@ -27,7 +30,7 @@ export const consoleLimits = {
   picturePixelsMax: 52_000_000,
   /** Of a progressive JPEG. Each scan may cover all pixels, and encoders write about ten. */
   pictureScansMax: 64,
-  pictureDecodeMsMax: 15 * second,
+  pictureDecodeMsMax: 30 * second,
   /** A decoder's WebAssembly memory. With less than 4 GiB, a machine allows an eighth of its own, and fewer pixels. */
   pictureMemoryBytesMax: 512 * MiB,
   /** The part of a larger file that is searched for a preview. */

@@ -59,7 +59,7 @@ test('the sweep makes old thumbnail directories private, and removes a directory
   );
 });
 
-test('a follower does not spin, although the interval of this duty exceeds the safety period', async () => {
+test('a follower does not spin, although the interval of a duty exceeds the safety period', async () => {
   const world = await TrackerWorld.ready();
   const stopping = new AbortController();
   let reads = 0;
@@ -69,7 +69,7 @@ test('a follower does not spin, although the interval of this duty exceeds the s
   };
   const log = openLog({ node: 't1', level: 'info' }, { sink: () => undefined, clock: world.clock });
   const running = runDuty(
-    dutyOn(world),
+    { name: 'slow', restMs: day, wokenBy: ['any-entry'], round: async () => undefined },
     { leadership, wakeUps: world.wakeUps, clock: world.clock, log },
     stopping.signal,
   );

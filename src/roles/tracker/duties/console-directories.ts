@@ -7,6 +7,7 @@ import { limits } from '../../../base/limits.ts';
 import { piecesPath, systemPath, thumbnailsPath } from '../../../model/console.ts';
 import type { DirectoryEntry } from '../../../model/node-info.ts';
 import type { Operation, OperationId } from '../../../model/operation.ts';
+import { purgedFact } from '../../../storage/meta/core/accounts/records.ts';
 import { hex } from '../../../storage/meta/core/records/key.ts';
 import { contentIndexTable } from '../../../storage/meta/core/records/records-names.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
@@ -28,9 +29,12 @@ export interface ConsoleDirectoriesDeps extends AccessRouteDeps {
 
 export class ConsoleDirectories implements Duty {
   readonly name = 'console';
-  readonly restMs = limits.consoleSweepMs;
-  readonly wokenBy = ['any-entry'] as const;
+  readonly restMs = limits.consoleSweepRestMs;
+  readonly safetyMs = limits.consoleSweepMs;
+  /** A picture that is deleted forever takes its thumbnail with it. */
+  readonly wokenBy = [purgedFact];
   readonly #deps: ConsoleDirectoriesDeps;
+  #purgeSwept: number | undefined;
 
   constructor(deps: ConsoleDirectoriesDeps) {
     this.#deps = deps;
@@ -45,7 +49,8 @@ export class ConsoleDirectories implements Duty {
     await this.#run([...shared, { kind: 'set-retention', path: systemPath, retention: { ageMs: 0 } }], signal);
   }
 
-  async round(_: unknown, signal: AbortSignal): Promise<undefined> {
+  async round(_: unknown, signal: AbortSignal): Promise<number | undefined> {
+    const purge = metaMachine(this.#deps.raft).rows.get(purgedFact, 'only');
     const now = await this.#deps.proposer.time.safeTime(signal);
     const paths = metaMachine(this.#deps.raft).level() < 4 ? [] : await this.#read((view) => editLocksDue(view, now));
     if (paths.length > 0) await this.#deps.proposer.one({ kind: 'expire-locks', paths }, signal, 'frees');
@@ -61,7 +66,10 @@ export class ConsoleDirectories implements Duty {
         : { kind: 'set-attributes', path, change: { mode: 0o700 }, follow: 'none' };
     });
     for (const path of userDirectories) await this.#sweep(path, isUnused, signal);
-    return undefined;
+    if (purge === this.#purgeSwept) return undefined;
+    this.#purgeSwept = purge;
+    // The files of a purged directory stay in the content index until garbage collection has reached them.
+    return limits.consoleSweepAgainMs;
   }
 
   async #sweep(
