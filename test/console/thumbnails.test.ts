@@ -1,5 +1,6 @@
 // Tests the thumbnails that a real gateway generates, for guests and for users. `npm run prove -- gallery` measures them.
 
+import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { refusedThumbnailHeader } from '../../src/model/thumbnail.ts';
@@ -57,6 +58,7 @@ test("a guest's tile is small, upright and free of metadata, and follows an over
   assert.ok(first.bytes.length < scene.length / 3);
   assert.not.match(first.bytes.toString('latin1'), /Exif|where it was taken/);
   assert.is((await revalidate()).status, 304);
+  assert.not.match(readFileSync(`${cluster.dir}/logs/tracker-1.log`, 'utf8'), 'access.refused');
 
   await tileOf('a.jpg', withExif(scene, exif(3)));
 
