@@ -110,11 +110,6 @@ export class Thumbnails {
   }
 }
 
-export const storedThumbnails: CallerThumbnails = async ({ file }, files, signal) => {
-  const jpeg = await storedThumbnail(file.node, files, signal);
-  return jpeg === undefined ? { kind: 'unsupported' } : { kind: 'stored', jpeg };
-};
-
 export function thumbnailReply(
   { query, header }: Pick<HttpRequest, 'query' | 'header'>,
   { node }: RemoteFile,

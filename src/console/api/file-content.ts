@@ -1,7 +1,7 @@
 // `/files/PATH`: the content of a current or past file, its thumbnail, or a folder as a zip.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
-import { type CallerThumbnails, storedThumbnails, thumbnailReply } from '../../gateway/thumbnails.ts';
+import { type CallerThumbnails, thumbnailReply } from '../../gateway/thumbnails.ts';
 import { readNames } from '../../http/core/names-in-url.ts';
 import { download } from '../../http/download.ts';
 import { pathOfNames, type HttpRequest } from '../../http/request.ts';
@@ -13,7 +13,7 @@ import { maybeStoreThumbnail } from './uploads.ts';
 export async function serveFileContent(
   request: HttpRequest,
   context: ConsoleCallContext,
-  thumbnails: CallerThumbnails = storedThumbnails,
+  thumbnails: CallerThumbnails,
 ): Promise<HttpReply> {
   const { query, signal } = request;
   const names = readNames(request.path.slice('/files'.length))?.names;

@@ -7,7 +7,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { answerShared, linkMethods, refuseShared } from '../../gateway/answer-shared.ts';
-import { storedThumbnails, type Thumbnails } from '../../gateway/thumbnails.ts';
+import type { Thumbnails } from '../../gateway/thumbnails.ts';
 import { readNames } from '../../http/core/names-in-url.ts';
 import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
@@ -29,7 +29,7 @@ export interface LinkServiceDeps {
   readonly links?: Pick<ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>, 'acquire'> | undefined;
   /** Verifies the passwords of links. */
   readonly trackers?: TrackerClient;
-  readonly thumbnails?: Thumbnails;
+  readonly thumbnails: Thumbnails;
   readonly log: Logger;
 }
 
@@ -69,8 +69,7 @@ export class LinkService implements HttpService {
     const pooled = record.link === undefined ? undefined : this.#deps.links?.acquire(credential, owner);
     if (pooled !== undefined) request.atEnd(pooled.release);
     const files = pooled?.client.files ?? this.#deps.files;
-    const thumbnails =
-      this.#deps.thumbnails?.forCaller({ user: owner, credential: record.link ?? token }) ?? storedThumbnails;
+    const thumbnails = this.#deps.thumbnails.forCaller({ user: owner, credential: record.link ?? token });
     return answerShared(
       { ...request, token, place },
       share,

@@ -18,7 +18,7 @@ export function openThumbnails({ clock, log }: Pick<RoleDeps, 'clock' | 'log'>):
       clock,
       decode: (picture, signal) =>
         decodeInThread({ picture, memoryBytesMax }, { clock, folder: __dirname }, signal).catch((error: unknown) => {
-          if (!signal.aborted) log.warn('share.failed', errorFields(error));
+          if (!signal.aborted) log.warn('thumbnail.failed', errorFields(error));
           return { kind: 'stopped' };
         }),
     },
