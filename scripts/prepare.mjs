@@ -17,7 +17,8 @@ checkNode();
 if (hasJustInstalled()) markInstalled(root);
 else maybeInstall();
 // An earlier build lacks the new addons.
-if (isForNpm && process.env.npm_command === 'pack' && installFfiAddons()) rmSync(join(root, 'dist/offshore'), { force: true });
+if (isForNpm && process.env.npm_command === 'pack' && installFfiAddons())
+  rmSync(join(root, 'dist/offshore'), { force: true });
 maybeBuild();
 if (isForNpm) maybeUnlinkCopy();
 

@@ -77,6 +77,15 @@ skipGroupIf(missingForUserMount(), () => {
     assert.match(output, /install fuse3\n0\n$/);
   });
 
+  test('a closed /dev/fuse and the mount of another user are explained', async () => {
+    await user.bashAsRoot('chmod 600 ../dev/fuse; offshore mount --detach mnt', { OFFSHORE_KEY: keys.root });
+    const output = await outputOf('offshore umount mnt; mkdir second; offshore mount second');
+    const remedies = await user.bashAsRoot('chmod 666 ../dev/fuse && offshore umount mnt');
+
+    assert.match(output, /mounted by another user\n +Use sudo[^]*chmod 666 \/dev\/fuse/);
+    assert.is(remedies.code, 0, remedies.stderr);
+  });
+
   test('allow_other works once /etc/fuse.conf permits it, as the refusal says', async () => {
     await user.bashAsRoot(': > fuse.conf; mount --bind fuse.conf /etc/fuse.conf');
     assert.match(

@@ -51,8 +51,8 @@ export class UnprivilegedUser implements AsyncDisposable {
   }
 
   /** Runs a bash script in the user's home, with `offshore` on the PATH. */
-  bash(script: string, variables: Readonly<Record<string, string>> = {}): Promise<Ran> {
-    return this.#enter([...asUser, 'bash', '-c', `cd && ${script}`], variables);
+  bash(script: string, variables: Readonly<Record<string, string>> = {}, timeoutMs?: number): Promise<Ran> {
+    return this.#enter([...asUser, 'bash', '-c', `cd && ${script}`], variables, timeoutMs);
   }
 
   /** Runs a bash script as root, in the user's namespaces. */
@@ -67,9 +67,9 @@ export class UnprivilegedUser implements AsyncDisposable {
     await once(this.#holder, 'exit');
   }
 
-  #enter(command: readonly string[], variables: Readonly<Record<string, string>>): Promise<Ran> {
+  #enter(command: readonly string[], variables: Readonly<Record<string, string>>, timeout = 240_000): Promise<Ran> {
     const PATH = `${join(this.#folder, 'bin')}:${dirname(process.execPath)}:${process.env['PATH']}`;
-    const options = { env: { PATH, HOME: this.home, LC_ALL: 'C', ...variables }, timeout: 240_000, maxBuffer: 1 << 26 };
+    const options = { env: { PATH, HOME: this.home, LC_ALL: 'C', ...variables }, timeout, maxBuffer: 1 << 26 };
     return new Promise((resolve) => {
       const args = [`--target=${this.#holder.pid}`, '--mount', '--net', ...command];
       const child = execFile('nsenter', args, options, (_error, stdout, stderr) =>

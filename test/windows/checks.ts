@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { dirname } from 'node:path';
 import { backUp, saveSecret } from '../backup/targets.ts';
 import { hashFile, type LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
+import { freePorts } from '../support/free-ports.ts';
 import { installed, type Wine, type WineRun } from './wine.ts';
 
 const home = '/home/anna';
@@ -74,6 +75,27 @@ export const checks: Readonly<Record<string, (laptop: Laptop) => Promise<void>>>
     assert.match(await laptop.must(['ls', home], { env }), /large\.bin/);
     await laptop.must(['get', `${home}/large.bin`, 'C:\\work\\back.bin'], { env });
     assert.equal(await hashFile(laptop.path('back.bin')), hash);
+  },
+
+  'put and get work through the gateway when no node can be reached': async (laptop) => {
+    const { cluster } = laptop;
+    const ports = ['tracker-1', 'seeder-1', 'seeder-2'].map((node) => Number(new URL(cluster.url(node)).port));
+    laptop.write(
+      'away.js',
+      `const { prototype } = require('net').Socket, { connect } = prototype;
+      prototype.connect = function (...args) {
+        const [options] = args.flat();
+        if (${JSON.stringify(ports)}.includes(Number(options.port))) options.port = ${await freePorts(1)};
+        return connect.apply(this, args);
+      };`,
+    );
+    const away = { NODE_OPTIONS: '--require C:/work/away.js' };
+    const direct = await laptop.wine.offshore(['ls', home], { env: { ...away, OFFSHORE_GATEWAY: 'none' } });
+    assert.equal(direct.code, 5, direct.stderr);
+    const env = { ...away, OFFSHORE_GATEWAY: cluster.url('gateway-1') };
+    const hash = await writeRandomFile(laptop.path('far.bin'), 10 << 20);
+    await laptop.must(['shell', '-e', '-c', `put far.bin ${home}; get ${home}/far.bin near.bin`], { env });
+    assert.equal(await hashFile(laptop.path('near.bin')), hash);
   },
 
   'local paths may have drives, backslashes, servers and patterns': async (laptop) => {

@@ -26,20 +26,25 @@ export function isTargetName(typed: string): boolean {
 }
 
 export function locationOf(session: ShellSession, typed: string): string {
-  const hasDrive = localRules === 'windows' && /^[a-z]:/i.test(typed);
-  if (typed === '' || (!hasDrive && /^[a-z]+:\/\/[^/]*@|^(?!https?:\/\/)[a-z][\w+.-]*:/i.test(typed)))
+  if (typed === '' || (!hasDrive(typed) && /^[a-z]+:\/\/[^/]*@|^(?!https?:\/\/)[a-z][\w+.-]*:/i.test(typed)))
     throw new UsageProblem(
       'the location must be a directory, or a URL such as https://HOST/BUCKET/PREFIX without a key in it',
     );
   return (
-    isBucketUrl(typed)
-      ? typed
-      : resolveLocal(session.localCwd, typed, session.lookup('HOME')).replace(/\/\.(?=\/|$)/g, '')
+    isUrl(typed) ? typed : resolveLocal(session.localCwd, typed, session.lookup('HOME')).replace(/\/\.(?=\/|$)/g, '')
   ).replace(/(?<=.)\/+$/, '');
 }
 
+function isUrl(location: string): boolean {
+  return isBucketUrl(location) && !hasDrive(location);
+}
+
+function hasDrive(location: string): boolean {
+  return localRules === 'windows' && /^[a-z]:/i.test(location);
+}
+
 export async function addressOf(url: string, { session, input, signal }: BackupSourceDeps): Promise<TargetAddress> {
-  return isBucketUrl(url) ? { url, credentials: await askCredentials(session, { url, input }, signal) } : { url };
+  return isUrl(url) ? { url, credentials: await askCredentials(session, { url, input }, signal) } : { url };
 }
 
 export async function openNamedBackup(
