@@ -195,12 +195,12 @@ await inIsolatedNetwork(async (directory) => {
     ok(`the token is in none of ${logs.split('\n').length} lines of debug logs and alarms, and on no disk`);
     process.stdout.write(`${passed} passed, 0 failed\n`);
   } catch (error) {
-    home.note(`${JSON.stringify((await status()).domain)}\n${alarms.join('\n')}`);
+    home.note(`${JSON.stringify((await status()).domain)}\n${alarms.join('\n')}\n${internet.log.slice(-3000)}`);
     for (const output of outputs)
       home.note(
         output()
           .split('\n')
-          .filter((line) => /domain\.|duty\.failed|offshore:/.test(line))
+          .filter((line) => /domain\.|duty\.failed|raft\.role|offshore:/.test(line))
           .join('\n'),
       );
     throw Object.assign(error as Error, { details: home.transcript.join('\n') });

@@ -29,9 +29,10 @@ export class MockInternet {
   readonly variables: Readonly<Record<string, string>>;
   /** The root of the certificates that Pebble issues, in PEM. */
   root = '';
+  /** What Pebble has printed. */
+  log = '';
   readonly #folder: string;
   readonly #pebble: ChildProcess;
-  #log = '';
 
   static async start({
     address = '127.0.0.1',
@@ -52,7 +53,7 @@ export class MockInternet {
     while (internet.root === '') {
       if (internet.#pebble.exitCode !== null) {
         await internet.close();
-        throw new Error(`pebble exited: ${internet.#log}`);
+        throw new Error(`pebble exited: ${internet.log}`);
       }
       await pause(100);
       internet.root = await once(
@@ -80,7 +81,7 @@ export class MockInternet {
       env: { PATH: process.env['PATH'], ...settings },
     });
     for (const stream of [this.#pebble.stdout, this.#pebble.stderr])
-      stream?.on('data', (part: Buffer) => (this.#log += part.toString()));
+      stream?.on('data', (part: Buffer) => (this.log += part.toString()));
   }
 
   get rootFile(): string {
@@ -94,7 +95,7 @@ export class MockInternet {
 
   /** As Pebble has counted them. */
   get orders(): number {
-    return this.#log.match(/Added order /g)?.length ?? 0;
+    return this.log.match(/Added order /g)?.length ?? 0;
   }
 
   /** Creates a home directory whose Chromium trusts `root`. Requires `certutil`, from libnss3-tools. */

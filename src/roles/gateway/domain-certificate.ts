@@ -6,7 +6,6 @@ import * as v from 'valibot';
 import { sleep } from '../../async/sleep.ts';
 import { ignoreOffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { domainLimits } from '../../base/limits/domain.ts';
 import { errorFields } from '../../observe/log.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
 import type { ServerTls, TlsClient } from '../../platform/tls/shared-port.ts';
@@ -51,7 +50,7 @@ export class DomainCertificate implements ServerTls {
     this.#directory = data;
     this.#deps = deps;
     this.#trackers = new TrackerClient(
-      { trackers, timeoutMs: domainLimits.certificateHoldMs + limits.requestTimeoutMs },
+      { trackers, timeoutMs: limits.certificateHoldMs + limits.requestTimeoutMs },
       { ...deps, send: deps.access.dialer.send, identity: new ClusterIdentity() },
     );
     this.#use(readSavedCertificate(data));
@@ -81,9 +80,9 @@ export class DomainCertificate implements ServerTls {
     const [{ signal }, { clock }] = [this.#closing, this.#deps];
     await joined.catch(() => this.close());
     while (!signal.aborted) {
-      let pauseMs: number = domainLimits.certificatePauseMs;
+      let pauseMs: number = limits.certificatePauseMs;
       try {
-        const [request, holdMs] = [{ known: this.#version }, domainLimits.certificateHoldMs];
+        const [request, holdMs] = [{ known: this.#version }, limits.certificateHoldMs];
         const answer = await this.#trackers.ask('domainCertificate', request, domainCertificateAnswer, signal, holdMs);
         if (answer.version !== request.known) {
           if (this.#use(answer)) this.#save(answer);
@@ -93,7 +92,7 @@ export class DomainCertificate implements ServerTls {
         if (signal.aborted) return;
         ignoreOffshoreError(error);
         const isLeaderOld = isOffshoreError(error, 'no-such-route');
-        pauseMs = isLeaderOld ? limits.passRenewMs : domainLimits.certificateRetryMs;
+        pauseMs = isLeaderOld ? limits.passRenewMs : limits.certificateRetryMs;
       }
       await sleep(pauseMs, clock, signal).catch(() => undefined);
     }

@@ -1,7 +1,7 @@
 // Decides when the certificate of the domain name is ordered. Waits are measured in cluster age, so neither a new
 // leader nor a clock that jumps shortens them.
 
-import { domainLimits } from '../../../base/limits/domain.ts';
+import { limits } from '../../../base/limits.ts';
 import { hour } from '../../../base/limits/measures.ts';
 
 export interface Validity {
@@ -25,17 +25,17 @@ interface Now {
 
 /** Zero if an order is due: when a third of the lifetime is left, and the limits allow one. */
 export function msUntilOrder(validity: Validity | undefined, { ages, failures }: OrderHistory, now: Now): number {
-  const backoffMs = Math.min(domainLimits.acmeRetryMsMax, domainLimits.acmeRetryMs * 2 ** (failures - 1));
+  const backoffMs = Math.min(limits.acmeRetryMsMax, limits.acmeRetryMs * 2 ** (failures - 1));
   return Math.max(
     0,
     validity === undefined ? 0 : remainingMs(validity, now) - lifetimeMs(validity) / 3,
     failures === 0 ? 0 : (ages.at(-1) ?? 0) + backoffMs - now.age,
-    (ages.at(-domainLimits.acmeOrdersPerHourMax) ?? -hour) + hour - now.age,
+    (ages.at(-limits.acmeOrdersPerHourMax) ?? -hour) + hour - now.age,
   );
 }
 
 export function isAboutToExpire(validity: Validity, now: Now): boolean {
-  return remainingMs(validity, now) < Math.min(domainLimits.certificateAlarmMs, lifetimeMs(validity) / 4);
+  return remainingMs(validity, now) < Math.min(limits.certificateAlarmMs, lifetimeMs(validity) / 4);
 }
 
 /** A clock that is behind must not hide an expiry. */

@@ -12,7 +12,7 @@ import {
 } from 'node:crypto';
 import * as v from 'valibot';
 import { OffshoreError } from '../../../base/errors.ts';
-import { domainLimits } from '../../../base/limits/domain.ts';
+import { limits } from '../../../base/limits.ts';
 import { boundedFetch } from '../../../platform/outbound/bounded-fetch.ts';
 import { certificateRequest, curve } from '../../../security/certificate.ts';
 
@@ -64,7 +64,7 @@ export async function orderCertificate(
     schema: v.GenericSchema<State>,
     status: string,
   ): Promise<State> => {
-    for (let polls = 0; polls < domainLimits.acmePollsMax; polls += 1) {
+    for (let polls = 0; polls < limits.acmePollsMax; polls += 1) {
       const state = await parse(await account.post(url), schema);
       if (state.status !== status) return state;
       await pause();
@@ -144,7 +144,7 @@ class AcmeAccount {
       this.#nonce = response.headers.get('replay-nonce');
       if (response.ok) return response;
       const { type, detail } = await parse(response, problem);
-      if (!type.endsWith(':badNonce') || attempts === domainLimits.acmeNonceAttemptsMax)
+      if (!type.endsWith(':badNonce') || attempts === limits.acmeNonceAttemptsMax)
         throw authorityError('refused the request', detail ?? type);
     }
   }

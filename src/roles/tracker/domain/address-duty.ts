@@ -4,7 +4,7 @@
 import { isIPv4 } from 'node:net';
 import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import { domainLimits } from '../../../base/limits/domain.ts';
+import { limits } from '../../../base/limits.ts';
 import { domainNameOf } from '../../../model/domain.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
@@ -35,7 +35,7 @@ interface Observations {
 
 export class AddressDuty implements Duty {
   readonly name = 'domain';
-  readonly restMs = domainLimits.domainPollMs;
+  readonly restMs = limits.domainPollMs;
   readonly wokenBy = [vaultTable];
   readonly #deps: AddressDutyDeps;
   #seen: Observations | undefined;
@@ -54,7 +54,7 @@ export class AddressDuty implements Duty {
     const seen = this.#observations(mandate);
     if (this.#deps.clock.monotonicMs() >= seen.nextUpdateMs) await this.#point(mandate, seen, signal);
     await this.#link(mandate, seen, signal);
-    return domainLimits.domainCheckMs;
+    return limits.domainCheckMs;
   }
 
   #observations({ settings, term }: Mandate): Observations {
@@ -77,10 +77,10 @@ export class AddressDuty implements Duty {
       store.mustHold(mandate);
       const address = await providerOf(mandate.settings, domainServices()).point({ address: wanted, current }, signal);
       after = { ...before, address, problem: undefined };
-      seen.nextUpdateMs = isPublic ? clock.monotonicMs() + domainLimits.domainPublicCheckMs : 0;
+      seen.nextUpdateMs = isPublic ? clock.monotonicMs() + limits.domainPublicCheckMs : 0;
     } catch (error) {
       after = { ...before, problem: store.problemOf(error, mandate, signal) };
-      seen.nextUpdateMs = clock.monotonicMs() + domainLimits.domainRetryMs;
+      seen.nextUpdateMs = clock.monotonicMs() + limits.domainRetryMs;
     }
     if (after.address === before.address && after.problem === before.problem) return;
     await store.writeUnder(mandate, { entries: { 'domain address': after } }, signal);
@@ -98,7 +98,7 @@ export class AddressDuty implements Duty {
     if (own !== undefined) {
       const nowMs = clock.monotonicMs();
       seen.downSinceMs = (await finder.isUp(own.origin)) ? undefined : (seen.downSinceMs ?? nowMs);
-      if (nowMs - (seen.downSinceMs ?? nowMs) < domainLimits.domainCheckMs) return own.hostname;
+      if (nowMs - (seen.downSinceMs ?? nowMs) < limits.domainCheckMs) return own.hostname;
     }
     seen.downSinceMs = undefined;
     const areUp = await Promise.all(candidates.map(({ origin }) => finder.isUp(origin)));
@@ -129,7 +129,7 @@ export class AddressDuty implements Duty {
         signal,
       );
     }
-    seen.nextLookupMs = clock.monotonicMs() + domainLimits.domainLookupMs;
+    seen.nextLookupMs = clock.monotonicMs() + limits.domainLookupMs;
   }
 
   /** The port of links, unless that is a proxy's. */

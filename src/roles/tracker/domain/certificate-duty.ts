@@ -4,7 +4,7 @@
 import { X509Certificate } from 'node:crypto';
 import { sleep } from '../../../async/sleep.ts';
 import { ignoreOffshoreError } from '../../../base/errors.ts';
-import { domainLimits } from '../../../base/limits/domain.ts';
+import { limits } from '../../../base/limits.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import { vaultTable } from '../../../storage/meta/core/accounts/records.ts';
@@ -24,7 +24,7 @@ export interface CertificateDutyDeps extends AccessRouteDeps {
 
 export class CertificateDuty implements Duty {
   readonly name = 'certificate';
-  readonly restMs = domainLimits.domainPollMs;
+  readonly restMs = limits.domainPollMs;
   readonly wokenBy = [vaultTable];
   readonly #deps: CertificateDutyDeps;
 
@@ -42,7 +42,7 @@ export class CertificateDuty implements Duty {
     const waitMs = msUntilOrder(current?.name === name ? current : undefined, before, nowOf(this.#deps));
     if (waitMs > 0) return waitMs;
 
-    const ages = [...before.ages, nowOf(this.#deps).age].slice(-domainLimits.acmeOrdersPerHourMax);
+    const ages = [...before.ages, nowOf(this.#deps).age].slice(-limits.acmeOrdersPerHourMax);
     const orders = { ...before, ages, failures: before.failures + 1 };
     await store.writeUnder(mandate, { entries: { 'domain orders': orders } }, signal);
     const result = await this.#order(mandate, orders.accountKey, signal).catch((error: unknown) =>
@@ -73,14 +73,14 @@ export class CertificateDuty implements Duty {
     const { store, clock } = this.#deps;
     const [{ name }, services] = [mandate.settings, domainServices()];
     const provider = providerOf(mandate.settings, services);
-    const pause = async (ms: number = domainLimits.domainPollMs): Promise<void> => {
+    const pause = async (ms: number = limits.domainPollMs): Promise<void> => {
       await sleep(ms, clock, signal);
       store.mustHold(mandate);
     };
     const publish = async (value: string): Promise<void> => {
       store.mustHold(mandate);
       await provider.setChallenge(value, signal);
-      const endMs = clock.monotonicMs() + domainLimits.acmeRecordWaitMs;
+      const endMs = clock.monotonicMs() + limits.acmeRecordWaitMs;
       // Some networks block queries to other name servers, so a record that stays invisible is no reason to give up.
       while (clock.monotonicMs() < endMs && !(await isChallengeVisible({ name, value }, services))) await pause();
       await pause(services.settleMs);

@@ -2,7 +2,7 @@
 // would cache its absence.
 
 import { Resolver } from 'node:dns/promises';
-import { domainLimits } from '../../../base/limits/domain.ts';
+import { limits } from '../../../base/limits.ts';
 import type { DomainServices } from './services.ts';
 
 /** The addresses that devices on this machine's network get for the name. */
@@ -36,9 +36,7 @@ async function nameServersOf(name: string, services: DomainServices): Promise<re
       .resolveNs(zone)
       .catch(() => []);
     if (hosts.length === 0) continue;
-    const found = await Promise.all(
-      hosts.slice(0, domainLimits.nameServersMax).map((host) => resolveName(host, services)),
-    );
+    const found = await Promise.all(hosts.slice(0, limits.nameServersMax).map((host) => resolveName(host, services)));
     return found.flatMap(([address]) => (address === undefined ? [] : [`${address}:${services.nameServerPort}`]));
   }
   return [];
@@ -46,7 +44,7 @@ async function nameServersOf(name: string, services: DomainServices): Promise<re
 
 /** A new one each time, because it reads the machine's configuration only once, and caches responses. */
 function resolverAt(server: string | undefined): Resolver {
-  const resolver = new Resolver({ timeout: domainLimits.dnsQueryMs, tries: 1 });
+  const resolver = new Resolver({ timeout: limits.dnsQueryMs, tries: 1 });
   if (server !== undefined) resolver.setServers([server]);
   return resolver;
 }

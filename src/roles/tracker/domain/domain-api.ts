@@ -5,9 +5,8 @@ import { X509Certificate } from 'node:crypto';
 import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
 import { toPem } from '../../../base/certificate-file.ts';
-import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { domainLimits } from '../../../base/limits/domain.ts';
 import { publicUrlOf } from '../../../config/core/address.ts';
 import { domainNameOf, type DomainStatus } from '../../../model/domain.ts';
 import {
@@ -16,6 +15,7 @@ import {
   type DomainSettings,
   setDomainRequest,
 } from '../../../protocol/domain-api.ts';
+import { chainForName } from '../../../security/device-authority.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
 import { vaultTable } from '../../../storage/meta/core/accounts/records.ts';
 import { settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
@@ -35,7 +35,7 @@ import { domainServices } from './services.ts';
 export interface DomainApiDeps extends AccessRouteDeps {
   readonly store: DomainStore;
   readonly addressDuty: AddressDuty;
-  readonly secretManager: Pick<SecretManager, 'mustSecret'>;
+  readonly secretManager: Pick<SecretManager, 'mustSecret' | 'deviceAuthority' | 'ensureDeviceAuthority'>;
   readonly wakeUps: WakeUps;
   readonly drawSecret: () => string;
   /** Whether the tracker is stopping. Held requests would delay that. */
@@ -70,12 +70,14 @@ export function mountDomainApi(app: Hono, deps: DomainApiDeps): void {
   mount(app, 'domainCertificate', async (c, signal) => {
     const { known } = await readJson(c, domainCertificateRequest, limits.jsonBodyBytesMax, signal);
     mustLead(raft);
+    // Otherwise the first certificate, whose fingerprint `serve` prints, would be replaced at once.
+    await deps.secretManager.ensureDeviceAuthority(signal).catch(ignoreOffshoreError);
     const answer = certificateFor(c, known, deps);
     if (answer.version !== known) return answerJson(c, answer);
     const changes = (): number => wakeUps.countOf([vaultTable, settingsFact, accessFact]);
     const before = changes();
     const isOver = (): boolean => deps.isStopping() || raft.leadership() === undefined || changes() !== before;
-    await wakeUps.sleep(domainLimits.certificateHoldMs, isOver, signal);
+    await wakeUps.sleep(limits.certificateHoldMs, isOver, signal);
     // The caller must ask again, so that a node that was removed meanwhile gets no new key.
     return answerJson(c, answer);
   });
@@ -115,7 +117,7 @@ export function domainStatusOf(deps: DomainApiDeps): DomainStatus | undefined {
     record?.problem ??
     orders?.problem ??
     (isWaiting
-      ? `The limit of ${domainLimits.acmeOrdersPerHourMax} orders an hour is reached. The next one follows in ${Math.ceil(waitMs / 60_000)} min`
+      ? `The limit of ${limits.acmeOrdersPerHourMax} orders an hour is reached. The next one follows in ${Math.ceil(waitMs / 60_000)} min`
       : undefined) ??
     (isExpiring ? 'The certificate has not been renewed yet' : undefined);
   const isUnresolved = addressDuty.isUnresolved(mandate);
@@ -194,11 +196,15 @@ function certificateFor(c: Context, known: string, { store, secretManager }: Dom
   const [name, [leaf]] = [domainNameOf(store.gatewaySetting), knockOf(c).connection.certificate?.chain ?? []];
   if (name === undefined || leaf === undefined) return { version: '' };
   const [secret, peer] = [secretManager.mustSecret(), mustExist(frameOf(c).caller.peer, 'only nodes may call it')];
-  const version = `own ${name} ${secret.authority.key} ${peer.key}`;
+  const devices = secretManager.deviceAuthority();
+  const version = `own ${name} ${secret.authority.key} ${peer.key} ${devices?.number}`;
   if (version === known) return { version };
   const issued = secret.issue(
     { role: peer.role, name: peer.name, hostName: name },
     new X509Certificate(leaf).publicKey,
   );
-  return { version, certificate: { name, chain: toPem(issued) } };
+  return {
+    version,
+    certificate: { name, chain: toPem(issued) + (devices ? chainForName(devices, secret, name) : '') },
+  };
 }

@@ -2,7 +2,7 @@
 // real ones. Tests replace all of them at once, and a node under the test runner never uses them.
 
 import { OffshoreError } from '../../../base/errors.ts';
-import { domainLimits } from '../../../base/limits/domain.ts';
+import { limits } from '../../../base/limits.ts';
 import { testSwitches } from '../../../platform/test-switches.ts';
 
 export interface DomainServices {
@@ -31,7 +31,7 @@ export function domainServices({
       duckDns: 'https://www.duckdns.org',
       resolver: undefined,
       nameServerPort: 53,
-      settleMs: domainLimits.acmeRecordSettleMs,
+      settleMs: limits.acmeRecordSettleMs,
     };
   const [acmeDirectory, provider, resolver] = domainMocks?.split(',') ?? [];
   if (!acmeDirectory || !provider || !resolver)

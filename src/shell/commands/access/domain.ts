@@ -1,7 +1,7 @@
 // domain: the cluster's DNS name and its trusted certificate. The leader does the work; `set` waits for the result.
 
 import { OffshoreError } from '../../../base/errors.ts';
-import { domainLimits } from '../../../base/limits/domain.ts';
+import { limits } from '../../../base/limits.ts';
 import { authorityTermsUrl, domainNotice, type DomainStatus, domainText } from '../../../model/domain.ts';
 import { domainName, domainSettings } from '../../../protocol/domain-api.ts';
 import { mustBeValid } from '../../../protocol/schema/typed.ts';
@@ -67,12 +67,12 @@ Exit status: 1 if the name or its certificate has a problem.`,
     await (await this.remote()).accounts.setDomain({ domain: mustBeValid(domainSettings, settings) }, this.signal);
     if (!this.json) await this.note('The token is valid. Waiting for the certificate, which takes about a minute');
     let domain = await this.#status();
-    for (let waitedMs = 0; domain?.state === 'pending'; waitedMs += domainLimits.domainPollMs) {
-      if (waitedMs >= domainLimits.domainSetWaitMs) {
+    for (let waitedMs = 0; domain?.state === 'pending'; waitedMs += limits.domainPollMs) {
+      if (waitedMs >= limits.domainSetWaitMs) {
         const hint = 'The leader keeps trying. To see the result: offshore domain';
         throw new OffshoreError('timeout', { hint }, { message: 'The certificate has not been issued yet' });
       }
-      await this.session.sleep(domainLimits.domainPollMs, this.signal);
+      await this.session.sleep(limits.domainPollMs, this.signal);
       domain = await this.#status();
     }
     const status = await this.#show(domain);
