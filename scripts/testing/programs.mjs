@@ -6,6 +6,7 @@ import { spawn, spawnSync } from 'node:child_process';
 /** Each program with its packages. */
 const programs = {
   'chromium-headless-shell': ['chromium-headless-shell', 'fonts-dejavu-core'],
+  certutil: ['libnss3-tools'],
   curl: ['curl'],
   fish: ['fish'],
   fusermount3: ['fuse3'],

@@ -9,7 +9,7 @@ import { statIfThere } from '../../client/stat-if-there.ts';
 import { invitationString } from '../../model/access-strings.ts';
 import { nodeRoles, rights } from '../../model/access.ts';
 import { toLoginCode } from '../../model/console.ts';
-import { reachOfLink } from '../../model/link-reach.ts';
+import { reachOfLink } from '../../client/reach-of-link.ts';
 import { userChangeRequest } from '../../protocol/access-api.ts';
 import { accountChangeRequest, openIdConfiguration, password, setGrantRequest } from '../../protocol/account-api.ts';
 import { shareUrl } from '../../protocol/share-api.ts';

@@ -9,7 +9,7 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import type { TargetAddress } from '../../model/backup.ts';
-import type { LookUpHost } from '../../model/link-reach.ts';
+import type { LookUpHost } from '../../client/reach-of-link.ts';
 import type { MinuteMetrics } from '../../observe/last-day.ts';
 import type { AlarmSettings, AlarmTestResult } from '../../protocol/alarm-api.ts';
 import type { BackupBrowser } from './backup-browser.ts';

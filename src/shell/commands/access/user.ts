@@ -5,7 +5,7 @@ import { parseBytes } from '../../../base/units.ts';
 import { type FileDisposal, removeUserAndFiles } from '../../../client/admin/remove-user.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { nobody, operators, userNamePattern, userNameRule } from '../../../model/access.ts';
-import { reachOfLink } from '../../../model/link-reach.ts';
+import { reachOfLink } from '../../../client/reach-of-link.ts';
 import { reachNotes } from '../../reports/link-notes.ts';
 import { formatSize } from '../../core/format.ts';
 import { Option } from '../../framework/base-command.ts';
