@@ -9,6 +9,4 @@ export const deviceAuthorityPaths = {
 export interface DeviceAuthorityInfo {
   readonly name: string;
   readonly sha256: string;
-  /** Windows shows only this fingerprint. */
-  readonly sha1: string;
 }

@@ -1,4 +1,4 @@
-// Serves the CA that devices install, and its fingerprints, to anyone. The gateway finds it at the end of its own
+// Serves the CA that devices install, and its fingerprint, to anyone. The gateway finds it at the end of its own
 // chain, so the download needs no tracker.
 
 import { X509Certificate } from 'node:crypto';
@@ -21,7 +21,6 @@ export function authorityReply(path: string, issuers: () => readonly string[]): 
   const info: DeviceAuthorityInfo = {
     name: root.subject.replace(/^.*CN=/s, ''),
     sha256: root.fingerprint256,
-    sha1: root.fingerprint,
   };
   // This media type makes iOS offer the certificate as a profile.
   const [type, body] =

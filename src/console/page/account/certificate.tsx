@@ -20,9 +20,10 @@ const guides: readonly Guide[] = [
     system: 'Windows',
     userAgent: /Windows/,
     steps: [
+      'To see its SHA-256 fingerprint, run “certutil -dump offshore-ca.crt” in the folder of the download.',
       'Open the downloaded file, and click Install Certificate.',
       'Choose Current User, then “Place all certificates in the following store”, and select Trusted Root Certification Authorities.',
-      'Confirm the warning, which shows the SHA-1 fingerprint. Restart the browser.',
+      'Confirm the warning, and restart the browser.',
     ],
   },
   {
@@ -105,7 +106,7 @@ export function Certificate() {
   );
 }
 
-function Instructions({ name, sha256, sha1 }: DeviceAuthorityInfo) {
+function Instructions({ name, sha256 }: DeviceAuthorityInfo) {
   return (
     <>
       <p>
@@ -124,7 +125,6 @@ function Instructions({ name, sha256, sha1 }: DeviceAuthorityInfo) {
         secret ca” prints on a machine of the cluster.
       </p>
       <CopyText label="SHA-256 fingerprint" text={sha256} />
-      <CopyText label="SHA-1 fingerprint, for Windows" text={sha1} />
       <h2>Install it</h2>
       {guides.map(({ system, userAgent, steps, command }) => (
         <details key={system} open={userAgent.test(navigator.userAgent)}>

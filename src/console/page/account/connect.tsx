@@ -7,6 +7,7 @@ import { Form } from '../parts/dialog.tsx';
 import { Field, Select } from '../parts/fields.tsx';
 import { Button, Card, Page } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
+import { base } from '../state/base.ts';
 import { homeFolder } from '../state/people.ts';
 import { href, route } from '../state/router.ts';
 import { currentUser } from '../state/session.ts';
@@ -70,6 +71,9 @@ export function Connect() {
       </Card>
       {isClosed && (
         <>
+          <Card title="The offshore program" description="Its shell, its library and mounts can work from any network.">
+            <CopyText label="Command to log in" text={`offshore login ${location.origin}${base}`} />
+          </Card>
           <Card
             title="Backup programs"
             description="restic, Duplicati and others store their data in S3 buckets."

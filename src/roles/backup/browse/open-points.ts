@@ -4,7 +4,7 @@
 import { anySignal, orAborted } from '../../../async/abort.ts';
 import { within } from '../../../async/deadline.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { OffshoreError } from '../../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 
 interface Entry<Point> {
@@ -58,7 +58,13 @@ export class OpenPoints<Point extends { close(): Promise<void> }> {
       this.#close(...idle);
     }
     const closing = new AbortController();
-    const loaded = within(anySignal([stopping, closing.signal]), limits.backupLoadMsMax, clock, load);
+    const loaded = within(anySignal([stopping, closing.signal]), limits.backupLoadMsMax, clock, load).catch(
+      (cause: unknown) => {
+        if (!isOffshoreError(cause) || cause.details['timeoutMs'] !== limits.backupLoadMsMax) throw cause;
+        const hint = 'Use the shell: offshore backup restore';
+        throw new OffshoreError('timeout', { hint }, { cause, message: 'This backup takes too long to open' });
+      },
+    );
     const entry = { loaded, closing, users: 0, cancelExpiry: ignore };
     loaded.catch(() => this.#close(key, entry));
     return entry;
