@@ -113,7 +113,7 @@ export function keyWarnings(env: Env): readonly string[] {
     : set.map((name) => `${name} is empty, so the key stored on this machine is used, if any`);
 }
 
-/** Only root may mount, and sudo changes the home directory. */
+/** Some mounts require root, and sudo changes the home directory. */
 function sudoKeys(env: Env): SavedKeys | undefined {
   const user = process.getuid?.() === 0 ? env['SUDO_USER'] : undefined;
   const home =
