@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { chromium } from 'playwright-core';
+import { invitationString } from '../../src/model/access-strings.ts';
+import { toLoginCode } from '../../src/model/console.ts';
 import { pause } from '../cluster/live-cluster.ts';
 import { pathOfProgram } from '../support/installed.ts';
 import { readBlocks } from '../three-pcs/page-blocks.ts';
@@ -31,8 +33,8 @@ export async function proveManual(world: World, path: string): Promise<string> {
 
 /** The certificate is the proof's own; docs/domain.md is about getting a trusted one. */
 async function approve(world: World, command: string): Promise<void> {
-  await world.must('user add anna');
-  await world.must('user password anna', 'correct horse\n');
+  const invitation = invitationString.parse(await world.must('user add anna'));
+  assert.ok(invitation);
   const [opener, wrapper, opened] = [`${world.directory}/open`, `${world.directory}/chromium`, `${world.user.home}/opened`];
   writeFileSync(opener, `#!/bin/sh\necho "$1" >${opened}.new; mv ${opened}.new ${opened}`, { mode: 0o755 });
   writeFileSync(wrapper, `#!/bin/sh\nexec ${inLaptop.join(' ')} ${pathOfProgram('chromium')} "$@"`, { mode: 0o755 });
@@ -43,9 +45,9 @@ async function approve(world: World, command: string): Promise<void> {
     const page = await browser.newPage({ ignoreHTTPSErrors: true });
     page.setDefaultTimeout(120_000);
     await page.goto(readFileSync(opened, 'utf8').trim());
-    await page.getByLabel('Username').fill('anna');
-    await page.getByLabel('Password', { exact: true }).fill('correct horse');
-    for (const name of ['Log in', 'Connect']) await page.getByRole('button', { name, exact: true }).click();
+    await page.getByText('Log in with a link').click();
+    await page.getByLabel('Login link').fill(toLoginCode(invitation));
+    for (const name of ['Use link', 'Connect']) await page.getByRole('button', { name, exact: true }).click();
     await Promise.all([login, page.getByText('You are logged in').waitFor()]);
   } finally {
     await browser.close();
