@@ -7,7 +7,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { openClient } from '../../src/library/open-client.ts';
 import { userKeyStore } from '../../src/roles/shell/find-key.ts';
-import { collect } from '../contract/file-outcomes.ts';
+import { collect, mustRun } from '../contract/file-outcomes.ts';
 import { remoteFilesContract } from '../contract/remote-files.ts';
 import { runSeed } from '../mount-files/run-seed.ts';
 import { processClient } from '../support/process-client.ts';
@@ -20,7 +20,7 @@ export const jobs: Readonly<Record<string, (args: readonly string[]) => Promise<
     const { credential } = mustExist(userKeyStore(process.env).all()[0], 'the user has logged in');
     const empty = async (files: RemoteFiles): Promise<void> => {
       for (const { name } of await collect(files.list('/', signal)))
-        await files.run([{ kind: 'remove', path: `/${name}`, what: 'tree' }], signal);
+        await mustRun(files, { kind: 'remove', path: `/${name}`, what: 'tree' });
     };
     const connect = () => processClient(credential.trackers);
     const first = connect();
