@@ -152,6 +152,12 @@ test('plain HTTP in a tunnel gets no response', async () => {
   assert.equal(responses, []);
 });
 
+test('a tunnel closes when its node closes the connection', async () => {
+  const socket = (await knock('to=tracker')) as WebSocket;
+  socket.send(Buffer.from('\x16\x03\x01\x00\x05no TLS'));
+  assert.is((await once(socket, 'close'))[0], 1005);
+});
+
 test('only root changes the setting, and the error says how to turn tunnels on again', async () => {
   const operator = await ShellUser.add(cluster, 'olga', '--group', 'operators');
   assert.match((await operator.run(['config', 'set', 'tunnels', 'off'])).stderr, 'Only root');

@@ -22,7 +22,8 @@ export const jobs: Readonly<Record<string, (args: readonly string[]) => Promise<
       for (const { name } of await collect(files.list('/', signal)))
         await mustRun(files, { kind: 'remove', path: `/${name}`, what: 'tree' });
     };
-    const connect = () => processClient(credential.trackers);
+    // The contract assumes small chunks.
+    const connect = () => processClient(credential.trackers, { chunkBytes: 65_536 });
     const first = connect();
     await empty(first.files).finally(() => first.close());
     remoteFilesContract('through a tunnel', () => {

@@ -42,7 +42,7 @@ export async function textAt(trackers: readonly string[], to: string, path: stri
 
 /** `through` may stand between the client and its sockets. */
 export function processClient(
-  trackers: readonly string[], { credential, ...options }: Pick<OffshoreClientOptions, 'timeoutMs' | 'retries'> & { readonly credential?: Credential | undefined } = {}, through: (send: Send) => Send = (send) => send,
+  trackers: readonly string[], { credential, ...options }: Pick<OffshoreClientOptions, 'timeoutMs' | 'retries' | 'chunkBytes'> & { readonly credential?: Credential | undefined } = {}, through: (send: Send) => Send = (send) => send,
 ): ProcessClient {
   const key = keyFor(trackers, credential);
   const send = processSend(trackers, key);

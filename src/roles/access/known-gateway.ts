@@ -36,7 +36,7 @@ export class KnownGateway {
     this.#keyPath = keyPath;
     this.#saved = keyPath === undefined ? undefined : readGateway(keyPath);
     // Beginning in the tunnel costs no time, because the direct route is tested alongside.
-    this.#route = this.#saved?.route ?? (given === undefined || given === noGateway ? 'direct' : 'tunnel');
+    this.#route = given === undefined ? (this.#saved?.route ?? 'direct') : 'tunnel';
   }
 
   get url(): string | undefined {
@@ -55,20 +55,23 @@ export class KnownGateway {
   }
 
   /** Takes the gateway that a pass names. */
-  noteReported(url: string | undefined): void {
-    this.#update((saved) => {
-      if (saved?.source === 'typed' && saved.url !== url) return saved;
-      return url === undefined ? undefined : { url, source: 'cluster', route: this.route };
-    });
+  noteReported(reported: string | undefined): void {
+    this.#update((saved) => withReported(saved, reported));
   }
 
   /** Reads the file again, because `login` may have changed it. A write error does not fail the command. */
   #update(change: (saved: SavedGateway | undefined) => SavedGateway | undefined): void {
     const path = this.#keyPath;
-    const former = path === undefined ? this.#saved : readGateway(path);
+    if (path === undefined) return;
+    const former = readGateway(path);
     const saved = change(former);
     this.#saved = saved;
-    if (path !== undefined && JSON.stringify(saved) !== JSON.stringify(former))
-      orUndefined(() => saveGateway(path, saved));
+    if (JSON.stringify(saved) !== JSON.stringify(former)) orUndefined(() => saveGateway(path, saved));
   }
+}
+
+export function withReported(saved: SavedGateway | undefined, reported: string | undefined): SavedGateway | undefined {
+  const url = parseGatewayUrl(reported ?? '');
+  if (saved?.source === 'typed' && saved.url !== url) return saved;
+  return url === undefined ? undefined : { url, source: 'cluster', route: saved?.route ?? 'direct' };
 }

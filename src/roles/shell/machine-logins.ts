@@ -22,7 +22,7 @@ import { Peers } from '../../security/peers.ts';
 import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
 import { findTrackers } from '../access/find-trackers.ts';
-import { KnownGateway, readGateway, saveGateway } from '../access/known-gateway.ts';
+import { KnownGateway, readGateway, saveGateway, withReported } from '../access/known-gateway.ts';
 import { orUndefined } from '../access/node-files.ts';
 import { initialTrust, PeerList } from '../access/peer-list.ts';
 import { probeNode } from '../access/probe-node.ts';
@@ -152,12 +152,9 @@ export function machineLogins(
           const user = (await client.read('me', {}, meAnswer, signal)).user?.name ?? '';
           const pass = await client.ask('pass', { known: 0 }, passAnswer, signal).catch(ignoreOffshoreError);
           const file = userKeyStore(env).save(credential);
-          const [url, source] =
-            typed === undefined || typed === pass?.gateway
-              ? [pass?.gateway, 'cluster' as const]
-              : [typed, 'typed' as const];
-          if (url !== undefined && (typed !== undefined || readGateway(file)?.source !== 'typed'))
-            saveGateway(file, { url, source, route: gateway.route });
+          const known = typed === undefined ? readGateway(file) : ({ url: typed, source: 'typed', route: gateway.route } as const);
+          const saved = withReported(known, pass?.gateway);
+          if ((saved ?? known) !== undefined) saveGateway(file, saved);
           return { user, file };
         },
       ),

@@ -13,13 +13,21 @@ export interface ApprovalRequest {
 
 const storageKey = 'approval';
 
-export const approvalRequest = signal(parse(location.hash.slice(1)) ?? parse(stored()));
-if (parse(location.hash.slice(1)) !== undefined) stored(location.hash.slice(1));
+export const approvalRequest = signal(parse(stored()));
+takeFragment();
+addEventListener('hashchange', takeFragment);
 
 /** A reload no longer shows the request. */
 export function forgetApprovalRequest(): void {
   stored('');
   history.replaceState(null, '', location.pathname);
+}
+
+function takeFragment(): void {
+  const request = parse(location.hash.slice(1));
+  if (request === undefined) return;
+  stored(location.hash.slice(1));
+  approvalRequest.value = request;
 }
 
 function parse(fragment: string): ApprovalRequest | undefined {
