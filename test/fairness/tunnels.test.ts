@@ -17,7 +17,10 @@ async function startGateway(serve?: 'links') {
   const node = { role: 'tracker', state: 'joined', url: `http://127.0.0.1:${await listen(echo)}` };
   const cluster = { setting: 'on', access: 'closed', nodes: [node] };
   const trust = () => cluster as unknown as Trust;
-  const tunnels = new Tunnels({ serve }, { clock, trust, setting: async () => cluster.setting, onBug: (error) => assert.unreachable(error.message) });
+  const tunnels = new Tunnels(
+    { serve },
+    { clock, trust, setting: async () => cluster.setting, onBug: (error) => assert.unreachable(error.message) },
+  );
   const app = { fetch: () => new Response() };
   const server = await startHttpServer({ host: '127.0.0.1', port: 0, app, onTunnel: tunnels.accept }, { clock });
   /** Rejects with the gateway's refusal. */

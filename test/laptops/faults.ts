@@ -10,7 +10,9 @@ const MB = 1_000_000;
 /** Uploads 200 MB that arrive over 20 s, and verifies them. */
 async function slowUpload(world: World, name: string): Promise<void> {
   const source = `for n in $(seq 100); do head -c ${2 * MB} /dev/urandom; sleep 0.2; done | tee ${name}`;
-  await world.laptop(`${source} | offshore put - /home/anna/${name}; offshore cat /home/anna/${name} | cmp - ${name}; rm ${name}`);
+  await world.laptop(
+    `${source} | offshore put - /home/anna/${name}; offshore cat /home/anna/${name} | cmp - ${name}; rm ${name}`,
+  );
 }
 
 async function until(isDone: () => boolean, work: Promise<unknown>): Promise<void> {
@@ -59,8 +61,14 @@ export async function proveStranger(world: World): Promise<string> {
   await world.logIn();
   await world.laptop('mkdir mnt; offshore mount --detach -o root=/home/anna mnt');
   const reports: string[] = [];
-  for (const [kind, addresses] of [['asking', 1], ['asking', 5000], ['silent', 5000]] as const) {
-    const stranger = world.laptop(`rm -f stop full; ulimit -n hard; ${world.job('stranger')} https://${publicName} ${kind} ${addresses}`);
+  for (const [kind, addresses] of [
+    ['asking', 1],
+    ['asking', 5000],
+    ['silent', 5000],
+  ] as const) {
+    const stranger = world.laptop(
+      `rm -f stop full; ulimit -n hard; ${world.job('stranger')} https://${publicName} ${kind} ${addresses}`,
+    );
     await pause(500);
     await until(() => existsSync(`${world.user.home}/full`), stranger);
     const startMs = Date.now();

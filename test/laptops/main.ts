@@ -22,7 +22,18 @@ interface Part {
   readonly prove: (world: World) => Promise<string>;
 }
 
-const names = ['manual', 'contract', 'mount-files', 'programs', 'posix', 'killed-proxy', 'route-change', 'stranger', 'speed', 'link'];
+const names = [
+  'manual',
+  'contract',
+  'mount-files',
+  'programs',
+  'posix',
+  'killed-proxy',
+  'route-change',
+  'stranger',
+  'speed',
+  'link',
+];
 
 async function main(): Promise<void> {
   const options = toldOptions(
@@ -36,7 +47,9 @@ async function main(): Promise<void> {
       rounds: whole(3, 'speed: transfers on each route, of which the median counts'),
     },
   );
-  const missing = ['nginx', 'caddy', 'nft', 'curl', 'openssl', 'fusermount3', 'chromium'].filter((name) => !pathOfProgram(name));
+  const missing = ['nginx', 'caddy', 'nft', 'curl', 'openssl', 'fusermount3', 'chromium'].filter(
+    (name) => !pathOfProgram(name),
+  );
   if (missing.length > 0) wrongUse('laptops', `these programs are required: ${missing.join(', ')}`);
   await inIsolatedNetwork(async (directory) => {
     createInternet(directory);
@@ -47,7 +60,12 @@ async function main(): Promise<void> {
       ...options.proxies.flatMap((proxy): Part[] => [
         { name: 'contract', cluster: 'cluster up', proxy, prove: proveContract },
         { name: 'mount-files', cluster: 'cluster up', proxy, prove: (world) => proveMountFiles(world, options.seeds) },
-        { name: 'programs', cluster: 'serve', proxy, prove: (world) => provePrograms(world, options.programs, copyNpmCache(world)) },
+        {
+          name: 'programs',
+          cluster: 'serve',
+          proxy,
+          prove: (world) => provePrograms(world, options.programs, copyNpmCache(world)),
+        },
         { name: 'posix', cluster: 'serve', proxy, prove: (world) => provePosix(world, resolve(suite ?? '')) },
         { name: 'killed-proxy', cluster: 'serve', proxy, prove: (world) => proveKilledProxy(world, proxy) },
         { name: 'stranger', cluster: 'serve', proxy, prove: proveStranger },
@@ -84,7 +102,11 @@ async function main(): Promise<void> {
 /** The laptop has no registry, so it gets a copy of this machine's cache, which has the project's packages. */
 function copyNpmCache({ directory }: World): string {
   const cache = execFileSync('npm', ['config', 'get', 'cache']).toString().trim();
-  system('sh', '-ec', `mkdir ${directory}/npm; cp -r ${cache}/_cacache ${directory}/npm; chown -R nobody ${directory}/npm`);
+  system(
+    'sh',
+    '-ec',
+    `mkdir ${directory}/npm; cp -r ${cache}/_cacache ${directory}/npm; chown -R nobody ${directory}/npm`,
+  );
   return `${directory}/npm`;
 }
 

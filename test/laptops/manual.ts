@@ -12,7 +12,10 @@ import { fenceOf, inLaptop, publicName, type World } from './world.ts';
 
 /** `path` is the prefix below which nginx serves the gateway, with both slashes. */
 export async function proveManual(world: World, path: string): Promise<string> {
-  const page = readFileSync('docs/anywhere.md', 'utf8').replaceAll(`https://${publicName}`, `https://${publicName}${path.slice(0, -1)}`);
+  const page = readFileSync('docs/anywhere.md', 'utf8').replaceAll(
+    `https://${publicName}`,
+    `https://${publicName}${path.slice(0, -1)}`,
+  );
   await world.startProxy('nginx', path);
   for (const { machines, commands, expected } of readBlocks(page)) {
     if (machines.includes('server'))
@@ -21,7 +24,11 @@ export async function proveManual(world: World, path: string): Promise<string> {
     else if (machines.includes('laptop')) assert.equal(await world.laptop(commands), expected?.text);
   }
   const lines = fenceOf('anywhere.md', 'upgrade');
-  const withoutLines = (block: string) => lines.trim().split('\n').reduce((rest, line) => rest.replace(line, ''), block);
+  const withoutLines = (block: string) =>
+    lines
+      .trim()
+      .split('\n')
+      .reduce((rest, line) => rest.replace(line, ''), block);
   await world.killProxy();
   await world.startProxy('nginx', path, withoutLines);
   assert.match((await world.user.bash('offshore ls')).stderr, /is behind a proxy that drops the Upgrade header/);
@@ -35,7 +42,11 @@ export async function proveManual(world: World, path: string): Promise<string> {
 async function approve(world: World, command: string): Promise<void> {
   const invitation = invitationString.parse(await world.must('user add anna'));
   assert.ok(invitation);
-  const [opener, wrapper, opened] = [`${world.directory}/open`, `${world.directory}/chromium`, `${world.user.home}/opened`];
+  const [opener, wrapper, opened] = [
+    `${world.directory}/open`,
+    `${world.directory}/chromium`,
+    `${world.user.home}/opened`,
+  ];
   writeFileSync(opener, `#!/bin/sh\necho "$1" >${opened}.new; mv ${opened}.new ${opened}`, { mode: 0o755 });
   writeFileSync(wrapper, `#!/bin/sh\nexec ${inLaptop.join(' ')} ${pathOfProgram('chromium')} "$@"`, { mode: 0o755 });
   const login = world.laptop(command, { BROWSER: opener });

@@ -22,7 +22,12 @@ export async function proveSpeed(world: World, megabytes: number, rounds: number
   await world.startProxy('nginx');
   await world.logIn();
   await world.killProxy();
-  const times = { direct: [] as Seconds[], 'port forward': [] as Seconds[], nginx: [] as Seconds[], caddy: [] as Seconds[] };
+  const times = {
+    direct: [] as Seconds[],
+    'port forward': [] as Seconds[],
+    nginx: [] as Seconds[],
+    caddy: [] as Seconds[],
+  };
   for (let round = 0; round < rounds; round += 1) {
     world.setDirectRoute('open');
     times.direct.push(await transfer(world, megabytes, 'none'));
@@ -34,15 +39,21 @@ export async function proveSpeed(world: World, megabytes: number, rounds: number
       await world.killProxy();
     }
   }
-  const speedsOf = (each: readonly Seconds[]) => ([0, 1] as const).map((at) => megabytes / median(each.map((pair) => pair[at])));
+  const speedsOf = (each: readonly Seconds[]) =>
+    ([0, 1] as const).map((at) => megabytes / median(each.map((pair) => pair[at])));
   const direct = speedsOf(times.direct);
   const rows = Object.entries(times).map(([name, each]) => {
     const cells = speedsOf(each).map((speed, at) => ({ speed, ratio: speed / (direct[at] ?? NaN) }));
-    const text = cells.map(({ speed, ratio }, at) => `${['put', 'get'][at]} ${speed.toFixed(0)} MB/s (${ratio.toFixed(2)})`);
+    const text = cells.map(
+      ({ speed, ratio }, at) => `${['put', 'get'][at]} ${speed.toFixed(0)} MB/s (${ratio.toFixed(2)})`,
+    );
     return { text: `\n  ${name.padEnd(13)}${text.join(', ')}`, isFast: cells.every(({ ratio }) => ratio >= 0.5) };
   });
   const report = rows.map(({ text }) => text).join('');
-  assert.ok(rows.every(({ isFast }) => isFast), `below 0.5 of the direct speed:${report}`);
+  assert.ok(
+    rows.every(({ isFast }) => isFast),
+    `below 0.5 of the direct speed:${report}`,
+  );
   return report;
 }
 
@@ -51,8 +62,13 @@ export async function proveLink(world: World): Promise<string> {
   await world.logIn();
   await using shaper = new Shaper({ bitsPerSecond: 100e6, roundTripMs: 40 });
   await shaper.forward({ host: publicAddress, port: 443 }, { host: publicAddress, port: shapedPort });
-  const ratios = (await transfer(world, megabytes, `https://${publicName}:${shapedPort}`)).map((seconds) => (8 * megabytes) / seconds / 100);
+  const ratios = (await transfer(world, megabytes, `https://${publicName}:${shapedPort}`)).map(
+    (seconds) => (8 * megabytes) / seconds / 100,
+  );
   const report = `put ${ratios[0]?.toFixed(2)}, get ${ratios[1]?.toFixed(2)} of 100 Mbit/s with 40 ms`;
-  assert.ok(ratios.every((ratio) => ratio >= 0.9), report);
+  assert.ok(
+    ratios.every((ratio) => ratio >= 0.9),
+    report,
+  );
   return report;
 }

@@ -55,7 +55,9 @@ export async function provePosix(world: World, suite: string): Promise<string> {
   assert.ok(existsSync(`${suite}/pjdfstest`), `${suite} does not contain a pjdfstest executable`);
   await logInAsOwner(world);
   cpSync(suite, `${world.user.home}/suite`, { recursive: true });
-  const files = readdirSync(`${suite}/tests`, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.t'));
+  const files = readdirSync(`${suite}/tests`, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.t'),
+  );
   await world.laptop(
     `offshore mount --detach mnt
 for side in local mnt; do
@@ -66,11 +68,14 @@ done; offshore umount mnt`,
   const exceptions = exceptionsIn(readFileSync('docs/mount.md', 'utf8'));
   let passed = 0;
   const differing = files.flatMap((file) => {
-    const read = (side: string) => parseTap(readFileSync(`${world.user.home}/${side}.tap/${file.replace('/', '-')}`, 'utf8'));
+    const read = (side: string) =>
+      parseTap(readFileSync(`${world.user.home}/${side}.tap/${file.replace('/', '-')}`, 'utf8'));
     const [local, mounted] = [read('local'), read('mnt')];
     passed += mounted.passed;
     const isNew = (number: number): boolean => !local.failed.has(number) && !exceptions.has(`${file}:${number}`);
-    return [...mounted.failed].flatMap(([number, text]) => (isNew(number) ? `${file}:${number} ${text.slice(0, 200)}` : []));
+    return [...mounted.failed].flatMap(([number, text]) =>
+      isNew(number) ? `${file}:${number} ${text.slice(0, 200)}` : [],
+    );
   });
   assert.deepEqual(differing, []);
   assert.ok(passed > 1000);

@@ -63,10 +63,14 @@ export class World implements AsyncDisposable {
     else {
       const log = openSync(`${this.directory}/serve.log`, 'a');
       const args = ['serve', '--name=pc1', `--address=${homeAddress}`, `${this.directory}/disk`];
-      this.#serve = spawn(executable, args, { env: { ...process.env, ...this.#variables() }, stdio: ['pipe', log, log] });
+      this.#serve = spawn(executable, args, {
+        env: { ...process.env, ...this.#variables() },
+        stdio: ['pipe', log, log],
+      });
       this.#serve.stdin?.end('\n');
       const output = (): string => readFileSync(`${this.directory}/serve.log`, 'utf8');
-      while (!output().includes('OFFSHORE is running')) await pause(this.#serve.exitCode === null ? 100 : assert.fail(output()));
+      while (!output().includes('OFFSHORE is running'))
+        await pause(this.#serve.exitCode === null ? 100 : assert.fail(output()));
       await this.must('login', await this.must('secret show'));
     }
     this.user = await UnprivilegedUser.start(`${this.directory}/laptop`, inLaptop);
@@ -76,7 +80,10 @@ export class World implements AsyncDisposable {
   async startProxy(name: ProxyName, path = '/', edit = (configuration: string) => configuration): Promise<void> {
     const { directory } = this;
     const upstream = `${this.#serve === undefined ? '127.0.0.1' : homeAddress}:7200`;
-    const block = edit(fenceOf('operations.md', name === 'nginx' ? 'proxy' : 'caddy')).replace('10.0.0.9:7000', upstream);
+    const block = edit(fenceOf('operations.md', name === 'nginx' ? 'proxy' : 'caddy')).replace(
+      '10.0.0.9:7000',
+      upstream,
+    );
     // No public authority is reachable here. nginx connects from 127.0.0.1, as it does to a gateway on that address.
     const configuration =
       name === 'caddy'

@@ -8,7 +8,8 @@ function read(side: Side, bytes: Buffer, step = bytes.length) {
   const [socket, payloads] = [new PassThrough(), [] as Buffer[]];
   const reader = new FrameReader(side, socket, (payload) => payloads.push(payload));
   let state = 'more';
-  for (let at = 0; at < bytes.length && state === 'more'; at += step) state = reader.take(bytes.subarray(at, at + step));
+  for (let at = 0; at < bytes.length && state === 'more'; at += step)
+    state = reader.take(bytes.subarray(at, at + step));
   return { state, payload: Buffer.concat(payloads), written: socket.read()?.toString('hex') };
 }
 

@@ -59,12 +59,18 @@ function network(states: Record<NetworkRoute, RouteState>, usual: NetworkRoute =
 
 test('at home the gateway is never contacted, and no timer is left', async () => {
   const { send, dialled, clock } = network({ direct: 'works', tunnel: 'works' });
-  assert.equal([await send(60_000), await send(), dialled, clock.pending], ['direct', 'direct', ['direct', 'direct'], 0]);
+  assert.equal(
+    [await send(60_000), await send(), dialled, clock.pending],
+    ['direct', 'direct', ['direct', 'direct'], 0],
+  );
 });
 
 test('a message moves into the tunnel after the head start, is written once, and later ones do not wait', async () => {
   const { send, written } = network({ direct: 'silent', tunnel: 'works' });
-  assert.equal([await send(limits.directHeadStartMs), await send(), written], ['tunnel', 'tunnel', ['tunnel', 'tunnel']]);
+  assert.equal(
+    [await send(limits.directHeadStartMs), await send(), written],
+    ['tunnel', 'tunnel', ['tunnel', 'tunnel']],
+  );
 });
 
 test('a client that begins on the wrong route loses no time if it fails at once, or if it is the tunnel', async () => {
@@ -88,7 +94,10 @@ test('a slow request is not failed while the tunnel does not work either', async
 });
 
 test('the direct route is taken again after a while, and sooner on a new address', async () => {
-  for (const [addresses, waitMs] of [[['10.0.0.2'], limits.directRetryMs], [['10.1.0.2'], generalLimits.networkCheckMs]] as const) {
+  for (const [addresses, waitMs] of [
+    [['10.0.0.2'], limits.directRetryMs],
+    [['10.1.0.2'], generalLimits.networkCheckMs],
+  ] as const) {
     const world = network({ direct: 'refused', tunnel: 'works' });
     await world.send(waitMs);
     [world.states.direct, world.addresses] = ['works', [...addresses]];

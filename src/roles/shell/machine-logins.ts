@@ -152,7 +152,8 @@ export function machineLogins(
           const user = (await client.read('me', {}, meAnswer, signal)).user?.name ?? '';
           const pass = await client.ask('pass', { known: 0 }, passAnswer, signal).catch(ignoreOffshoreError);
           const file = userKeyStore(env).save(credential);
-          const known = typed === undefined ? readGateway(file) : ({ url: typed, source: 'typed', route: gateway.route } as const);
+          const known =
+            typed === undefined ? readGateway(file) : ({ url: typed, source: 'typed', route: gateway.route } as const);
           const saved = withReported(known, pass?.gateway);
           if ((saved ?? known) !== undefined) saveGateway(file, saved);
           return { user, file };
