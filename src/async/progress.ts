@@ -4,12 +4,19 @@
 import type { CancelTimer, Clock } from '../base/clock.ts';
 import { limits, second } from '../base/limits.ts';
 
+/** `relayed`: the peer has the whole message, and passes it on to other nodes. */
+export type Leg = 'direct' | 'relayed';
+
 /** A message that arrives all at once is not counted: repeated refusals must not extend a deadline. */
 export class Progress {
   bytes = 0;
   /** When its first byte moved, and when anything last did. Both are `startMs` until then. */
   firstMs: number;
   lastMs: number;
+  /** Of the latest bytes. */
+  leg: Leg = 'direct';
+  /** The work has all of its bytes, and is only verifying them. */
+  isReceived = false;
   readonly startMs: number;
   readonly #parent: Progress | undefined;
 
@@ -21,11 +28,12 @@ export class Progress {
     this.#parent = parent;
   }
 
-  add(bytes: number, nowMs: number): void {
+  add(bytes: number, nowMs: number, leg: Leg = 'direct'): void {
     if (this.bytes === 0) this.firstMs = nowMs;
     this.bytes += bytes;
     this.lastMs = nowMs;
-    this.#parent?.add(bytes, nowMs);
+    this.leg = leg;
+    this.#parent?.add(bytes, nowMs, leg);
   }
 
   bytesPerMs(nowMs: number): number {
@@ -49,6 +57,13 @@ export class Progress {
     };
     let cancel = clock.schedule(timeoutMs, check);
     return () => cancel();
+  }
+}
+
+/** Of the messages that a node sends on behalf of a request. */
+export class RelayProgress extends Progress {
+  override add(bytes: number, nowMs: number): void {
+    super.add(bytes, nowMs, 'relayed');
   }
 }
 

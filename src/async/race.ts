@@ -19,6 +19,8 @@ export interface Runner {
   readonly alternative: number;
   readonly canceller: Canceller;
   readonly progress: Progress;
+  /** The rate of its latest interval: a connection that lost packets at first may have recovered. */
+  recent: { readonly bytes: number; readonly atMs: number; readonly bytesPerMs: number };
 }
 
 export class Race {
@@ -50,7 +52,8 @@ export class Race {
   startNext(): Runner {
     const alternative = this.#started < this.#alternatives ? this.#started++ : (this.#dropped?.shift() as number);
     const progress = new Progress(this.#clock.monotonicMs(), this.#parent);
-    const runner = { alternative, canceller: new Canceller(progress), progress };
+    const recent = { bytes: 0, atMs: progress.startMs, bytesPerMs: 0 };
+    const runner = { alternative, canceller: new Canceller(progress), progress, recent };
     this.#running.add(runner);
     return runner;
   }
@@ -71,14 +74,24 @@ export class Race {
   review(wanted: number): { readonly isShort: boolean; readonly againMs: number } {
     const nowMs = this.#clock.monotonicMs();
     for (const runner of this.#running) this.#measure(runner);
-    const fit = [...this.#running].filter((runner) => nowMs < this.#silentAtMs(runner) && !this.#lags(runner, nowMs));
+    const fit = [...this.#running].filter((runner) => this.#isFit(runner, nowMs));
     const proven = fit.filter(
       ({ progress: { bytes, firstMs } }) => bytes >= limits.rateSampleBytesMin && nowMs - firstMs >= limits.raceMsMin,
     );
     const surplus = proven.sort((left, right) => right.progress.bytes - left.progress.bytes).slice(wanted);
     for (const runner of surplus) this.#drop(runner);
-    const againMs = Math.min(limits.raceMsMin, ...fit.map((runner) => this.#silentAtMs(runner) - nowMs));
-    return { isShort: fit.length < wanted, againMs: Math.max(1, againMs) };
+    const untilSilent = fit.map((runner) => this.#silentAtMs(runner) - nowMs).filter((ms) => ms > 0);
+    return { isShort: fit.length < wanted, againMs: Math.min(limits.raceMsMin, ...untilSilent) };
+  }
+
+  #isFit(runner: Runner, nowMs: number): boolean {
+    const { peers } = this.#options;
+    const { alternative, progress } = runner;
+    if (progress.isReceived) return true;
+    // TCP shares a full link unevenly, and pauses for seconds after losses. A further request would only add to them.
+    if (peers?.rates.isCrowdedFor(peers.nodeOf(alternative), nowMs))
+      return nowMs - progress.lastMs < peers.rates.crowdedSilenceMs;
+    return nowMs < this.#silentAtMs(runner) && !this.#lags(runner, nowMs);
   }
 
   #silentAtMs({ progress: { bytes, startMs, lastMs } }: Runner): number {
@@ -87,19 +100,25 @@ export class Race {
   }
 
   /** If no other node has been measured, only a second request can tell a slow node from a slow link. */
-  #lags({ alternative, progress }: Runner, nowMs: number): boolean {
+  #lags({ alternative, progress, recent }: Runner, nowMs: number): boolean {
     const { peers, delayMs } = this.#options;
-    if (peers === undefined || progress.bytes === 0 || nowMs - progress.startMs < delayMs) return false;
-    const best = peers.rates.bestBesides(peers.nodeOf(alternative), nowMs);
-    if (best !== undefined) return progress.bytesPerMs(nowMs) * limits.laggingFactor < best;
-    return this.#running.size === 1;
+    // Another node would relay over the same links, and dropping a request does not stop its relays.
+    if (peers === undefined || progress.bytes === 0 || progress.leg === 'relayed') return false;
+    if (nowMs - progress.startMs < delayMs) return false;
+    const usual = peers.rates.usualBesides(peers.nodeOf(alternative), nowMs);
+    if (usual === undefined) return this.#running.size === 1;
+    return Math.max(progress.bytesPerMs(nowMs), recent.bytesPerMs) * limits.laggingFactor < usual;
   }
 
-  #measure({ alternative, progress }: Runner): void {
-    if (progress.bytes < limits.rateSampleBytesMin) return;
+  #measure(runner: Runner): void {
+    const { alternative, progress, recent } = runner;
+    if (progress.bytes < limits.rateSampleBytesMin || progress.leg === 'relayed') return;
     const { peers } = this.#options;
     const nowMs = this.#clock.monotonicMs();
-    peers?.rates.note(peers.nodeOf(alternative), progress.bytesPerMs(nowMs), nowMs);
+    peers?.rates.note(peers.nodeOf(alternative), progress, nowMs);
+    if (nowMs - recent.atMs < limits.recentRateMs) return;
+    const bytesPerMs = (progress.bytes - recent.bytes) / (nowMs - recent.atMs);
+    runner.recent = { bytes: progress.bytes, atMs: nowMs, bytesPerMs };
   }
 
   #drop(runner: Runner): void {

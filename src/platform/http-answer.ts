@@ -4,7 +4,7 @@
 import { chunkBuffers } from '../async/chunk-buffers.ts';
 import { limits } from '../base/limits.ts';
 import { headerNames } from '../protocol/headers.ts';
-import { receiptBytesOf } from '../protocol/receipts.ts';
+import { parseReceipt, type Receipt } from '../protocol/receipts.ts';
 import type { Answer, Headers, Message } from '../protocol/send.ts';
 import { ChunkedBody } from './http-chunked-body.ts';
 
@@ -26,7 +26,7 @@ export interface WholeAnswer {
   readonly connection: Head['connection'];
 }
 
-export type Progress = { readonly kind: 'more'; readonly receiptBytes?: number } | WholeAnswer | { readonly kind: 'wrong'; readonly reason: string };
+export type Progress = { readonly kind: 'more'; readonly receipt?: Receipt } | WholeAnswer | { readonly kind: 'wrong'; readonly reason: string };
 
 const more: Progress = { kind: 'more' };
 const tooLarge = wrong('response too large');
@@ -129,7 +129,9 @@ export class AnswerReader {
 
 /** `next` is the result for the bytes that came with the receipt. */
 export function afterReceipt(headers: Headers, next: Progress): Progress {
-  return next.kind === 'more' ? { kind: 'more', receiptBytes: receiptBytesOf(headers) + (next.receiptBytes ?? 0) } : next;
+  if (next.kind !== 'more') return next;
+  const { bytes, leg } = parseReceipt(headers);
+  return { kind: 'more', receipt: { bytes: bytes + (next.receipt?.bytes ?? 0), leg: next.receipt?.leg ?? leg } };
 }
 
 /** Undefined when this is no head. */

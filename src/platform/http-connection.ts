@@ -161,7 +161,7 @@ export class HttpConnection {
     const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unsolicited response' } as const : reader.take(length);
     if (progress.kind === 'wrong') this.#fail('bad-answer', progress.reason);
     else if (progress.kind === 'answer') this.#answer(progress);
-    else this.#progress?.add(progress.receiptBytes ?? length, this.#clock.monotonicMs());
+    else this.#progress?.add(progress.receipt?.bytes ?? length, this.#clock.monotonicMs(), progress.receipt?.leg);
     return true;
   }
 

@@ -8,8 +8,17 @@ export const receiptHeader = 'offshore-receipt';
 
 export const receiptStatus = 102;
 
-/** 0 for any other interim response. */
-export function receiptBytesOf(headers: Headers): number {
-  const text = headers[receiptHeader] ?? '';
-  return /^\d{1,9}$/.test(text) ? Number(text) : 0;
+export interface Receipt {
+  readonly bytes: number;
+  readonly leg: 'direct' | 'relayed';
+}
+
+export function formatReceipt({ bytes, leg }: Receipt): string {
+  return leg === 'direct' ? String(bytes) : `${bytes};relayed`;
+}
+
+/** Any other interim response is a receipt for no bytes. */
+export function parseReceipt(headers: Headers): Receipt {
+  const [, bytes = 0, relayed] = /^(\d{1,9})(;relayed)?$/.exec(headers[receiptHeader] ?? '') ?? [];
+  return { bytes: Number(bytes), leg: relayed === undefined ? 'direct' : 'relayed' };
 }

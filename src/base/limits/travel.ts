@@ -13,14 +13,18 @@ export const travelLimits = {
   receiptBodyBytesMin: 32 * KiB,
   receiptIntervalMs: 200,
 
-  /** A request that moves is hedged only if another node has been this many times faster. */
+  /** A request that moves is hedged only if other nodes have been this many times faster. */
   laggingFactor: 4,
   /** A request is a measure of its node's speed once it has moved this much, and for this long afterwards. */
   rateSampleBytesMin: 32 * KiB,
   rateExpiryMs: 1 * minute,
+  /** A request also keeps up if it did in its latest interval of this length. */
+  recentRateMs: 2 * second,
   /** Bytes arrive in bursts. A request may pause for as long as it needs for this much, up to the second limit. */
   burstBytes: 64 * KiB,
   burstMsMax: 5 * second,
+  /** While other requests fill a slow link, one may be silent for this long before it is hedged. */
+  crowdedSilenceMsMax: 10 * second,
   /** A hedged request moves for this long before it is compared with the others. */
   raceMsMin: 400,
   /** At most this much of the time in which a request moves counts as the latency of its node. */

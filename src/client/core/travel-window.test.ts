@@ -26,4 +26,12 @@ test('it shrinks when everything becomes slow, and grows again', () => {
   assert.is(travel(busy, { awayMs: 200, msPerMiB: 1 }, 300).bytes, limits.travelBytesMax);
 });
 
+test('on a slow link it shrinks to one chunk', () => {
+  assert.is(travel(firstWindow, { awayMs: 100, msPerMiB: 8000 }, 2).bytes, limits.chunkBytesMax);
+});
+
+test('at 100 Mbit/s it holds four chunks after two, and keeps them', () => {
+  for (const chunks of [2, 50, 51]) assert.ok(travel(firstWindow, { awayMs: 40, msPerMiB: 84 }, chunks).bytes >= 16 * MiB);
+});
+
 test.run();

@@ -4,6 +4,7 @@
 import type { SharedRanges } from '../shared/shared-ranges.ts';
 import type { ChunkPart } from '../../model/chunk-parts.ts';
 import { unlessStalled, within } from '../../async/deadline.ts';
+import { progressOf } from '../../async/progress.ts';
 import { retry, type Attempt, type RetryOptions } from '../../async/retry.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
@@ -160,6 +161,9 @@ export class ChunkReader {
       const { seeders, hasher } = this.#deps;
       const { bytes, isVerified } = await seeders.get(copy, chunk, signal);
       if (isVerified) return bytes;
+      // A hedge would not help with waiting for the hashing thread.
+      const progress = progressOf(signal);
+      if (progress !== undefined) progress.isReceived = true;
       const named = await hasher.nameOwned?.(bytes, chunk.chunk) ?? { chunk: await hasher.name(bytes), bytes };
       if (named.chunk === chunk.chunk) return named.bytes;
       seeders.blame(copy);

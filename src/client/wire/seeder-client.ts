@@ -73,8 +73,8 @@ export class SeederClient {
   readonly localUrls: ReadonlySet<string> | undefined;
   readonly readHedges: HedgeBudget;
   readonly writeHedges: HedgeBudget;
-  readonly readRates = new NodeRates();
-  readonly #writeRates = new NodeRates();
+  readonly readRates: NodeRates;
+  readonly #writeRates: NodeRates;
   readonly #reads = new Latency();
   readonly #writes = new Latency();
   readonly #smallReads = new Latency();
@@ -85,6 +85,8 @@ export class SeederClient {
     this.localUrls = deps.localUrls;
     this.readHedges = new HedgeBudget({ lateMsMin: limits.hedgeReadMsLate, patienceMs: patience.readMs });
     this.writeHedges = new HedgeBudget({ lateMsMin: limits.hedgeWriteMsLate, patienceMs: patience.writeMs });
+    this.readRates = new NodeRates(patience.readMs);
+    this.#writeRates = new NodeRates(patience.writeMs);
     this.#identity = deps.identity;
     this.#send = deps.send;
     this.#clock = deps.clock;

@@ -3,6 +3,7 @@
 // attempts are sequential.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
+import { type Progress, progressOf } from '../../async/progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -28,6 +29,8 @@ export class TrackerContact {
   #probe: ((signal: AbortSignal) => Promise<ClusterProbe>) | undefined;
   /** The time of the first request since a tracker last served one. */
   #waitingSinceMs: number | undefined;
+  /** Of the requests in flight, to any node. */
+  readonly #progresses = new Set<Progress | undefined>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -37,17 +40,24 @@ export class TrackerContact {
   wrap(trackers: readonly string[], send: Send): Send {
     this.#probe = (signal) => probeTrackers(trackers, { send, clock: this.#clock }, signal);
     return async (message, signal) => {
-      if (!isForTracker(message)) return send(message, signal);
-      this.#waitingSinceMs ??= this.#clock.monotonicMs();
-      const response = await send(message, signal);
-      if (isServed(response)) this.#waitingSinceMs = undefined;
-      return response;
+      const [progress, isTracker] = [progressOf(signal), isForTracker(message)];
+      if (isTracker) this.#waitingSinceMs ??= this.#clock.monotonicMs();
+      this.#progresses.add(progress);
+      try {
+        const response = await send(message, signal);
+        if (isTracker && isServed(response)) this.#waitingSinceMs = undefined;
+        return response;
+      } finally {
+        this.#progresses.delete(progress);
+      }
     };
   }
 
-  /** 0 if the last request to a tracker was served. */
+  /** 0 if the last request to a tracker was served. While bytes move, the link is slow and the cluster is not silent. */
   get waitedMs(): number {
-    return this.#waitingSinceMs === undefined ? 0 : this.#clock.monotonicMs() - this.#waitingSinceMs;
+    if (this.#waitingSinceMs === undefined) return 0;
+    const movedMs = [...this.#progresses].flatMap((progress) => (progress?.bytes ? [progress.lastMs] : []));
+    return this.#clock.monotonicMs() - Math.max(this.#waitingSinceMs, ...movedMs);
   }
 
   /** Undefined if this client has not been connected to trackers yet. */

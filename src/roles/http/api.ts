@@ -2,7 +2,7 @@
 // No error of a handler ends the process; a failed assertion does, after it was answered and logged.
 
 import { Hono, type Context } from 'hono';
-import { Progress, progressOf } from '../../async/progress.ts';
+import { progressOf, RelayProgress } from '../../async/progress.ts';
 import { AssertionError } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -55,7 +55,7 @@ function frameRequests(deps: ApiDeps, bodies: BodyPool): Serving['serve'] {
     if (common[headerNames.cluster] !== cluster || common[headerNames.trust] !== trust) {
       common = { ...unfounded, ...(cluster === undefined ? {} : { [headerNames.cluster]: cluster }), ...(trust === undefined ? {} : { [headerNames.trust]: trust }) };
     }
-    const relayed = new Progress(startMs, progressOf(c.req.raw.signal));
+    const relayed = new RelayProgress(startMs, progressOf(c.req.raw.signal));
     const stopReceipts = c.req.header(receiptHeader) === undefined ? undefined : sendReceipts(socketOf(c), relayed, deps.clock);
     const frame: Frame = { common, gate, caller: unauthenticatedCaller, wallMs, budget: new BodyBudget(bodies), moved: { in: 0, out: 0 }, relayed, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
     c.set(frameKey, frame);

@@ -7,7 +7,7 @@ import { limits } from '../../base/limits.ts';
 import { writeParts } from '../../platform/calls/write-parts.ts';
 import type { FrameBindings, SocketBindings } from '../../platform/http-server.ts';
 import { encodeResponse } from '../../protocol/call-frame.ts';
-import { receiptHeader, receiptStatus } from '../../protocol/receipts.ts';
+import { formatReceipt, receiptHeader, receiptStatus } from '../../protocol/receipts.ts';
 
 export function sendReceipts(
   { framed, outgoing }: Partial<SocketBindings & FrameBindings>,
@@ -23,9 +23,10 @@ export function sendReceipts(
     // Receipts must not pile up for a peer that does not read them.
     if (bytes > 0 && socket.writableLength === 0) {
       reportedBytes += bytes;
-      const headers = { [receiptHeader]: String(bytes) };
+      const text = formatReceipt({ bytes, leg: relayed.leg });
+      const headers = { [receiptHeader]: text };
       if (framed !== undefined) writeParts(socket, encodeResponse({ status: receiptStatus, headers, body: [] }));
-      else socket.write(`HTTP/1.1 ${receiptStatus} Processing\r\n${receiptHeader}: ${bytes}\r\n\r\n`);
+      else socket.write(`HTTP/1.1 ${receiptStatus} Processing\r\n${receiptHeader}: ${text}\r\n\r\n`);
     }
     cancel = clock.schedule(limits.receiptIntervalMs, report);
   };
