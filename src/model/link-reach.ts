@@ -3,9 +3,6 @@
 
 export type LinkReach = 'machine' | 'network' | 'anywhere';
 
-/** Returns the IP addresses of a host name, or none if they are unknown. */
-export type LookUpHost = (host: string) => Promise<readonly string[]>;
-
 export const reachTexts = {
   machine: 'This link works on this machine only.',
   network: 'This link works only at home: its address belongs to a private network.',
@@ -41,9 +38,4 @@ export function reachOfAddresses(addresses: readonly string[]): LinkReach {
 function reachOfAddress(text: string): LinkReach {
   const address = text.replace(/^::ffff:(?=\d+\.)/, '');
   return loopback.test(address) ? 'machine' : privateAddress.test(address) ? 'network' : 'anywhere';
-}
-
-export async function reachOfLink(url: string, lookUp?: LookUpHost): Promise<LinkReach> {
-  const verdict = judgeLink(url);
-  return typeof verdict === 'string' ? verdict : reachOfAddresses((await lookUp?.(verdict.host)) ?? []);
 }

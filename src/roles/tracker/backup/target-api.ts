@@ -66,9 +66,9 @@ export function mountBackupTargetApi(
   // A record for each round would push everything else out of the audit log.
   const audited = new LruCache<string, true>(limits.keysPerUserMax);
   mount(app, 'backupAccess', async (c, signal) => {
+    mustBeTrustedWithSecret(c);
     const { name } = await readJson(c, backupAccessRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    mustBeTrustedWithSecret(c);
     const access = await readRows(deps, signal, (rows) => {
       const { url } = mustTarget(rows, name);
       const secrets = deps.vault.read<TargetSecrets>(rows, `backup ${name}`);
