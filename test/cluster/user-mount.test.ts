@@ -82,7 +82,7 @@ skipGroupIf(missingForUserMount(), () => {
     const output = await outputOf('offshore umount mnt; mkdir second; offshore mount second');
     const remedies = await user.bashAsRoot('chmod 666 ../dev/fuse && offshore umount mnt');
 
-    assert.match(output, /mounted by another user\n +Use sudo[^]*chmod 666 \/dev\/fuse/);
+    assert.match(output, /mounted by another user\n +Use sudo.*chmod 666 \/dev\/fuse/s);
     assert.is(remedies.code, 0, remedies.stderr);
   });
 
