@@ -56,7 +56,7 @@ export const jobs: Readonly<Record<string, (args: readonly string[]) => Promise<
           const ask = () => inner?.write('GET /version HTTP/1.1\r\nHost: a\r\n\r\n');
           inner.on('error', () => undefined).resume();
           ask();
-          timer = setInterval(ask, 5000);
+          timer = setInterval(ask, 30_000);
         });
         outer.once('close', () => {
           counts.closed += 1;
