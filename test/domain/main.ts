@@ -200,7 +200,7 @@ await inIsolatedNetwork(async (directory) => {
       home.note(
         output()
           .split('\n')
-          .filter((line) => /domain\.|duty\.failed|raft\.role|offshore:/.test(line))
+          .filter((line) => /domain\.|duty\.failed|raft\.role-changed|offshore:/.test(line))
           .join('\n'),
       );
     throw Object.assign(error as Error, { details: home.transcript.join('\n') });

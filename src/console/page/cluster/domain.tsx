@@ -1,11 +1,13 @@
 // The cluster's domain name: its state, and the form that sets it. Settings and the setup show the same card.
 
+import { useEffect } from 'preact/hooks';
 import { second } from '../../../base/limits/measures.ts';
 import { authorityTermsUrl, domainNotice, type DomainStatus, domainText } from '../../../model/domain.ts';
 import { closeDialog, Form, showConfirmation, showDialog } from '../parts/dialog.tsx';
 import { Checkbox, Field, type FieldReader } from '../parts/fields.tsx';
 import { Button, Card } from '../parts/page.tsx';
 import { call } from '../state/api.ts';
+import { localChangeCount } from '../state/notice.ts';
 import { useQuery } from '../state/use-query.ts';
 
 /** `isLoaded` is false until the leader has responded. */
@@ -16,6 +18,10 @@ export function useDomain(): { readonly isLoaded: boolean; readonly domain: Doma
 
 export function DomainCard() {
   const { isLoaded, domain } = useDomain();
+  // The page also shows the `gateway` setting, which the leader changes a while after the form was sent.
+  useEffect(() => {
+    if (domain?.url !== undefined) localChangeCount.value += 1;
+  }, [domain?.url]);
   if (!isLoaded) return null;
   return (
     <Card title="Domain" description={<DomainSummary domain={domain} />} actions={<DomainButtons domain={domain} />} />

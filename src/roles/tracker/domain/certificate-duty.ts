@@ -39,6 +39,12 @@ export class CertificateDuty implements Duty {
     const { name } = mandate.settings;
     const current = store.read('domain certificate');
     const before = store.read('domain orders') ?? { accountKey: generatePrivateKey(), ages: [], failures: 0 };
+    if (before.failures > 0 && before.problem === undefined) {
+      const problem = 'The order was interrupted, because the leader changed. It will be repeated';
+      await store.writeUnder(mandate, { entries: { 'domain orders': { ...before, problem } } }, signal);
+      log.warn('domain.failed', { name, reason: problem });
+      return 0;
+    }
     const waitMs = msUntilOrder(current?.name === name ? current : undefined, before, nowOf(this.#deps));
     if (waitMs > 0) return waitMs;
 
