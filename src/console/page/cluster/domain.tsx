@@ -33,7 +33,14 @@ export function DomainSummary({ domain }: { readonly domain: DomainStatus | unde
     return <>With a free domain name, browsers and phones open the console and links without a warning.</>;
   return (
     <span role="status">
-      {domain.url === undefined ? domain.name : <a href={`${domain.url}/`}>{domain.name}</a>}: {domainText(domain)}.
+      {domain.url === undefined ? (
+        domain.name
+      ) : (
+        <a class="inline" href={`${domain.url}/`}>
+          {domain.name}
+        </a>
+      )}
+      : {domainText(domain)}.
     </span>
   );
 }
@@ -84,7 +91,7 @@ function showDomainDialog(domain: DomainStatus | undefined): Promise<void> {
 
 function OutsideLink({ url, text }: { readonly url: string; readonly text: string }) {
   return (
-    <a href={url} target="_blank" rel="noreferrer">
+    <a class="inline" href={url} target="_blank" rel="noreferrer">
       {text}
     </a>
   );
