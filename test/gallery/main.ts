@@ -35,7 +35,7 @@ async function share(cluster: LiveCluster, folder: string): Promise<URL> {
 async function album(cluster: LiveCluster, dav: DavUser): Promise<void> {
   const link = await share(cluster, '/album');
   const scenes: Buffer[] = [];
-  for (let seed = 1; seed <= 5; seed += 1) scenes.push(await photo(4032, 3024, seed));
+  for (let orientation = 1; orientation <= 8; orientation += 1) scenes.push(await photo(4032, 3024, orientation));
   let storedBytes = 0;
   for (let number = 0; number < options.photos; number += 1) {
     const file = withExif(scenes[number % scenes.length] as Buffer, exif(1 + (number % 8)), String(number));
@@ -81,6 +81,11 @@ async function visit(link: URL, name: string, device: object, tiles = 'all'): Pr
       `${name}: ${shown} tiles, ${megabytes(bytes)}, first screen ${firstScreen}, all ${secondsSince(startMs)}`,
     );
     if (tiles === 'all') assert.is(shown, options.photos);
+    else {
+      // Chromium cannot decode HEIC, so the viewer shows the thumbnail.
+      await page.getByAltText('preview.heic').click();
+      await page.locator('dialog img[src$="?thumbnail"]').waitFor();
+    }
     await tab.close();
     return bytes;
   } finally {
@@ -109,6 +114,7 @@ async function bad(cluster: LiveCluster, dav: DavUser): Promise<void> {
     'text-bomb.png': ['either', png(8, 8, { zTXt: inflating })],
     'one-row.png': ['either', png(limits.picturePixelsMax, 1)],
     'most-scans.jpg': ['either', progressiveJpeg(7200, limits.pictureScansMax)],
+    'preview.heic': [200, Buffer.concat([Buffer.from('\0\0\0\x10ftypheic\0\0\0\0'), exif(1, await photo(160, 120))])],
     '50-megapixels.jpg': [200, await photo(8192, 6144)],
     '50-megapixels.png': [200, png(8192, 6144)],
     '50-megapixels.webp': [200, webp(8192, 6144)],

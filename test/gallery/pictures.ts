@@ -26,9 +26,12 @@ export async function appearanceOf(jpeg: Uint8Array): Promise<string> {
   return `${height > width ? 'portrait' : 'landscape'}, ${marked.join(' and ')}`;
 }
 
-/** Detail at every scale, as in a landscape, with sensor noise. The top left corner is red. */
-export async function photo(width: number, height: number, seed = 1): Promise<Buffer> {
-  const rng = seededRng(seed);
+/**
+ * Detail at every scale, as in a landscape, with sensor noise. The top left corner is red, and the sky is
+ * up once `orientation` is undone.
+ */
+export async function photo(width: number, height: number, orientation = 1): Promise<Buffer> {
+  const rng = seededRng(orientation);
   const lattice = Float32Array.from({ length: 65_536 }, () => rng() - 0.5);
   const point = (x: number, y: number): number => lattice[((y & 255) << 8) | (x & 255)] as number;
   const noise = (x: number, y: number): number => {
@@ -41,10 +44,11 @@ export async function photo(width: number, height: number, seed = 1): Promise<Bu
     for (let x = 0; x < width; x += 1) {
       const relief = 90 * noise(x / 400, y / 400) + 80 * noise(x / 70, y / 70) + 70 * noise(x / 16, y / 16);
       const light = relief + 36 * noise(x / 3, y / 3) + 12 * point(x * 7, y * 13);
-      const isSky = y / height < 0.3 + 0.5 * noise(x / 500, 0) + relief / 1500;
+      const [along, down] = orientation >= 5 ? [y, x / width] : [x, y / height];
+      const isSky = ((orientation - 1) % 4 >= 2 ? 1 - down : down) < 0.3 + 0.5 * noise(along / 500, 0) + relief / 1500;
       const isMark = x < width / 8 && y < height / 8;
       const at = 4 * (y * width + x);
-      data[at] = isMark ? 255 : isSky ? 130 + light / 2 : 70 + 9 * (seed % 8) + light;
+      data[at] = isMark ? 255 : isSky ? 130 + light / 2 : 70 + 9 * orientation + light;
       data[at + 1] = isMark ? 0 : isSky ? 175 + light / 2 : 125 + light;
       data[at + 2] = isMark ? 0 : isSky ? 230 + light / 4 : 60 + light / 2;
     }
