@@ -2,6 +2,7 @@
 // pictures cost the gateway. The pictures arrive by WebDAV, on a real cluster.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globalAgent } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deflateSync } from 'node:zlib';
 import * as assert from 'uvu/assert';
@@ -119,6 +120,9 @@ async function bad(cluster: LiveCluster, dav: DavUser): Promise<void> {
     '50-megapixels.png': [200, png(8192, 6144)],
     '50-megapixels.webp': [200, webp(8192, 6144)],
   };
+  // Generating these blocks the event loop, on a busy machine for longer than the gateway keeps an idle connection.
+  globalAgent.destroy();
+  await sleep(second);
   const proc = `/proc/${cluster.pid('gateway-1')}`;
   const memory = (field: string): number =>
     1024 * Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(`${proc}/status`, 'utf8'))?.[1]);
