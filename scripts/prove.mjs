@@ -71,6 +71,7 @@ const proofs = {
   survivor: { folder: 'bad-days/survivor', on: 'executable', about: 'a recovery under load, a new router, and idle machines' },
   laptops: { folder: 'laptops', on: 'executable', about: 'shell, library and mount from another network, through nginx and Caddy' },
   domain: { folder: 'domain', on: 'executable', about: 'a trusted name on three machines, with Pebble and mock DNS providers' },
+  'first-day': { folder: 'laptops/first-day', on: 'executable', about: 'by the manual, from nothing to a phone and a laptop outside the home' },
   'three-pcs': { folder: 'three-pcs', about: 'the commands of docs/three-pcs.md' },
   recipes: { folder: 'recipes', on: 'executable', about: 'the commands of docs/operations.md, security.md and repair.md' },
   'planted-bugs': { folder: 'planted', about: 'whether the tests detect deliberate bugs' },

@@ -34,12 +34,6 @@ export async function createOwner(tab: BrowserTab, fullName: string, password: s
   await tab.waitForText('You are an administrator');
 }
 
-export async function encryptDisks(tab: BrowserTab): Promise<void> {
-  await tab.button('Turn on encryption').click();
-  await tab.button('Encrypt', tab.page.getByRole('dialog')).click();
-  await tab.waitForText('The secret has changed');
-}
-
 /** Returns the person's login link. */
 export async function invitePerson(tab: BrowserTab, fullName: string): Promise<string> {
   await tab.button('Invite a person').click();

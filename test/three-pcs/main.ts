@@ -13,7 +13,6 @@ import { BrowserTab, launch, phone as phoneOptions } from '../console/browser.ts
 import {
   addUsbBackup,
   createOwner,
-  encryptDisks,
   logInWithPassword,
   openLoginLink,
   saveSecret,
@@ -73,9 +72,7 @@ async function startFirstPc({ home, owner, phone, directory }: Household): Promi
   assert.match(output, socket.getPeerCertificate().fingerprint256);
   socket.destroy();
   await openLoginLink(owner, /https\S+setup#\S+/.exec(output)?.[0] ?? '');
-  await encryptDisks(owner);
   await saveSecret(owner, `${directory}/secret`);
-  await owner.waitForText('Converted');
   await createOwner(owner, 'Anna Berg', password);
   await owner.button('Log in on your phone').click();
   await openLoginLink(phone, await takeLink(owner));
@@ -101,7 +98,15 @@ async function addOtherPcs({ home, owner, phone }: Household): Promise<void> {
   assert.is(await home.machines.pc1.must('systemd-analyze verify /etc/systemd/system/offshore-*.service'), '');
 }
 
-async function cutPower({ home }: Household): Promise<void> {
+async function encryptDisks({ home, privateWindow: root, directory }: Household): Promise<void> {
+  await root.page.goto(`${consoleOf('pc1')}/cluster/setup`);
+  await root.page.getByText('Log in as root').click();
+  await root.page.locator('[type=file]').setInputFiles(`${directory}/secret`);
+  await root.button('Turn on encryption').click();
+  await root.button('Encrypt', root.page.getByRole('dialog')).click();
+  await root.waitForText('The secret has changed');
+  await saveSecret(root, `${directory}/secret`);
+  await root.waitForText('Converted');
   await Promise.all(pcs.map((name) => home.machines[name].powerOff()));
   await Promise.all(pcs.map((name) => home.machines[name].powerOn()));
   await home.machines.pc1.must(
@@ -274,7 +279,7 @@ await inIsolatedNetwork(
       for (const step of [
         startFirstPc,
         addOtherPcs,
-        cutPower,
+        encryptDisks,
         powerOffEachPc,
         replaceFirstPc,
         mountOnLaptop,

@@ -42,17 +42,6 @@ export function Setup() {
     >
       <ol class="setup">
         <Step
-          title="Encrypt the disks"
-          isDone={encryption !== undefined && encryption.state !== 'converting'}
-          text={
-            encryption === undefined
-              ? `A disk that is sold, returned or stolen then reveals no file contents. ${isRoot ? 'Do this first, because it replaces the secret.' : rootOnlyText}`
-              : [encryptionText(encryption), ...encryption.notes.map((note) => `${note}.`)].join(' ')
-          }
-        >
-          {encryption === undefined && isRoot && <Button onClick={confirmEncryption}>Turn on encryption</Button>}
-        </Step>
-        <Step
           title="Save the secret"
           isDone={isSecretSaved}
           text={`It logs you in as root, and opens every file. Keep it on a USB stick or in a password manager. ${isRoot || isSecretSaved ? '' : rootOnlyText}`}
@@ -93,6 +82,17 @@ export function Setup() {
           <a class="button" href={href('cluster', '/add')}>
             Add a machine
           </a>
+        </Step>
+        <Step
+          title="Encrypt the disks"
+          isDone={encryption !== undefined && encryption.state !== 'converting'}
+          text={
+            encryption === undefined
+              ? `A disk that is sold, returned or stolen then reveals no file contents. Do this before you store files. ${isRoot ? '' : 'It replaces the secret, so open this page in a private window, and log in as root.'}`
+              : [encryptionText(encryption), ...encryption.notes.map((note) => `${note}.`)].join(' ')
+          }
+        >
+          {encryption === undefined && isRoot && <Button onClick={confirmEncryption}>Turn on encryption</Button>}
         </Step>
         <Step title="Get a name" isDone={domain?.state === 'ok'} text={<DomainSummary domain={domain} />}>
           <DomainButtons domain={domain} />
@@ -156,7 +156,7 @@ function Step({
 function confirmEncryption(): Promise<void> {
   return showConfirmation({
     title: 'Encrypt all disks?',
-    text: `${encryptionScopeText} This cannot be undone. It replaces the secret, so you must save the new one afterwards. ${keepOldSecretText}`,
+    text: `${encryptionScopeText} This cannot be undone. It replaces the secret, so you must repeat the first step afterwards. ${keepOldSecretText}`,
     label: 'Encrypt',
     run: () => call('encrypt', {}),
   });
