@@ -1,15 +1,18 @@
 // Tests the console's API without a browser: authentication, cross-origin requests, isolation between users, privilege
 // levels and malformed requests.
 
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { calls } from '../../src/console/api/dispatch.ts';
 import type { FileChangeResult } from '../../src/console/api/file-calls.ts';
 import { binaryCalls } from '../../src/console/api/uploads.ts';
+import type { Operation } from '../../src/model/operation.ts';
 import { ShellUser } from '../access/shell-user.ts';
 import { LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { DavUser, type Headers } from '../dav/dav-user.ts';
+import { processClient } from '../support/process-client.ts';
 
 let cluster: LiveCluster;
 let gateway: DavUser;
@@ -138,6 +141,39 @@ test('a thumbnail is readable only by users who can currently read its image', a
   for (const path of ['/pub/p.jpg?thumbnail', stored])
     await gateway.expectStatus(403, 'GET', `/files${path}`, { cookie: cookies.bob });
   await gateway.expectStatus(200, 'GET', `/files${stored}`, { cookie: cookies.anna });
+});
+
+test("claiming the content id of a private picture in the owner's shared file does not open its thumbnail", async () => {
+  await anna.script('echo private | put - /home/anna/private.jpg; touch /pub/open.jpg; chmod 666 /pub/open.jpg');
+  const { content: contentId } = await stat(cookies.anna, '/home/anna/private.jpg');
+  await post(
+    cookies.anna,
+    `thumbnail?path=/home/anna/private.jpg&content=${contentId}`,
+    Buffer.from([0xff, 0xd8, 0xff, 4]),
+  );
+  const stored = `/files/.offshore/thumbnails/${(await anna.script('stat -c %u /pub/open.jpg')).trim()}/${contentId}`;
+  await gateway.expectStatus(200, 'GET', stored, { cookie: cookies.anna });
+  const text = 'x'.repeat(100_000);
+  await bob.must(['put', '-', '/home/bob/bundle'], { stdin: text });
+  const { files, close } = processClient(cluster.trackerUrls, { credential: bob.credential });
+  const { signal } = new AbortController();
+  const { version: stamp, storageClass } = await files.stat('/home/bob/bundle', 'never', signal);
+  const bundle = { chunk: createHash('sha256').update(text).digest('hex'), bytes: text.length };
+  const content = {
+    kind: 'bundled',
+    bytes: 5000,
+    chunkBytes: 1 << 22,
+    storageClass,
+    contentId,
+    stamp,
+    bundle,
+    offset: 0,
+  };
+  const forgery = { kind: 'publish', path: '/pub/open.jpg', parents: 'must-exist', attributes: {}, content };
+  const [outcome] = await files.run([forgery as Operation], { signal }).finally(close);
+  assert.ok(outcome?.ok, JSON.stringify(outcome));
+  assert.is((await anna.script('stat -c %U /pub/open.jpg')).trim(), 'anna');
+  await gateway.expectStatus(403, 'GET', stored, { cookie: cookies.bob });
 });
 
 test("guests and grantees get the owner's thumbnail of a picture in a closed home, and search finds it", async () => {
