@@ -67,9 +67,8 @@ export async function proveStranger(world: World): Promise<string> {
     ['silent', 5000],
   ] as const) {
     const stranger = world.laptop(
-      `rm -f stop full; ulimit -n hard; ${world.job('stranger')} https://${publicName} ${kind} ${addresses}`,
+      `ulimit -n hard; ${world.job('stranger')} https://${publicName} ${kind} ${addresses}`,
     );
-    await pause(500);
     await until(() => existsSync(`${world.user.home}/full`), stranger);
     const startMs = Date.now();
     const work = `head -c ${50 * MB} /dev/urandom >a; offshore put -f a /home/anna/a; offshore cat /home/anna/a | cmp - a
@@ -77,6 +76,7 @@ dd if=a of=mnt/b conv=fsync bs=1M status=none; for n in $(seq 10); do offshore l
     await world.laptop(work).finally(() => world.laptop('touch stop'));
     const seconds = ((Date.now() - startMs) / 1000).toFixed(0);
     const { opened, closed } = JSON.parse(await stranger);
+    await world.laptop('rm stop full');
     assert.ok(closed > 0 && opened - closed < 2100, `${opened} tunnels were opened, and ${closed} closed`);
     reports.push(`${opened} ${kind} tunnels from ${addresses} addresses: the user's work took ${seconds} s`);
   }

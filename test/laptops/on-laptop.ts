@@ -68,7 +68,7 @@ export const jobs: Readonly<Record<string, (args: readonly string[]) => Promise<
     const open = async (): Promise<void> => {
       while (!existsSync('stop')) {
         await hold(next++);
-        if (counts.opened === 2100) writeFileSync('full', '');
+        if (counts.opened >= 2100 && !existsSync('full')) writeFileSync('full', '');
       }
     };
     await Promise.all(Array.from({ length: 8 }, open));
