@@ -29,6 +29,8 @@ export class TrackerContact {
   #probe: ((signal: AbortSignal) => Promise<ClusterProbe>) | undefined;
   /** The time of the first request since a tracker last served one. */
   #waitingSinceMs: number | undefined;
+  /** When a tracker last responded, even with a refusal. */
+  #respondedMs = -Infinity;
   /** Of the requests in flight, to any node. */
   readonly #progresses = new Set<Progress | undefined>();
 
@@ -45,6 +47,7 @@ export class TrackerContact {
       this.#progresses.add(progress);
       try {
         const response = await send(message, signal);
+        if (isTracker) this.#respondedMs = this.#clock.monotonicMs();
         if (isTracker && isServed(response)) this.#waitingSinceMs = undefined;
         return response;
       } finally {
@@ -53,16 +56,26 @@ export class TrackerContact {
     };
   }
 
-  /** 0 if the last request to a tracker was served. While bytes move, the link is slow and the cluster is not silent. */
+  /** 0 if the last request to a tracker was served. While anything moves, the link is slow and not silent. */
   get waitedMs(): number {
     if (this.#waitingSinceMs === undefined) return 0;
-    const movedMs = [...this.#progresses].flatMap((progress) => (progress?.bytes ? [progress.lastMs] : []));
-    return this.#clock.monotonicMs() - Math.max(this.#waitingSinceMs, ...movedMs);
+    return this.#clock.monotonicMs() - Math.max(this.#waitingSinceMs, this.#movedMs());
+  }
+
+  /** When a tracker last responded, or anything last moved. */
+  get heardMs(): number {
+    return Math.max(this.#respondedMs, this.#movedMs());
   }
 
   /** Undefined if this client has not been connected to trackers yet. */
   async probe(signal: AbortSignal): Promise<ClusterProbe | undefined> {
     return this.#probe?.(signal);
+  }
+
+  #movedMs(): number {
+    return Math.max(
+      ...[...this.#progresses].map((each) => (each && each.lastMs > each.startMs ? each.lastMs : -Infinity)),
+    );
   }
 }
 

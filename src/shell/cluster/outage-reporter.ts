@@ -71,7 +71,10 @@ export class OutageReporter {
 
   async #report(command: MonitoredCommand, signal: AbortSignal, suffix = ''): Promise<void> {
     if (this.#isReported) return;
+    const silentSinceMs = this.#clock.monotonicMs() - limits.silenceToldMs;
     const probe = await this.#contact.probe(signal);
+    // On a slow link the probe times out while the command's own requests are answered.
+    if (probe?.kind === 'silent' && suffix === waitingText && this.#contact.heardMs > silentSinceMs) return;
     const text = probe === undefined ? undefined : outageText(probe, command.reports);
     if (text === undefined || this.#isReported) return;
     this.#isReported = true;
