@@ -4,7 +4,6 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { deviceAuthorityPaths } from '../../src/model/device-authority.ts';
 import { pause } from '../cluster/live-cluster.ts';
 import { MockInternet } from '../domain/mock-internet.ts';
 import { servedCertificate } from '../domain/served-certificate.ts';
@@ -41,7 +40,7 @@ skipGroupIf(missingProgram('pebble'), () => {
     assert.ok(gateway.isTrusted);
     assert.match(cluster.machine().welcome, gateway.fingerprint);
     await until(async () => (await served('files.example.test', 100, ca)).isTrusted);
-    const devices = await (await fetch(cluster.gatewayUrl() + deviceAuthorityPaths.certificate)).text();
+    const devices = (await cluster.must(['secret', 'ca'])).stdout;
     assert.ok((await served('files.example.test', 200, devices)).isTrusted);
     assert.not.ok((await served('bank.example.test', 200, ca)).isTrusted);
   });

@@ -32,7 +32,7 @@ export interface TrackerOptions extends Invited {
   /** The seeders' directories in which `serve` keeps copies of the names. */
   readonly nameCopyDirectories?: readonly string[];
   /** The first settings of a cluster that this tracker creates. */
-  readonly settings?: readonly { readonly name: 'degraded-writes'; readonly value: string }[];
+  readonly settings?: readonly { readonly name: 'degraded-writes' | 'gateway'; readonly value: string }[];
   /** For a cluster that gets its first secret; absent: TLS. */
   readonly chunks?: ChunkTransport;
   /** A file outside the data disk which records that this tracker has run. */

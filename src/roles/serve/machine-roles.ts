@@ -44,6 +44,8 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
   const frontend = { id, trackers, ...(certificate && { certificate }) };
   const restore =
     existsSync(pendingRestoreOf(home)) && ({ restore: pendingRestoreOf(home), restoredSeeders: 'lost' } as const);
+  // The CA for devices covers only a name that links have when it is created, which may be before the gateway has joined.
+  const named = domain === undefined ? [] : [{ name: 'gateway', value: machinePublicUrl(layout, options) } as const];
   const membership =
     start === 'join'
       ? ({ start, peers, requestsSeat: true } as const)
@@ -52,7 +54,7 @@ export function machineRoles(layout: MachineLayout, options: ServeOptions): read
           peers: [own],
           requiresSecret: true,
           expectedSeeders: disks.length,
-          settings: [{ name: 'degraded-writes', value: 'on' }],
+          settings: [{ name: 'degraded-writes', value: 'on' }, ...named],
           ...restore,
         } as const);
   return [
