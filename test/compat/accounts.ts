@@ -17,10 +17,10 @@ const factor = {
 
 /** Returns the path of the link. */
 export async function storeSecrets(cluster: LiveCluster): Promise<string> {
-  const root = await logInAsRoot(cluster);
+  const root = await logIn(cluster);
   await root.call('changeAccount', { change: { kind: 'password', user: 'alice', password } });
   await root.call('setAlarms', alarms);
-  const erik = await ConsoleClient.logIn(await (await ShellUser.add(cluster, 'erik')).script('console'));
+  const erik = await logIn(cluster, await ShellUser.add(cluster, 'erik'));
   await cluster.must(['user', 'set', 'erik', '--role', 'admin']);
   await erik.call('changeAccount', { change: { kind: 'password', password } });
   await erik.call('changeAccount', { change: { kind: 'second-factor-on', ...factor, code: codeOf(factor.secret) } });
@@ -45,7 +45,7 @@ export async function checkSecrets(cluster: LiveCluster, link: string): Promise<
   assert.is(granted.text, 'granted\n');
   await gateway.expectStatus(401, 'GET', link);
   await gateway.expectStatus(200, 'GET', link, { authorization: `Basic ${btoa(`:${password}`)}` });
-  assert.equal(await (await logInAsRoot(cluster)).call('alarms', {}), [alarms]);
+  assert.equal(await (await logIn(cluster)).call('alarms', {}), [alarms]);
   if (/^erik /m.test((await cluster.must(['user', 'ls'])).stdout)) await checkAdministrator(gateway);
 }
 
@@ -59,6 +59,7 @@ async function checkAdministrator(gateway: DavUser): Promise<void> {
   }
 }
 
-async function logInAsRoot(cluster: LiveCluster): Promise<ConsoleClient> {
-  return ConsoleClient.logIn(`${cluster.url('gateway-1')}/${new URL((await cluster.must(['console'])).stdout).hash}`);
+/** The fixture's `gateway` setting names no real gateway. */
+async function logIn(cluster: LiveCluster, user: Pick<ShellUser, 'must'> = cluster): Promise<ConsoleClient> {
+  return ConsoleClient.logIn(`${cluster.url('gateway-1')}/${new URL((await user.must(['console'])).stdout).hash}`);
 }

@@ -12,6 +12,7 @@ import { withCluster } from '../cluster/live-cluster.ts';
 import { writePins } from '../formats/write-pins.ts';
 import { processClient } from '../support/process-client.ts';
 import { storeSecrets } from './accounts.ts';
+import { writeDomainFixture } from './domain-fixture.ts';
 import { writeEncryptedFixture } from './encrypted-fixture.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
 import { journaled, leaveJournal, leaveWitnessedJournal } from './journal.ts';
@@ -198,6 +199,7 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
   await writeFile(parts.journaled, `${JSON.stringify(journaled, undefined, 2)}\n`);
 });
 await writeLoggedFixture(fixture);
+await writeDomainFixture(fixture);
 // Pins close a level.
 if (!version.endsWith('-dev')) await writePins(fixture);
 process.stdout.write(`${fixture}: review printed.txt, then commit the fixture\n`);
