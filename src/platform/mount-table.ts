@@ -44,7 +44,7 @@ export async function mountDevice(device: number, directory: string, options: re
   await runTool('mount', ['-i', '-t', mountType, '-o', all.join(','), 'offshore', directory], device);
 }
 
-/** `detach`: out of sight at once, and gone when nobody uses it any more. `abort`: whoever uses it gets errors from now on, but only root can do that; for others it is `detach`. */
+/** `detach`: hidden at once, and gone when it is no longer in use. `abort`: its users get errors from now on, but only root can do that; for others it is `detach`. */
 export async function unmount(directory: string, how: 'idle' | 'detach' | 'abort'): Promise<void> {
   await runTool(...unmountCommand(directory, how));
 }

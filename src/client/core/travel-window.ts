@@ -1,5 +1,5 @@
 // How many bytes of chunks a client has on their way at once. It begins with two chunks and grows while that makes none of them slower, as TCP Vegas does
-// (Brakmo and Peterson, 1995): more would only wait in somebody's queue, and be lost when the client dies.
+// (Brakmo and Peterson, 1995): more would only wait in a queue, and be lost when the client dies.
 // Its minimum depends on how long chunks take. Pure.
 
 import { limits, MiB } from '../../base/limits.ts';
