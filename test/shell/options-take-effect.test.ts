@@ -156,7 +156,7 @@ test('login --name names the key that replaces the first key of root', () =>
     const logins = {
       readFirstKey: async () => firstKey,
       generateKey: async () => firstKey,
-      check: async () => 'root',
+      logIn: async () => ({ user: 'root', file: '/keys/root' }),
       save: async () => '/keys/root',
     } as unknown as ShellDeps['logins'];
     await say('login --data tracker --name attic', { logins, env: { OFFSHORE_TRACKER: 'http://127.0.0.1:1' } });

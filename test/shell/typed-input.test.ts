@@ -155,7 +155,7 @@ test('login warns when a key variable takes precedence over the key that it stor
       trackers: ['http://127.0.0.1:7001'],
       authority,
     });
-    const logins = { check: async () => 'anna', save: async () => '/keys/anna' };
+    const logins = { logIn: async () => ({ user: 'anna', file: '/keys/anna' }) };
     for (const [env, warning] of [
       [{ OFFSHORE_KEY: 'other' }, 'OFFSHORE_KEY is set, so commands use that key, not this login'],
       [{ OFFSHORE_KEY_FILE: 'other.key' }, 'OFFSHORE_KEY_FILE is set, so commands use that key, not this login'],

@@ -48,10 +48,13 @@ export function framesAsHttp(calls: readonly TracedCall[]): readonly TracedCall[
 export function answerTo(calls: readonly TracedCall[], request: string, after = -1): TracedCall {
   const asked = calls.find((call) => call.begin > after && readCalls.has(call.name) && call.target.startsWith('TCP') && call.bytes.includes(request));
   if (asked === undefined) throw new Error(`no request ${request}`);
-  const answer = calls.find((call) => call.begin > asked.begin && writeCalls.has(call.name) && call.target === asked.target && call.bytes.startsWith('HTTP/1.1 '));
+  const answer = calls.find((call) => call.begin > asked.begin && writeCalls.has(call.name) && call.target === asked.target && call.bytes.startsWith('HTTP/1.1 ') && statusOf(call) !== receiptStatus);
   if (answer === undefined) throw new Error(`no answer to ${request}`);
   return answer;
 }
+
+/** A receipt says that bytes have arrived, and acknowledges nothing. */
+const receiptStatus = 102;
 
 export function statusOf(answer: TracedCall): number {
   return Number(answer.bytes.slice(9, 12));
