@@ -4,12 +4,12 @@
 import { useSignal } from '@preact/signals';
 import { CopyText } from '../parts/copy-text.tsx';
 import { Form } from '../parts/dialog.tsx';
-import { Logo } from '../parts/icon.tsx';
-import { Button, Title } from '../parts/page.tsx';
+import { Button } from '../parts/page.tsx';
 import { clockText } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { currentUser } from '../state/session.ts';
 import { type ApprovalRequest, approvalRequest, forgetApprovalRequest } from './approval-request.ts';
+import { LoginCard } from './login.tsx';
 
 export function Approval({ name, state, port }: ApprovalRequest) {
   const shown = useSignal<Item<'addDevice'> | undefined>(undefined);
@@ -27,12 +27,7 @@ export function Approval({ name, state, port }: ApprovalRequest) {
     approvalRequest.value = undefined;
   };
   return (
-    <main class="login">
-      <p class="brand">
-        <Logo />
-        OFFSHORE
-      </p>
-      <Title text={`Connect ${name}?`} />
+    <LoginCard title={`Connect ${name}?`}>
       {shown.value === undefined ? (
         <>
           <Form
@@ -63,6 +58,6 @@ export function Approval({ name, state, port }: ApprovalRequest) {
           <Button onClick={close}>Done</Button>
         </>
       )}
-    </main>
+    </LoginCard>
   );
 }

@@ -168,7 +168,7 @@ function CertificateNote() {
   );
 }
 
-function LoginCard({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
+export function LoginCard({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
   return (
     <main class="login">
       <p class="brand">
