@@ -62,6 +62,7 @@ user remove carl --files keep --yes
 invite machine attic
 invite remove attic
 user usage`);
+  assert.is(await root.script("stat -c '%u %a' /home/carl"), '20002 700\n');
   const laptop = await bob.withNewKey('laptop', '--path', '/home/bob');
   const keys = (await anna.script('key ls --user bob --json'))
     .trim()

@@ -153,6 +153,13 @@ export const views: readonly ConsoleView[] = [
         text: 'Issuer URL',
         steps: (tab) => tab.button('Set up a provider').click(),
       },
+      // Last, because the tab remembers the request.
+      {
+        name: 'approval',
+        path: '/connect',
+        text: 'Connect laptop?',
+        steps: ({ page }) => page.evaluate("location.hash = 'port=1&state=0123456789abcdef&name=laptop'"),
+      },
     ] satisfies ConsoleView[]
   ).map((view) => ({ ...view, isForRoot: true as const })),
 ];

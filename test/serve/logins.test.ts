@@ -306,7 +306,7 @@ test('the provider cannot be a way around a second factor', async () => {
   assert.is(await turnOn(), 'precondition-failed');
 
   await own.call('changeAccount', { change: { kind: 'disconnect' } });
-  assert.equal(await turnOn(), []);
+  assert.equal(await turnOn(), [undefined]);
 });
 
 test('user reset removes the password, and user remove hands over the files', async () => {

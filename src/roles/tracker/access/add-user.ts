@@ -27,11 +27,15 @@ export interface AddUserDeps extends AccessRouteDeps {
 
 type NewUser = Omit<Extract<UserChangeRequest, { readonly kind: 'add' }>, 'kind'>;
 
-/** Root, or the cluster itself. */
+/** Root, an administrator, or the cluster itself. */
 interface Creator {
   readonly by: Requester | undefined;
   readonly name: string;
+  readonly isAdmin?: true | undefined;
 }
+
+/** The leader itself, with root's permissions. */
+export const clusterCreator: Creator = { by: { kind: 's3', id: '', as: 'upkeep' }, name: 'cluster' };
 
 export async function addUser(
   creator: Creator,
@@ -59,7 +63,8 @@ export async function addUser(
   const hadFiles = uid !== undefined && (uid === adopted || owners.has(uid));
   await propose({ ...user, kind: 'add-user', ...(uid === undefined ? {} : { uid }) });
   const assignedUid = await readRows(deps, signal, (view) => view.get(userTable, user.name)?.uid ?? 0);
-  await createHome(creator, { path, uid: assignedUid }, deps, signal);
+  // An administrator may not write to /home.
+  await createHome(creator.isAdmin ? clusterCreator : creator, { path, uid: assignedUid }, deps, signal);
   if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid !== assignedUid))
     return {
       warning: `${user.name} has no home directory: ${path} cannot be created, or is not a directory owned by ${user.name}. Inspect it, then move it aside or run: chown -R ${user.name} ${path}`,

@@ -168,7 +168,7 @@ async function changeUser(c: Context, deps: UsersApiDeps, signal: AbortSignal): 
   const request = { ...typed, name: typed.name.toLowerCase(), ...groups };
   await readRows(deps, signal, (view) => mustAllowUserChange(view, mustActorOf(c), request));
   if (request.kind === 'add')
-    return answerJson(c, await addUser({ by: frameOf(c).caller.by, name: mustActorOf(c).name }, request, deps, signal));
+    return answerJson(c, await addUser({ ...mustActorOf(c), by: frameOf(c).caller.by }, request, deps, signal));
   if (request.kind === 'reset' || request.kind === 'remove')
     await rememberAccount({ user: request.name, by: frameOf(c).caller.by }, deps, signal);
   if (request.kind === 'remove') await closeSharedFolders(request, deps, signal);

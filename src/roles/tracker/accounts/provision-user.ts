@@ -18,7 +18,7 @@ import { userWithIdentity } from '../../../storage/meta/core/accounts/lookup.ts'
 import { type ExternalIdentity, profileTable, vaultTable } from '../../../storage/meta/core/accounts/records.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
-import { addUser } from '../access/add-user.ts';
+import { addUser, clusterCreator } from '../access/add-user.ts';
 import { nowOf, proposeAccessChanges, readRows } from '../access/route-helpers.ts';
 import type { AccountApiDeps } from './account-api.ts';
 import { claimAt, groupNamesOf } from './claimed-groups.ts';
@@ -124,6 +124,6 @@ async function createUser(claims: OpenIdClaims, deps: AccountApiDeps, signal: Ab
     for (let number = 2; isTaken(candidate); number += 1) candidate = `${stem}${number}`;
     return candidate;
   });
-  await addUser({ by: { kind: 's3', id: '', as: 'upkeep' }, name: 'cluster' }, { name, groups: [] }, deps, signal);
+  await addUser(clusterCreator, { name, groups: [] }, deps, signal);
   return name;
 }
