@@ -23,6 +23,7 @@ let installed: string;
 let firstRoot: string;
 
 const frontends = ['gateway-1', 's3-1'];
+const domain = 'files.example.test';
 const portOf = (node: string): number => Number(new URL(cluster.url(node)).port);
 const get = async (node: string, path: string): Promise<string> => (await fetch(cluster.url(node) + path)).text();
 const download = (): Promise<string> => get('gateway-1', '/assets/offshore-ca.crt');
@@ -54,7 +55,7 @@ async function restart(...nodes: readonly string[]): Promise<void> {
 }
 
 test.before(async () => {
-  cluster = await LiveCluster.up({ trackers: 1, seeders: 0, gateways: 1, s3: 1, shell: 'in-process' });
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 0, gateways: 1, s3: 1, domain, shell: 'in-process' });
   await until('the download', 100, async () => (await download()).includes('BEGIN CERTIFICATE') || 'no CA');
   [installed, firstRoot] = [await download(), await fetchRoots()];
 });
@@ -67,6 +68,14 @@ test('the gateway offers the CA without a login, and `secret ca` prints the same
   assert.is(stdout, installed);
   assert.match(stderr, new X509Certificate(installed).fingerprint256);
   await mustBecomeTrusted(frontends.map(portOf), [installed, firstRoot], 1);
+});
+
+test('the CA covers the name of `cluster up --domain`, whichever role would have connected first', async () => {
+  for (const port of frontends.map(portOf))
+    await until(`trust in port ${port}`, 100, async () => {
+      const result = await handshake(port, installed, domain);
+      return result === 'trusted, secret 1' || result;
+    });
 });
 
 test('a certificate without a chain, as earlier releases issued it, is kept and gets the chain', async () => {

@@ -70,6 +70,8 @@ export interface ClusterOptions extends Pick<RunOptions, 'program'> {
   readonly prepare?: (dir: string) => Promise<void>;
   /** The tracker backup to start from, relative to the folder of the disks. */
   readonly restore?: string;
+  /** The host name of links. */
+  readonly domain?: string;
 }
 
 export class LiveCluster {
@@ -94,6 +96,7 @@ export class LiveCluster {
       'up', '--detach', '--base-port', String(cluster.#basePort),
       '--trackers', String(options.trackers ?? 3), '--seeders', String(options.seeders ?? 3), '--gateways', String(options.gateways ?? 0), '--s3', String(options.s3 ?? 0), ...(options.capacity === undefined ? [] : ['--capacity', options.capacity]),
       ...(options.access === 'open' ? ['--open'] : []),
+      ...(options.domain === undefined ? [] : ['--domain', options.domain]),
       ...(options.restore === undefined ? [] : ['--restore', join(cluster.dir, options.restore)]),
       // What is there already may be large: every tracker checks all of it first.
       ...(options.folder === undefined ? [] : ['--timeout', '600s']),

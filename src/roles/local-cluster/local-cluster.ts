@@ -70,6 +70,7 @@ export class LocalCluster {
   async up(asked: Partial<ClusterShape>, timeoutMs: number, signal: AbortSignal, how: StartMode = { kind: 'again' }, access: 'closed' | 'open' = 'closed'): Promise<BroughtUp> {
     const started: NodeName[] = [];
     let leftOut: readonly string[] = [];
+    let later: readonly NodeName[] = [];
     try {
       const file = await this.#locked(signal, async () => {
         const existing = readClusterFile(this.#dir);
@@ -86,9 +87,13 @@ export class LocalCluster {
         if (changesHttps && existing.nodes.some((node) => isFrontendRole(node.role) && processOf(node) !== undefined)) throw new OffshoreError('bad-option', {}, { message: '--certificate and --domain cannot be changed while the cluster is running. First run: offshore cluster down' });
         const ended = await this.#endSurplus(existing?.nodes ?? [], nodes, signal);
         leftOut = existing?.nodes.filter(({ role, url }) => role === 'gateway' && (changesHttps || ended.includes(url))).flatMap((node) => [node.url, gatewayUrlOf(node, existing, 'keyless'), gatewayUrlOf(node, existing, 'with-keys')]) ?? [];
-        return this.#startAll({ version: 1, dir: this.#dir, ...shape, trackerUrls: urlsOf(nodes), nodes }, nodes.map((node) => node.name), started, how, secret);
+        // The CA for devices is created for the first gateway or S3 role that connects, and covers the domain only if a gateway has reported it.
+        if (existing === undefined && shape.domain !== undefined) later = nodes.flatMap(({ role, name }) => (role === 's3' ? [name] : []));
+        return this.#startAll({ version: 1, dir: this.#dir, ...shape, trackerUrls: urlsOf(nodes), nodes }, nodes.flatMap(({ name }) => (later.includes(name) ? [] : [name])), started, how, secret);
       });
-      await this.#waitUntilReady(taking(file.nodes), timeoutMs, signal);
+      await this.#waitUntilReady(taking(file.nodes).filter(({ name }) => !later.includes(name)), timeoutMs, signal);
+      started.push(...later);
+      if (later.length > 0) await this.start(later, timeoutMs, signal);
       await this.#giveRootOwnKey(file, signal);
       const to = consoleUrlOf(file);
       if (leftOut.length > 0) await this.#asRoot(file, (trackers) => updateGatewaySetting({ from: leftOut, to }, trackers, signal));
