@@ -100,7 +100,7 @@ export const views: readonly ConsoleView[] = [
         .first()
         .click(),
   },
-  { name: 'events', path: '/cluster/events', text: 'A user logged in.' },
+  { name: 'events', path: '/cluster/events', text: 'Cluster events' },
   { name: 'load', path: '/cluster/load', text: 'Data written' },
   { name: 'audit', path: '/cluster/audit', text: /invite|key add/ },
   ...(
