@@ -89,6 +89,18 @@ test('a client cannot restore or copy by number what was deleted before its fold
   await ann.script(`trash restore ${team}/p/diary`);
 });
 
+test('a restore is refused, and leaves out nothing, if a public file of that time is now out of reach', async () => {
+  await root.script('mkdir -m 777 /public');
+  await ann.script('mkdir -m 777 /public/dir\nmkdir -m 700 /public/closed\ntouch /public/dir/file');
+  const { version } = await statOf('/public/dir/file');
+  await ann.script('mv /public/dir/file /public/closed\ntouch /public/dir/file');
+
+  const { stderr } = await bob.run(['restore', '/public/dir', '--at', String(version)]);
+
+  assert.match(stderr, /permission denied/i);
+  assert.is(await root.script('ls /public/dir'), 'file\n');
+});
+
 test('a directory that contains a shared folder is not leased to a user', async () => {
   const holder = { 'offshore-holder': 'cd'.repeat(16) };
   assert.is((await send(ann, { kind: 'take-lease', path: '/home/ann' }, holder)).code, 'locked');

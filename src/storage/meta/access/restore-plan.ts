@@ -108,7 +108,9 @@ export class RestorePlan {
     const isUnlimited = actor.scopes.length === 0 && actor.link === undefined;
     const mustBeReadable = !isUnlimited || (isReadable(version) && uid !== actor.uid);
     if (mustBeReadable && !(await this.#filter.canReadVersion(node))) {
-      if (permissions.grants?.accessTo(ino, node, node.until?.index).reach === 'none') return undefined;
+      const isHidden =
+        above.reach !== 'modes' && permissions.grants?.accessTo(ino, node, node.until?.index).reach === 'none';
+      if (isHidden) return undefined;
       throw denied(path);
     }
     const isMoved = !lastNamesOf(this.#view, ino).some((name) => name.parent === parent);
