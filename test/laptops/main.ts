@@ -44,7 +44,7 @@ async function main(): Promise<void> {
       programs: some(Object.keys(programs) as ProgramName[], 'programs: the programs'),
       pjdfstest: text(undefined, 'posix: the directory in which pjdfstest was built'),
       megabytes: whole(500, 'speed: size of the file'),
-      rounds: whole(3, 'speed: transfers on each route, of which the median counts'),
+      rounds: whole(3, 'speed, link: transfers on each route, of which the median counts'),
     },
   );
   const missing = ['nginx', 'caddy', 'nft', 'curl', 'openssl', 'fusermount3', 'chromium'].filter(
@@ -69,7 +69,7 @@ async function main(): Promise<void> {
         { name: 'posix', cluster: 'serve', proxy, prove: (world) => provePosix(world, resolve(suite ?? '')) },
         { name: 'killed-proxy', cluster: 'serve', proxy, prove: (world) => proveKilledProxy(world, proxy) },
         { name: 'stranger', cluster: 'serve', proxy, prove: proveStranger },
-        { name: 'link', cluster: 'serve', proxy, prove: proveLink },
+        { name: 'link', cluster: 'serve', proxy, prove: (world) => proveLink(world, options.rounds) },
       ]),
       { name: 'route-change', cluster: 'serve', proxy: 'nginx', prove: proveRouteChange },
       { name: 'speed', cluster: 'serve', prove: (world) => proveSpeed(world, options.megabytes, options.rounds) },

@@ -57,14 +57,14 @@ export async function proveSpeed(world: World, megabytes: number, rounds: number
   return report;
 }
 
-export async function proveLink(world: World): Promise<string> {
+export async function proveLink(world: World, rounds: number): Promise<string> {
   const megabytes = 300;
   await world.logIn();
   await using shaper = new Shaper({ bitsPerSecond: 100e6, roundTripMs: 40 });
   await shaper.forward({ host: publicAddress, port: 443 }, { host: publicAddress, port: shapedPort });
-  const ratios = (await transfer(world, megabytes, `https://${publicName}:${shapedPort}`)).map(
-    (seconds) => (8 * megabytes) / seconds / 100,
-  );
+  const times: Seconds[] = [];
+  while (times.length < rounds) times.push(await transfer(world, megabytes, `https://${publicName}:${shapedPort}`));
+  const ratios = ([0, 1] as const).map((at) => (8 * megabytes) / median(times.map((pair) => pair[at])) / 100);
   const report = `put ${ratios[0]?.toFixed(2)}, get ${ratios[1]?.toFixed(2)} of 100 Mbit/s with 40 ms`;
   assert.ok(
     ratios.every((ratio) => ratio >= 0.9),
