@@ -207,6 +207,10 @@ class OffshoreClient implements ServingFiles {
     });
   }
 
+  get cluster(): RemoteFiles['cluster'] {
+    return this.#identity.cluster;
+  }
+
   async *list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none', behind?: string): AsyncGenerator<DirectoryEntry, void, undefined> {
     for await (const entries of this.listPages(path, signal, prefix, follow, behind)) yield* entries;
   }

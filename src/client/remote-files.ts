@@ -5,7 +5,7 @@
 import type { AccountAdmin } from './admin/account-admin.ts';
 import type { BackupAdmin } from './admin/backup-admin.ts';
 import type { ChunkRef } from './core/chunk-standing.ts';
-import type { ChunkId, ContentId, Ino, LogIndex, NodeName } from '../base/ids.ts';
+import type { ChunkId, ClusterId, ContentId, Ino, LogIndex, NodeName } from '../base/ids.ts';
 import type { ManifestEntry } from '../model/manifest.ts';
 import type { DirectoryEntry, NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange, Expect, ExtendedChange, Follow, Operation, Outcome, FileContent } from '../model/operation.ts';
@@ -248,6 +248,8 @@ export interface ChunkPlace {
 }
 
 export interface RemoteFiles {
+  /** Known once a node has responded. */
+  readonly cluster?: ClusterId | undefined;
   /** `none`, here and below: a path that leads through a symbolic link is refused (`symlink-in-path`); `stat` still shows a link itself. Format level 2. `directory`: `changed` if the path leads into another one. */
   stat(path: string, follow: Follow, signal: AbortSignal, directory?: Ino): Promise<NodeInfo>;
   /** Pages are fetched as the iteration goes; nothing is held but one page. With a prefix only names that begin so, which costs nothing for the others; with `behind` only names behind that one. */

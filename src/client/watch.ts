@@ -8,6 +8,8 @@ export interface WatchOptions {
   readonly scope: WatchScope;
   /** Index behind which changes are told; absent: from now on. */
   readonly after?: LogIndex;
+  /** With this, every answer is passed on, and none is held back once it reaches this index. */
+  readonly until?: LogIndex;
   /** Changes that this client made under its leases may be left out; an answer without changes then says how far the log is. */
   readonly whose?: 'others';
   readonly signal: AbortSignal;
@@ -17,8 +19,8 @@ export interface WatchOptions {
 export async function* watchPath(path: string, options: WatchOptions, trackers: TrackerClient): AsyncGenerator<WatchAnswer, void, undefined> {
   let { after } = options;
   for (let isFirst = true; ; isFirst = false) {
-    const answer = await trackers.read('watch', { path, scope: options.scope, after, whose: options.whose }, watchAnswer, options.signal);
-    if (isFirst || answer.changes.length > 0 || (options.whose === 'others' && answer.index !== after)) yield answer;
+    const answer = await trackers.read('watch', { path, scope: options.scope, after, until: options.until, whose: options.whose }, watchAnswer, options.signal);
+    if (isFirst || options.until !== undefined || answer.changes.length > 0 || (options.whose === 'others' && answer.index !== after)) yield answer;
     after = answer.index;
   }
 }

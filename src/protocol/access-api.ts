@@ -13,6 +13,7 @@ import {
   userNameRule,
 } from '../model/access.ts';
 import { accessKeyPattern, inviteeRoles, keyIdPattern } from '../model/access-strings.ts';
+import { type FolderReport, folderStates } from '../model/synced-folder.ts';
 import { encryptionSchema } from './encryption-api.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
@@ -174,6 +175,20 @@ const keyInfo = v.object({
   madeMs: wallMs,
   endsMs: v.exactOptional(wallMs),
   usedMs: v.exactOptional(wallMs),
+  /** The folders that its device syncs. Only for its own user. */
+  synced: v.exactOptional(
+    objectOf<FolderReport>({
+      wallMs: whole,
+      folders: v.array(
+        v.object({
+          local: v.string(),
+          remote: v.string(),
+          state: v.picklist(folderStates),
+          upToDateMs: v.exactOptional(whole),
+        }),
+      ),
+    }),
+  ),
 });
 export type KeyInfo = TypeOf<typeof keyInfo>;
 

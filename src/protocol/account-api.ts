@@ -2,11 +2,13 @@
 
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
+import { syncLimits } from '../base/limits/sync.ts';
 import { grantLevels, type SharedDirectoryInfo, type SharedDirectoryPage } from '../model/grant.ts';
+import { folderStates } from '../model/synced-folder.ts';
 import { displayName, loginRequest, type LoginRequest, userName } from './access-api.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
-import { flag, ino, path, printable, text, webUrl } from './schema/values.ts';
+import { flag, ino, path, printable, text, webUrl, whole } from './schema/values.ts';
 
 export const password = v.pipe(
   text,
@@ -50,6 +52,22 @@ export const accountChangeRequest = v.variant('kind', [
     code: shortText,
   }),
   v.object({ kind: v.literal('second-factor-off'), code: shortText }),
+  /** The folders that the caller's device syncs. Any key may send it. Format level 6. */
+  v.object({
+    kind: v.literal('folders'),
+    folders: v.pipe(
+      v.array(
+        v.object({
+          local: printable(syncLimits.reportedPathMax),
+          remote: printable(syncLimits.reportedPathMax),
+          state: v.picklist(folderStates),
+          /** An age, because the device's clock may be wrong. */
+          upToDateAgoMs: v.exactOptional(whole),
+        }),
+      ),
+      v.maxLength(syncLimits.foldersMax),
+    ),
+  }),
 ]);
 export type AccountChangeRequest = TypeOf<typeof accountChangeRequest>;
 

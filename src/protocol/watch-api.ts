@@ -11,6 +11,8 @@ export const watchQuery = v.object({
   /** `itself`: the node, and the entries of a directory. `below`: everything in the tree. */
   scope: v.optional(v.picklist(['itself', 'below']), 'below'),
   after: v.optional(queryIndex),
+  /** The request is answered as soon as the answer reaches this index, even without changes. */
+  until: v.optional(queryIndex),
   /** `others`: the tracker may leave out what the client in the header `offshore-holder` changed under its leases. */
   whose: v.optional(v.picklist(['all', 'others']), 'all'),
 });
@@ -20,5 +22,10 @@ const watchedChange = v.object(changeFields);
 export type WatchedChange = TypeOf<typeof watchedChange>;
 
 /** Empty when nothing changed for a while: ask again, `after` this index. */
-export const watchAnswer = v.object({ index: logIndex, changes: v.array(watchedChange) });
+export const watchAnswer = v.object({
+  index: logIndex,
+  changes: v.array(watchedChange),
+  /** Where a watch begins, in a cluster that was restored or recovered: the history between these indexes is lost. */
+  restores: v.exactOptional(v.array(v.object({ from: logIndex, to: logIndex }))),
+});
 export type WatchAnswer = TypeOf<typeof watchAnswer>;

@@ -121,6 +121,14 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   purge: variant('purge', { ino: smallIno }),
   'add-former-editors': variant('add-former-editors', { inos: list(smallIno), uids: list(fc.nat()) }),
   'rename-machine': variant('rename-machine', { from: text, to: text }),
+  'report-folders': variant('report-folders', {
+    report: fc.record({
+      wallMs: fc.nat(),
+      folders: fc.array(
+        fc.record({ local: text, remote: text, state: oneOf('syncing', 'paused'), upToDateMs: fc.nat() }),
+      ),
+    }),
+  }),
   'set-role': variant('set-role', { name: text, role: oneOf('admin', 'user') }),
   'set-second-factor': variant(
     'set-second-factor',

@@ -11,6 +11,7 @@ import {
   addKeyRequest,
   type DeedsAnswer,
   deedsQuery,
+  type KeyInfo,
   type KeysAnswer,
   keysQuery,
   loginRequest,
@@ -31,6 +32,7 @@ import {
   s3SecretTable,
 } from '../../../storage/meta/core/access/records.ts';
 import { countedUser, usageOf } from '../../../storage/meta/core/accounts/owned-bytes.ts';
+import { folderReportTable } from '../../../storage/meta/core/access/folder-reports.ts';
 import { profileTable } from '../../../storage/meta/core/accounts/records.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
@@ -245,10 +247,17 @@ async function listUserKeys(c: Context, deps: UsersApiDeps, signal: AbortSignal)
         madeMs,
         ...(ends === undefined ? {} : { endsMs: ends.wallMs }),
         ...(usedMs === undefined ? {} : { usedMs }),
+        // Administering does not show the names of other people's folders.
+        ...(user === actor.name && syncedBy(view, id)),
       })),
     };
   });
   return answerJson(c, response);
+}
+
+function syncedBy(rows: Rows, keyId: string): Pick<KeyInfo, 'synced'> {
+  const synced = rows.get(folderReportTable, keyId);
+  return synced === undefined ? {} : { synced };
 }
 
 async function addKey(c: Context, deps: UsersApiDeps, signal: AbortSignal): Promise<Response> {

@@ -28,6 +28,7 @@ import type { AddUserDeps } from '../access/add-user.ts';
 import {
   mustActorOf,
   mustHaveFullKey,
+  nowOf,
   proposeAccessChange,
   queriesForCaller,
   readRows,
@@ -79,6 +80,7 @@ export function mountAccountApi(app: Hono, deps: AccountApiDeps): void {
     return { kind: 'set-grant', ...request };
   });
   mountChange('changeAccount', accountChangeRequest, async (request, c, signal) => {
+    if (request.kind === 'folders') return folderReport(request.folders, nowOf(deps).wallMs);
     const user = mustHaveFullKey(c, deps).name;
     if (request.kind === 'disconnect') await rememberAccount({ user, by: frameOf(c).caller.by }, deps, signal);
     return accountChange(user, request, deps, signal);
@@ -97,9 +99,19 @@ export function mountAccountApi(app: Hono, deps: AccountApiDeps): void {
   mount(app, 'passwordLogin', (c, signal) => logInWithPassword(c, deps, signal));
 }
 
+function folderReport(
+  reported: Extract<AccountChangeRequest, { readonly kind: 'folders' }>['folders'],
+  wallMs: number,
+): AccessChange {
+  const folders = reported.map(({ upToDateAgoMs: agoMs, ...folder }) =>
+    agoMs === undefined ? folder : { ...folder, upToDateMs: Math.max(0, wallMs - agoMs) },
+  );
+  return { kind: 'report-folders', report: { wallMs, folders } };
+}
+
 async function accountChange(
   user: string,
-  request: AccountChangeRequest,
+  request: Exclude<AccountChangeRequest, { readonly kind: 'folders' }>,
   deps: AccountApiDeps,
   signal: AbortSignal,
 ): Promise<AccessChange | undefined> {

@@ -9,6 +9,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { type WatchAnswer, watchQuery } from '../../../protocol/watch-api.ts';
+import { lostFact } from '../../../storage/meta/core/records/records-facts.ts';
 import type { ChangesPage } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
 import { waitForEntry } from '../wait-for-entry.ts';
@@ -35,8 +36,12 @@ export function mountWatchApi(app: Hono, deps: WatchApiDeps): void {
 }
 
 /** Without `after` the present index, at once: where a watch begins. */
-async function news(c: Context, { path, scope, after, leftOut }: Watch, { raft, clock }: WatchApiDeps, signal: AbortSignal): Promise<WatchAnswer> {
-  if (after === undefined) return { index: (await readState(raft, signal, (queries) => queries.index())).index, changes: [] };
+async function news(c: Context, { path, scope, after, until, leftOut }: Watch, { raft, clock }: WatchApiDeps, signal: AbortSignal): Promise<WatchAnswer> {
+  if (after === undefined) {
+    const { index } = await readState(raft, signal, (queries) => queries.index());
+    const restores = metaMachine(raft).rows.get(lostFact, 'only')?.filter(({ from, to }) => from < to) ?? [];
+    return { index, changes: [], ...(restores.length > 0 && { restores }) };
+  }
   const look = (from: LogIndex): Promise<ChangesPage> => readLocal(raft, (queries) => queriesForCaller(c, queries).watched({ after: from, path, scope }));
   let from = after;
   let lookedMs = clock.monotonicMs();
@@ -44,7 +49,7 @@ async function news(c: Context, { path, scope, after, leftOut }: Watch, { raft, 
   // A request comes right after the answer to the one before: changes that follow each other quickly travel together, a single one at once.
   while (await waitForEntry(endMs, from, { raft, clock }, signal)) {
     // A watch that is far behind has a full page to read anyway.
-    if (raft.status().applied - from < limits.listPageMax) await sleep(Math.max(0, lookedMs + limits.watchCollectMs - clock.monotonicMs()), clock, signal);
+    if (until === undefined && raft.status().applied - from < limits.listPageMax) await sleep(Math.max(0, lookedMs + limits.watchCollectMs - clock.monotonicMs()), clock, signal);
     lookedMs = clock.monotonicMs();
     const machine = metaMachine(raft);
     from = machine.holderEntries.lastConsecutive(undefined, from);
@@ -52,7 +57,7 @@ async function news(c: Context, { path, scope, after, leftOut }: Watch, { raft, 
     // A query would make the tracker write its state.
     const page = behindOwn >= machine.progress().index ? { index: behindOwn, changes: [] } : await look(behindOwn);
     // The holder may be waiting to hear that nothing came between its own changes.
-    if (page.changes.length > 0 || behindOwn > from) return toAnswer(page);
+    if (page.changes.length > 0 || behindOwn > from || page.index >= (until ?? Infinity)) return toAnswer(page);
     from = page.index;
   }
   // A tracker that was cut off hears of nothing: only a majority knows that there is nothing new.

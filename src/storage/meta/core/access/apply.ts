@@ -28,6 +28,7 @@ import { writeAuditRecord } from './audit-log.ts';
 import { type AccessChange, type ChangeOf, levelOfAccessChange } from './change.ts';
 import { auditText } from './audit-text.ts';
 import { updateAccessFact, leaderTimeOf, mustAccessFact } from './fact.ts';
+import { setFolderReport } from './folder-reports.ts';
 import { invite, withdraw } from './invitations.ts';
 import { addLink, moveLinks, sweepLinks, recordUse, removeLink } from './links.ts';
 import { join, markTracker, removeNode, renameMachine } from './nodes.ts';
@@ -158,6 +159,9 @@ function perform(
       return;
     case 'set-identity':
       setIdentity(context, change);
+      return;
+    case 'report-folders':
+      setFolderReport(context, change.report, by);
       return;
     case 'set-role':
       setRole(context, change);

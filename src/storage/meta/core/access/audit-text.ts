@@ -73,6 +73,8 @@ export function auditText(rows: Rows, change: AccessChange): string | undefined 
       return userWithIdentity(rows, change.identity) === change.name
         ? undefined
         : `connected ${change.name} to ${change.identity.issuer}`;
+    case 'report-folders':
+      return undefined;
     case 'set-role':
       return `user set ${change.name} --role ${change.role}`;
     case 'set-second-factor':

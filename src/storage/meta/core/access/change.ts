@@ -16,8 +16,10 @@ import {
 import { authorityShape } from '../../../../model/access-strings.ts';
 import type { GrantLevel } from '../../../../model/grant.ts';
 import type { Share } from '../../../../model/share.ts';
+import type { FolderReport } from '../../../../model/synced-folder.ts';
 import { type ExternalIdentity, identityShape, type VaultName } from '../accounts/records.ts';
 import { grantLevelShape } from '../sharing/records.ts';
+import { folderReportShape } from './folder-reports.ts';
 import {
   accessShape,
   hashShape,
@@ -164,7 +166,9 @@ export type AccessChange =
       readonly why: 'on' | 'off' | 'code' | 'recovery-code';
       readonly replaces?: string;
       readonly sealed?: string;
-    };
+    }
+  /** Replaces the report of the requester's key. Format level 6. */
+  | { readonly kind: 'report-folders'; readonly report: FolderReport };
 
 const level5Kinds: readonly AccessChange['kind'][] = [
   'reserve-ids',
@@ -179,7 +183,11 @@ const level5Kinds: readonly AccessChange['kind'][] = [
 ];
 
 export function levelOfAccessChange(change: AccessChange): number {
-  if (['move-links', 'add-former-editors', 'rename-machine', 'set-role', 'set-second-factor'].includes(change.kind))
+  if (
+    ['move-links', 'add-former-editors', 'rename-machine', 'set-role', 'set-second-factor', 'report-folders'].includes(
+      change.kind,
+    )
+  )
     return 6;
   const isNewLogin =
     'admission' in change && (change.admission.kind === 'password' || change.admission.kind === 'identity');
@@ -264,6 +272,7 @@ export const accessChangeShape = kinds<AccessChange>({
     replaces: maybe(text),
     sealed: maybe(text),
   },
+  'report-folders': { report: folderReportShape },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;

@@ -10,6 +10,7 @@ import { type Context, refusal } from '../context.ts';
 import { fixedExpiryOf, liveKey } from './actor.ts';
 import type { ChangeOf, HashedKey } from './change.ts';
 import { type ChangeRequester, updateAccessFact, leaderTimeOf, mustAccessFact, safeTimeOf } from './fact.ts';
+import { removeFolderReport } from './folder-reports.ts';
 import { admit, invitationCreatorOf, withdrawCreatedBy, withdrawInvitationsOfAdmin } from './invitations.ts';
 import {
   type KeyRow,
@@ -126,6 +127,7 @@ export function dropKey(context: Context, id: string): void {
   if (row === undefined) return;
   draft.remove(keyTable, id);
   if (draft.get(s3SecretTable, id) !== undefined) draft.remove(s3SecretTable, id);
+  removeFolderReport(context, id);
   draft.update(userTable, row.user, (user) => ({ ...user, keys: user.keys.filter((each) => each !== id) }));
   if (row.use === 'metrics')
     updateAccessFact(context, { metricsKeys: mustAccessFact(context).metricsKeys.filter((each) => each !== id) });

@@ -72,6 +72,7 @@ export const tableNumbers = {
   heir: 67,
   restoredTree: 68,
   logged: 69,
+  folderReport: 70,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;
