@@ -34,6 +34,7 @@ export const layers = {
   s3: { imports: [...ground, 'core', 'client', 'http', 'protocol', 'security', 'async', 'observe'], node: ['crypto', 'zlib'] },
   backup: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'src/s3/client/', 'src/s3/core/xml.ts'], node: ['crypto', 'util', 'zlib'] },
   mount: { imports: [...ground, 'core', 'client', 'protocol', 'async'], node: [] },
+  sync: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'src/storage/kv/kv.ts', 'src/shell/core/path-filter.ts'], node: [] },
   // It takes only types from backups and imports, which a port loads on demand.
   shell: { imports: [...ground, 'core', 'client', 'backup', 'src/s3/import/', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
   // The ports it implements, and the wire's words.
@@ -43,7 +44,7 @@ export const layers = {
   },
   // Trackers and seeders serve clients; they are none. The leader copies trees for users as a client does.
   nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core', 'src/client/history/tree-copy.ts'], node: 'all' },
-  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'backup', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
+  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'backup', 'shell', 'mount', 'sync', 'platform', 'any-core'], node: 'all' },
   // The second entry point. It shares the shell's search for trackers and keys.
   library: { imports: [...ground, 'async', 'erasure', 'client', 'platform', 'src/roles/shell/', 'src/shell/configuration.ts', 'src/shell/cluster/trackers.ts', 'src/shell/core/remote-path.ts'], node: 'all' },
   csi: { imports: [...ground, 'async', 'client', 'platform'], node: ['fs/promises', 'os', 'path'] },

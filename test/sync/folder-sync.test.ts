@@ -1,0 +1,156 @@
+// Folder sync on simulated laptops: a few seeds of `npm run prove -- sync-sim`, and the cases whose exact result matters.
+
+import { readFileSync } from 'node:fs';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { day, minute } from '../../src/base/limits.ts';
+import { syncLimits } from '../../src/base/limits/sync.ts';
+import { conflictName } from '../../src/sync/core/conflict-name.ts';
+import { alteredText } from '../planted/planted-bug.ts';
+import { bugs } from './sim/bugs.ts';
+import type { Laptop } from './sim/laptop.ts';
+import type { Inode } from './sim/memory-disk.ts';
+import { World } from './sim/world.ts';
+
+/** A world without faults, in which all laptops have these files. A name that ends with a slash is a directory. */
+async function worldWith(...paths: readonly string[]) {
+  const world = Object.assign(new World(1), { faults: 0, races: 0 });
+  const [one, two] = world.laptops as [Laptop, Laptop];
+  const save = ({ disk }: Laptop, path: string): string => {
+    const content = path.endsWith('/') ? '' : world.users.newContent(10);
+    world.users.released.add(content);
+    disk.put(path, disk.newInode(content === '' ? 'directory' : 'file', content));
+    return content;
+  };
+  const move = ({ disk }: Laptop, from: string, to: string) => disk.put(to, disk.put(from, undefined));
+  const inos = () => Object.fromEntries([...world.cluster.all()].map(([path, { ino }]) => [path, ino]));
+  for (const path of paths) save(one, path);
+  await world.settle();
+  return { world, one, two, save, move, inos };
+}
+
+for (let seed = 1; seed <= 8; seed += 1)
+  test(`seed ${seed}: three laptops converge, and no saved content is lost`, () => new World(seed).play());
+
+test('every planted bug still fits the code', () => {
+  for (const bug of bugs) assert.is.not(alteredText(bug), readFileSync(bug.file, 'utf8'));
+});
+
+test('an edit follows its directory, which another laptop has renamed meanwhile', async () => {
+  const { world, one, two, save, move, inos } = await worldWith('a/', 'a/f');
+  const before = inos();
+  move(one, 'a', 'b');
+  const content = save(two, 'a/f');
+
+  await world.settle();
+
+  assert.equal(inos(), { b: before['a'], 'b/f': before['a/f'] });
+  assert.is(one.disk.find('b/f')?.content, content);
+});
+
+test('a directory that two laptops have renamed differently exists once', async () => {
+  const { world, one, two, move, inos } = await worldWith('a/', 'a/f');
+  move(one, 'a', 'b');
+  move(two, 'a', 'c');
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['c', 'c/f']);
+});
+
+test('two directories that are moved into each other keep their files', async () => {
+  const { world, one, two, move } = await worldWith('a/', 'a/f', 'b/', 'b/g');
+  move(one, 'a', 'b/a');
+  move(two, 'b', 'a/b');
+
+  await world.settle();
+
+  const names = [...world.cluster.all().keys()].map((path) => path.at(-1));
+  assert.equal([names.includes('f'), names.includes('g')], [true, true]);
+});
+
+test('of a deleted directory, only the file that was changed meanwhile comes back', async () => {
+  const { world, one, two, save, inos } = await worldWith('a/', 'a/f', 'a/g');
+  one.disk.put('a', undefined);
+  save(two, 'a/f');
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['a', 'a/f']);
+});
+
+test('a laptop that is killed before the response to its upload has no conflict with itself', async () => {
+  const { world, one, save, inos } = await worldWith('edited', 'deleted');
+  for (const name of ['edited', 'deleted', 'new']) save(one, name);
+  world.interleave = (_, call) => call === 'run' && queueMicrotask(() => one.crash('SIGKILL'));
+  while (one.sync !== undefined) {
+    await one.round();
+    world.nowMs += 1000;
+  }
+  world.interleave = () => undefined;
+  assert.equal(Object.keys(inos()), ['edited', 'deleted', 'new']);
+  for (const name of ['edited', 'new']) save(one, name);
+  one.disk.put('deleted', undefined);
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['edited', 'new']);
+});
+
+test('deletions that come in small parts are counted together, and time alone does not release them', async () => {
+  const names = Array.from({ length: 150 }, (_, at) => `f${at}`);
+  const { world, one } = await worldWith(...names);
+
+  for (const name of names) {
+    one.disk.put(name, undefined);
+    await one.round();
+    world.nowMs += 1000;
+  }
+  world.nowMs += 60 * minute;
+  await one.round();
+
+  assert.ok(world.cluster.all().size >= 50);
+  assert.equal([one.sync?.status.state, one.sync?.status.notes[0]?.kind], ['waiting', 'deletions']);
+});
+
+test('a file that is written without a pause is reported, and holds up no other', async () => {
+  const { world, one, save, inos } = await worldWith();
+  save(one, 'beside');
+
+  for (let ms = 0; ms <= syncLimits.busyMs + 1000; ms += 1000) {
+    save(one, 'growing');
+    await one.round();
+    world.nowMs += 1000;
+  }
+
+  const { state, notes = [] } = one.sync?.status ?? {};
+  assert.equal([state, notes.map(({ kind, path }) => `${kind} ${path}`)], ['waiting', ['busy growing']]);
+  assert.equal(Object.keys(inos()), ['beside']);
+});
+
+test('the trash is emptied after 30 days of use, and not when the clock jumps', async () => {
+  const { world, one, two } = await worldWith('f');
+  const { content } = two.disk.find('f') as Inode;
+  const isKept = () => [...two.disk.all('own').values()].some((each) => each.content === content);
+  one.disk.put('f', undefined);
+  await world.settle();
+
+  const kept: boolean[] = [];
+  for (const days of [400, ...Array(30).fill(1)]) {
+    world.nowMs += days * day;
+    await two.round();
+    kept.push(isKept());
+  }
+
+  assert.equal(kept, [...Array(30).fill(true), false]);
+});
+
+test('the name of a conflict keeps its extension, has one suffix, and fits 255 bytes', () => {
+  const nameOf = (name: string, attempt = 1) => conflictName(name, { machine: 'a/b, c', date: '2026-03-01', attempt });
+
+  assert.is(nameOf('plan.v2.txt'), 'plan.v2 (conflict, abc, 2026-03-01).txt');
+  assert.is(nameOf(nameOf('.profile'), 2), '.profile (conflict, abc, 2026-03-01, 2)');
+  assert.is(Buffer.byteLength(nameOf(`${'é'.repeat(125)}.txt`)), 254);
+});
+
+test.run();
