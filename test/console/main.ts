@@ -62,6 +62,7 @@ async function screenshots(cluster: ServedCluster, browser: Browser): Promise<vo
       await tab.page.screenshot({ path: `${directory}/${view.name}${suffix}.png` });
     }
     await tab.close();
+    await cluster.must(['user', 'reset', 'anna']);
   }
   printLine(`screenshots saved in ${directory}`);
 }

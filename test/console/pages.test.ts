@@ -49,6 +49,7 @@ function declareBrowserTests(): void {
       }
     }
     await tab.close();
+    await cluster.must(['user', 'reset', 'anna']);
     assert.equal(allViolations, []);
   });
 

@@ -99,6 +99,8 @@ grant view Documents/Taxes ben
     share Photos
     share --method PUT Inbox
     echo 'open sesame' | share --password --expires 30d Documents/Letter.txt`);
+  await anna.must(['folder', 'add', cluster.path('sample/Taxes'), '/home/anna/Documents/Taxes']);
+  await anna.must(['folder', 'sync']);
   // The rotation leaves the secret unsaved again, as the setup finds it.
   await saveSecret(cluster);
   await rootOf(cluster).script(`backup add usb ${cluster.path('usb')}; backup now usb; secret rotate`);

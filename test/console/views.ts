@@ -1,6 +1,7 @@
 // Lists the pages and dialogs of the console, with the steps that open each. The accessibility test and the screenshots
 // both use this list.
 
+import { codeOf } from '../support/authenticator-app.ts';
 import type { BrowserTab } from './browser.ts';
 
 export interface ConsoleView {
@@ -66,6 +67,22 @@ export const views: readonly ConsoleView[] = [
     steps: (tab) => tab.button('Create key').click(),
   },
   {
+    name: 'connect-phone',
+    path: '/connect',
+    text: 'not be shown again',
+    steps: async (tab) => {
+      await tab.page.getByLabel('App').selectOption('Phone app');
+      await tab.button('Create key').click();
+      await tab.page.getByRole('img', { name: /QR code/ }).scrollIntoViewIfNeeded();
+    },
+  },
+  {
+    name: 'synced-folders',
+    path: '/account',
+    text: /^up to date$/,
+    steps: (tab) => tab.row('/home/anna/Documents/Taxes').scrollIntoViewIfNeeded(),
+  },
+  {
     name: 'device',
     path: '/trash',
     text: 'Open this link',
@@ -103,6 +120,27 @@ export const views: readonly ConsoleView[] = [
   { name: 'events', path: '/cluster/events', text: 'Cluster events' },
   { name: 'load', path: '/cluster/load', text: 'Data written' },
   { name: 'audit', path: '/cluster/audit', text: /invite|key add/ },
+  // These leave anna with a second factor, and logged out.
+  {
+    name: 'recovery-codes',
+    path: '/account',
+    text: 'Save your recovery codes',
+    steps: async (tab) => {
+      await tab.button('Turn on').click();
+      await tab.fill({ 'Code from the app': codeOf((await tab.page.locator('dialog pre').textContent()) ?? '') });
+      await tab.button('Turn on', tab.page.locator('dialog')).click();
+    },
+  },
+  {
+    name: 'login-code',
+    path: '/trash',
+    text: 'or a recovery code',
+    steps: async (tab) => {
+      await tab.choose('Account of anna', 'Log out');
+      await tab.fill({ Username: 'anna', Password: 'correct horse' });
+      await tab.button('Log in').click();
+    },
+  },
   ...(
     [
       { name: 'setup', path: '/cluster/setup', text: 'For your own files, log in as anna' },

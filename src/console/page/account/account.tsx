@@ -14,6 +14,7 @@ import { currentUser, visitProvider } from '../state/session.ts';
 import { KeyTable } from './key-table.tsx';
 import { useLoginOptions } from './login.tsx';
 import { SecondFactorCard } from './second-factor.tsx';
+import { SyncedFoldersCard } from './synced-folders.tsx';
 
 type AccountChange = CallParams<'changeAccount'>['change'];
 
@@ -78,6 +79,7 @@ export function Account() {
       >
         <KeyTable user={undefined} />
       </Card>
+      <SyncedFoldersCard />
     </Page>
   );
 }

@@ -6,6 +6,7 @@ import { CopyText } from '../parts/copy-text.tsx';
 import { Form } from '../parts/dialog.tsx';
 import { Field, Select } from '../parts/fields.tsx';
 import { Button, Card, Page } from '../parts/page.tsx';
+import { QrCode } from '../parts/qr-code.tsx';
 import { call } from '../state/api.ts';
 import { base } from '../state/base.ts';
 import { homeFolder } from '../state/people.ts';
@@ -20,7 +21,8 @@ const programs = {
   Finder: 'In Finder, choose Go, then Connect to Server, and enter the details below.',
   'Windows Explorer':
     'Right-click This PC, choose Map network drive, and enter the details below. Explorer requires HTTPS, and limits files to 50 MB unless you run the command below as an administrator. “rclone mount” is faster.',
-  'Phone app': 'Add a WebDAV account in the app, and enter the details below.',
+  'Phone app':
+    'Add a WebDAV account in the app, such as PhotoSync or FolderSync for the camera’s photos, and enter the details below. The code holds the address with the username and the password: scan it, and copy them from there.',
   'Linux file manager': 'Choose Other Locations, and enter the details below.',
   rclone: 'Run the command below. You can then list the folder with “rclone ls offshore:”.',
 };
@@ -71,7 +73,10 @@ export function Connect() {
       </Card>
       {isClosed && (
         <>
-          <Card title="The offshore program" description="Its shell, its library and mounts can work from any network.">
+          <Card
+            title="The offshore program"
+            description="It syncs folders, and has a shell and mounts. All work from any network."
+          >
             <CopyText label="Command to log in" text={`offshore login ${location.origin}${base}`} />
           </Card>
           <Card
@@ -115,6 +120,7 @@ function Instructions({ program, url, id, secret }: ConnectionDetails) {
           />
           <CopyText label="Username" text={id} />
           <CopyText label="Password" text={secret} />
+          {program === 'Phone app' && <QrCode text={url.replace('://', `://${id}:${secret}@`)} />}
           {program === 'Windows Explorer' && <CopyText label="Command to allow large files" text={registryCommand} />}
         </>
       )}
