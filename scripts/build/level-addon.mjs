@@ -17,6 +17,8 @@ const prebuilt = {
   'linux-arm': 'linux-arm/classic-level.armv7.node',
   'darwin-x64': 'darwin-x64+arm64/classic-level.node',
   'darwin-arm64': 'darwin-x64+arm64/classic-level.node',
+  // For the state of synced folders.
+  'win32-x64': 'win32-x64/classic-level.node',
 };
 
 /** Copies the addons; returns the name there for each system. */

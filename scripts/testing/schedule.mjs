@@ -5,7 +5,7 @@ import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const startsClusters =
-  /^test\/(?:access|backup|bad-days|cluster|compat|console|dav|encryption|executable|fairness|install|interfaces|kubernetes|open-files|permissions|planted|recovery|s3|serve)\//;
+  /^test\/(?:access|backup|bad-days|cluster|compat|console|dav|encryption|executable|fairness|folders|install|interfaces|kubernetes|open-files|permissions|planted|recovery|s3|serve)\//;
 /** The nodes of these keep their default tuning and partitions. Every test that measures memory belongs here. */
 export const runsAsShipped =
   /^test\/(?:compat\/|executable\/|install\/|fairness\/gateway|cluster\/(?:large-\w+|mount|round-trip|tour)\.test)/;

@@ -75,6 +75,7 @@ import { Alias, Env, History, SetCommand, Source, Unalias, Unset } from './comma
 import { Clear, Echo, Exit, False, Sleep, Time, True, Version } from './commands/session/words.ts';
 import { Append } from './commands/transfer/append.ts';
 import { Get } from './commands/transfer/get.ts';
+import { Folder } from './commands/transfer/folder.ts';
 import { Mount, Umount } from './commands/transfer/mount.ts';
 import { Put } from './commands/transfer/put.ts';
 import { ShareCommand } from './commands/transfer/share.ts';
@@ -93,7 +94,7 @@ import { MachineCommand, ClockCommand } from './commands/cluster/machine.ts';
 export function allCommands(): Registry {
   const classes: readonly ShellCommandClass[] = [
     Ls, Tree, Stat, Find, Du, Df, Quota, Cat, Head, Tail, Preview, Checksum, Diff, Cmp, Watch, Log, Versions, Retention, Grep, Wc, Sort, Uniq, Cut, Tee,
-    Put, Get, Sync, Append, ShareCommand, Mount, Umount,
+    Put, Get, Sync, Folder, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
     Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Backup, Locate, Doctor, Metrics, Logs, Events, Trace,
     Login, Logout, Whoami, User, GrantCommand, Key, Invite, Node, MachineCommand, ClockCommand, Secret, Secure, Encrypt, Unlock, S3, Webhook, Domain, Console,

@@ -11,6 +11,7 @@ import type { ImportDeps, ImportOptions } from '../s3/import/import-job.ts';
 import type { BackupTools } from './cluster/backup-tools.ts';
 import type { ZoneOffset } from './core/format.ts';
 import type { Logins } from './cluster/logins.ts';
+import type { SyncedFolders } from './cluster/synced-folders.ts';
 
 export interface TerminalInput extends NodeJS.ReadableStream {
   readonly isTTY?: boolean;
@@ -106,6 +107,7 @@ export interface ShellDeps extends ProgramVersion {
   readonly mounts: LocalMounts;
   readonly logins: Logins;
   backupTools(): Promise<BackupTools>;
+  syncedFolders(): Promise<SyncedFolders>;
   /** Returns the IP addresses of a host name, or none if they are unknown. */
   readonly lookUpHost?: (host: string) => Promise<readonly string[]>;
   importBuckets(options: ImportOptions, deps: Pick<ImportDeps, 'files' | 'listener'> & { readonly trackers: readonly string[] }, signal: AbortSignal): Promise<void>;

@@ -11,7 +11,7 @@ import { proveKilledProxy, proveRouteChange, proveStranger } from './faults.ts';
 import { proveManual } from './manual.ts';
 import { jobs } from './on-laptop.ts';
 import { proveLink, proveSpeed } from './speed.ts';
-import { proveContract, proveMountFiles, provePosix, provePrograms } from './suites.ts';
+import { proveContract, proveFolders, proveMountFiles, provePosix, provePrograms } from './suites.ts';
 import { createInternet, type ProxyName, World } from './world.ts';
 
 interface Part {
@@ -25,6 +25,7 @@ interface Part {
 const names = [
   'manual',
   'contract',
+  'folders',
   'mount-files',
   'programs',
   'posix',
@@ -59,6 +60,7 @@ async function main(): Promise<void> {
       { name: 'manual', cluster: 'cluster up', prove: (world) => proveManual(world, '/files/') },
       ...options.proxies.flatMap((proxy): Part[] => [
         { name: 'contract', cluster: 'cluster up', proxy, prove: proveContract },
+        { name: 'folders', cluster: 'serve', proxy, prove: proveFolders },
         { name: 'mount-files', cluster: 'cluster up', proxy, prove: (world) => proveMountFiles(world, options.seeds) },
         {
           name: 'programs',

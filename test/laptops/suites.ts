@@ -5,7 +5,7 @@ import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { exceptionsIn } from '../posix/exceptions.ts';
 import { parseTap } from '../posix/tap.ts';
 import type { ProgramName } from '../programs/programs.ts';
-import { publicName, type World } from './world.ts';
+import { fenceOf, publicName, type World } from './world.ts';
 
 export async function proveContract(world: World): Promise<string> {
   const KEY = await world.must('key add laptop');
@@ -14,6 +14,27 @@ export async function proveContract(world: World): Promise<string> {
   const [, total, passed] = /Total: +(\d+)\s+Passed: +(\d+)/.exec(output) ?? [];
   assert.ok(Number(total) > 0 && passed === total, output);
   return `${passed} rules`;
+}
+
+/** By docs/folders.md. A stand-in for systemd runs the command of the unit that the program installs. */
+export async function proveFolders(world: World): Promise<string> {
+  await world.logIn();
+  const SYSTEMCTL = `#!/bin/bash
+[ "$2" != enable ] || { eval "$(sed -n 's/^ExecStart=//p' ~/.config/systemd/user/offshore-folders.service) > ~/run.log 2>&1 & echo \\$! > ~/pid"; }`;
+  const output = await world.laptop(
+    `mkdir -p bin Documents/Archive; echo "$SYSTEMCTL" > bin/systemctl; chmod +x bin/systemctl; PATH=~/bin:$PATH
+echo old > Documents/Archive/letter; head -c 20M /dev/urandom > Documents/large
+${fenceOf('folders.md', 'setup')}
+trap 'kill $(cat pid)' EXIT
+until offshore folder > /dev/null; do sleep 0.5; done
+echo new | offshore put - /home/anna/Documents/new; until [ -f Documents/new ] && offshore folder > /dev/null; do sleep 0.1; done
+${fenceOf('folders.md', 'status')}
+${fenceOf('folders.md', 'choose')}
+offshore cat /home/anna/Documents/large | cmp - Documents/large; offshore cat /home/anna/Documents/Archive/letter`,
+    { SYSTEMCTL },
+  );
+  assert.match(output, /Documents: up to date, 3 files\n(?:.*\n)*old\n$/);
+  return 'the commands of the manual work through the proxy';
 }
 
 /** Some checks create paths of the maximum length, so the user works in the cluster's root directory. */

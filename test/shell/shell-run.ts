@@ -73,6 +73,7 @@ export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interr
     diskAttributes: options.diskAttributes ?? (async () => undefined),
     mounts: options.mounts ?? { serve: refuse, detach: refuse, unmount: refuse },
     backupTools: options.backupTools ?? refuse,
+    syncedFolders: refuse,
     importBuckets: refuse,
     logins: { generateKey: refuse, generateSecret: refuse, deriveFromSecret: refuse, readFirstKey: refuse, unlock: refuse, locate: async () => [], accept: refuse, logIn: refuse, askBrowser: refuse, save: refuse, remove: refuse, machine: 'test', ...options.logins },
     suspend: options.suspend ?? (async () => undefined),

@@ -13,7 +13,7 @@ Object.assign(globalThis, { OFFSHORE_ATTRIBUTES_ADDONS: '{}' });
 // As in src/main.ts.
 setMaxListeners(0);
 
-const processCommands = /^(?:join|service|health|version|mount|(?!--backup)-.*)$/;
+const processCommands = /^(?:join|service|health|version|mount|folder|(?!--backup)-.*)$/;
 
 /** Only a process can be killed after `timeoutMs`, or pass `env` on to the nodes that it starts. */
 function needsProcess([command = '-']: readonly string[], { timeoutMs, env }: RunOptions): boolean {

@@ -1,10 +1,20 @@
 // What a user of Windows does with the shell and the library. The first check logs in, and the others use that key.
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { backUp, saveSecret } from '../backup/targets.ts';
-import { hashFile, type LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
+import { hashFile, type LiveCluster, writeRandomFile, pause } from '../cluster/live-cluster.ts';
+import { SyncMachine } from '../folders/sync-machine.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { installed, type Wine, type WineRun } from './wine.ts';
 
@@ -233,5 +243,40 @@ export const checks: Readonly<Record<string, (laptop: Laptop) => Promise<void>>>
       })();`,
     );
     assert.deepEqual(await laptop.wine.run(['node', 'library.js']), { code: 0, stdout: 'true true\n', stderr: '' });
+  },
+
+  'a folder syncs with a Linux laptop: edits, moves, conflicts, and names that Windows cannot have': async (laptop) => {
+    await using linux = await SyncMachine.logIn(laptop.cluster, 'linux', 'anna');
+    const names = { 'a:b?.txt': 'colon', CON: 'device', 'Case.txt': 'upper', 'case.txt': 'lower', '..\\out.txt': 'up' };
+    for (const [path, text] of Object.entries({ ...names, 'dir/plan.txt': 'plan' })) linux.write(path, text);
+    chmodSync(`${linux.top}/dir/plan.txt`, 0o755);
+    await linux.must('add', linux.top, `${home}/synced`);
+    await linux.run();
+    await linux.must('sync');
+    laptop.write('Synced/from windows.txt', 'windows');
+    await laptop.must(['folder', 'add', 'C:\\work\\Synced', `${home}/synced`]);
+    const status = await laptop.must(['folder', 'sync']);
+    assert.match(status, /skipped CON: Windows reserves this name/);
+    assert.match(status, /skipped case\.txt: This disk does not distinguish/i);
+    assert.equal(laptop.read('Synced/a\uf03ab\uf03f.txt'), 'colon');
+    assert.ok(!existsSync(laptop.path('out.txt')));
+
+    const running = laptop.wine.start(['folder', 'run']);
+    try {
+      await linux.mustGet({ ...names, 'dir/plan.txt': 'plan', 'from windows.txt': 'windows' });
+      while (!(await laptop.wine.offshore(['folder'])).stdout.includes('up to date')) await pause(500);
+      await laptop.wine.run(['cmd', '/c', 'move Synced\\dir Synced\\moved & echo edited> Synced\\moved\\plan.txt']);
+      await linux.mustGet({ ...names, 'moved/plan.txt': 'edited\r\n', 'from windows.txt': 'windows' });
+      assert.equal(statSync(`${linux.top}/moved/plan.txt`).mode & 0o100, 0o100);
+      await laptop.must(['folder', 'pause']);
+      laptop.write('Synced/from windows.txt', 'second');
+      linux.write('from windows.txt', 'first');
+      await linux.must('sync');
+      await laptop.must(['folder', 'resume']);
+      assert.match(await laptop.must(['folder', 'sync']), /conflict from windows \(conflict, /);
+      assert.equal(laptop.read('Synced/from windows.txt'), 'first');
+    } finally {
+      running.kill();
+    }
   },
 };

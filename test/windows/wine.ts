@@ -1,7 +1,7 @@
 // A Windows machine for tests: a private Wine prefix, with Node.js and the package that `npm pack` builds. Node.js cannot
 // use a Unix pipe under Wine, so the standard streams of its programs are files.
 
-import { execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, copyFileSync, mkdirSync, openSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -53,6 +53,15 @@ export class Wine implements Disposable {
 
   offshore(args: readonly string[], options: WineRun = {}): Promise<Ran> {
     return this.run(['node', `${installed}\\dist\\offshore`, ...args], options);
+  }
+
+  /** Starts the program beside the others, and discards its output. */
+  start(args: readonly string[]): ChildProcess {
+    const stdio = ['r', 'w', 'w'].map((mode) =>
+      openSync(mode === 'r' ? '/dev/null' : join(this.#prefix, 'started'), mode),
+    );
+    const options = { cwd: this.path('work'), env: this.#env, stdio };
+    return spawn('wine', ['node', `${installed}\\dist\\offshore`, ...args], options);
   }
 
   /** Runs one program at a time, in `C:\work`. */

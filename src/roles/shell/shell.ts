@@ -65,7 +65,8 @@ export async function runShellProcess(argv: readonly string[], io: ShellIo = pro
     logins: lateLogins(async () => (await import('./machine-logins.ts')).machineLogins(io.env, keyDeps)),
     lookUpHost: async (host) => (await import('../../platform/outbound/look-up-host.ts')).lookUpHost(host),
     backupTools: async () => (await import('../backup/backup-tools.ts')).backupTools(hasher),
-importBuckets: async (options, given, signal) => {
+    syncedFolders: async () => (await import('../sync/synced-folders.ts')).syncedFolders(io.env, { ...keyDeps, hasher }),
+    importBuckets: async (options, given, signal) => {
       const key = mustExist(await findKey(given.trackers, io.env, { send: plain, clock: nodeClock }), 'the command has checked that root is logged in');
       const send = (await keyedSends(key, given.trackers))('s3');
       await (await import('./bucket-import.ts')).runBucketImport(options, { ...given, send, hasher }, signal);

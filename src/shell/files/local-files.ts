@@ -331,7 +331,7 @@ export async function guarded<T>(path: string, call: () => Promise<T>): Promise<
 }
 
 /** An error that is not the system's stays as it is. */
-function toLocalError(path: string, error: unknown): unknown {
+export function toLocalError(path: string, error: unknown): unknown {
   const errno = errnoOf(error);
   if (errno === undefined) return error;
   const code = codes[errno];
