@@ -39,8 +39,8 @@ export const syncLimits = {
   retryMs: 10 * second,
   retryMsMax: 15 * minute,
   /** The same for a folder that is offline or has stopped. */
-  reconnectMs: 2 * second,
-  reconnectMsMax: 30 * second,
+  resumeMs: 2 * second,
+  resumeMsMax: 30 * second,
   /** Deleting more files than this, and more than this share of the folder, within this time, needs confirmation. */
   unconfirmedDeletionsMax: 100,
   unconfirmedShareMax: 1 / 5,

@@ -76,7 +76,7 @@ export class RunningFolder {
       const problem = folderProblem(this.#orDiskFull(error), this.settings);
       this.#setStatus({ ...this.status, state: isOffline(error) ? 'offline' : 'stopped', problem });
       this.#requests.push((sync) => (isOffline(error) ? sync.retryFailures() : sync.relist()));
-      const dueMs = clock.monotonicMs() + Math.min(limits.reconnectMsMax, limits.reconnectMs * 2 ** failures);
+      const dueMs = clock.monotonicMs() + Math.min(limits.resumeMsMax, limits.resumeMs * 2 ** failures);
       while (!signal.aborted && clock.monotonicMs() < dueMs && this.#waiters.length === 0)
         await this.#sleepUntil(dueMs, signal);
     }
@@ -127,7 +127,7 @@ export class RunningFolder {
         if (changes.length > 0) this.#wakeIn(0);
     } catch (error) {
       ignoreOffshoreError(error);
-      this.#wakeIn(limits.reconnectMs);
+      this.#wakeIn(limits.resumeMs);
     }
   }
 
