@@ -1,5 +1,5 @@
 // What people do to the files of a laptop or of the cluster, and the ledger of what they have saved. A content must
-// survive unless somebody has overwritten or deleted a file that had it.
+// survive unless a user has overwritten or deleted a file that had it.
 
 import { randomInt, type Rng } from '../../../src/base/rng.ts';
 import type { Operation } from '../../../src/model/operation.ts';
@@ -74,7 +74,7 @@ export class Users {
     );
   }
 
-  /** Somebody uses the console or the shell. */
+  /** A user works in the console or the shell. */
   workIn(cluster: MemoryCluster): void {
     const entries = [...cluster.all()].filter(([path]) => !path.startsWith('many/'));
     const directories = [
