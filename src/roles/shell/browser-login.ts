@@ -2,7 +2,7 @@
 // invitation. Any program or page can reach that port, so only a request with the random state counts.
 
 import { spawn } from 'node:child_process';
-import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,6 +10,7 @@ import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { Tunnel, TunnelError } from '../../platform/tunnel/tunnel-dial.ts';
 import { anyTracker } from '../../protocol/tunnel.ts';
+import { isSameSecret } from '../../security/s3-signature.ts';
 import type { BrowserLogin } from '../../shell/cluster/logins.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -26,8 +27,7 @@ export async function beginBrowserLogin(
   const invitation = new Promise<string>((resolve) =>
     server.on('request', ({ url = '' }, response) => {
       const query = new URLSearchParams(url.slice(url.indexOf('?')));
-      const given = Buffer.from(query.get('state') ?? '');
-      if (browser !== undefined || given.length !== state.length || !timingSafeEqual(given, Buffer.from(state)))
+      if (browser !== undefined || !isSameSecret(query.get('state') ?? '', state))
         return void respond(
           response,
           403,

@@ -1,7 +1,7 @@
 // How commands reach the process that syncs: HTTP on 127.0.0.1, which works alike on every system. Its port and a
 // random token are in a file that only the user can read, and a request without the token is refused.
 
-import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -9,6 +9,7 @@ import { json } from 'node:stream/consumers';
 import { mustNotBeAborted } from '../../async/abort.ts';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
+import { isSameSecret } from '../../security/s3-signature.ts';
 import type { FolderRequest, FolderStatuses } from '../../shell/cluster/synced-folders.ts';
 
 /** Returns a function that stops listening. */
@@ -16,10 +17,9 @@ export async function serveControl(
   file: string,
   handle: (request: FolderRequest) => Promise<FolderStatuses>,
 ): Promise<() => void> {
-  const token = Buffer.from(randomBytes(16).toString('hex'));
+  const token = randomBytes(16).toString('hex');
   const server = createServer({ requestTimeout: 0 }, (request, response) => {
-    const given = Buffer.from(request.headers.authorization ?? '');
-    if (given.length !== token.length || !timingSafeEqual(given, token)) return void response.writeHead(403).end();
+    if (!isSameSecret(request.headers.authorization ?? '', token)) return void response.writeHead(403).end();
     json(request)
       .then((body) => handle(body as FolderRequest))
       .then(
@@ -61,6 +61,7 @@ export async function askControl(
   return body?.statuses;
 }
 
+/** Another user's process has only reused the id, so EPERM counts as absent. */
 function isOwnProcess(pid: number): boolean {
   try {
     return process.kill(pid, 0);

@@ -92,8 +92,10 @@ export class FolderHost {
   /** For the console. It needs a running folder's client, and a failure only makes the list older. */
   async #report(when: 'now' | 'if-due'): Promise<void> {
     const { clock } = this.#deps;
-    for (const { settings, files } of [...this.#running.values()]) {
-      const { cluster } = settings;
+    const clients = new Map(
+      [...this.#running.values()].flatMap(({ settings, files }) => (files ? [[settings.cluster, files] as const] : [])),
+    );
+    for (const [cluster, files] of clients) {
       const folders = this.#settings
         .filter((each) => each.cluster === cluster)
         .map((each) => ({ ...each, ...this.#statusOf(each.id) }));
@@ -102,7 +104,6 @@ export class FolderHost {
       const restMs =
         text === last?.text ? limits.reportMsMax - limits.reportMsMin : when === 'now' ? 0 : limits.reportMsMin;
       const waitMs = (last?.atMs ?? -Infinity) + restMs - clock.monotonicMs();
-      if (files === undefined) continue;
       if (waitMs > 0) {
         if (text !== last?.text) this.#reportIn(waitMs);
         continue;

@@ -38,9 +38,8 @@ export class RunningFolder {
   readonly #watcher: FolderWatcher;
   #open: { readonly sync: FolderSync; readonly kv: Kv } | undefined;
   #requests: Request[] = [];
-  #waiters: (() => void)[] = [];
-  /** How many of them were waiting when the present attempt began. */
-  #served = 0;
+  /** The callers of `syncNow`, by the attempt that responds to them. */
+  readonly #waiters = { present: [] as (() => void)[], next: [] as (() => void)[] };
   #alarm = { atMs: 0, ring: (): void => undefined };
   #scan = { dueMs: 0, earliestMs: 0 };
 
@@ -56,7 +55,7 @@ export class RunningFolder {
     this.#requests.push((sync) => sync.retryFailures(), ...(request ? [request] : []));
     this.#scan.dueMs = 0;
     this.#wakeIn(0);
-    return Promise.race([new Promise<void>((resolve) => this.#waiters.push(resolve)), this.ended]);
+    return Promise.race([new Promise<void>((resolve) => this.#waiters.next.push(resolve)), this.ended]);
   }
 
   stop(): Promise<void> {
@@ -77,7 +76,7 @@ export class RunningFolder {
       this.#setStatus({ ...this.status, state: isOffline(error) ? 'offline' : 'stopped', problem });
       this.#requests.push((sync) => (isOffline(error) ? sync.retryFailures() : sync.relist()));
       const dueMs = clock.monotonicMs() + Math.min(limits.resumeMsMax, limits.resumeMs * 2 ** failures);
-      while (!signal.aborted && clock.monotonicMs() < dueMs && this.#waiters.length === 0)
+      while (!signal.aborted && clock.monotonicMs() < dueMs && this.#waiters.next.length === 0)
         await this.#sleepUntil(dueMs, signal);
     }
     await this.#closeFolder();
@@ -88,7 +87,7 @@ export class RunningFolder {
     const { trackers, bytesPerSecond } = this.settings;
     let watch: Promise<void> | undefined;
     try {
-      this.#served = this.#waiters.length;
+      this.#beginAttempt();
       const files = await connect(trackers);
       this.files = files;
       if (bytesPerSecond !== undefined) files.limitBandwidth(bytesPerSecond);
@@ -99,7 +98,7 @@ export class RunningFolder {
         const isScan = startMs >= this.#scan.dueMs;
         if (isScan) this.#beginScan(sync);
         for (const request of this.#requests.splice(0)) request(sync);
-        if (!isFirst) this.#served = this.#waiters.length;
+        if (!isFirst) this.#beginAttempt();
         const dueMs = await sync.round(signal);
         if (isScan) this.#scan.earliestMs = startMs + (1 + limits.scanRestFactor) * sync.observingMs;
         if (this.#watcher.isIncomplete) this.#scanBy(startMs + limits.unwatchedScanMs);
@@ -170,6 +169,10 @@ export class RunningFolder {
     this.#open = undefined;
   }
 
+  #beginAttempt(): void {
+    this.#waiters.present.push(...this.#waiters.next.splice(0));
+  }
+
   #beginScan(sync: FolderSync): void {
     this.#scan.dueMs = this.#deps.clock.monotonicMs() + limits.scanMs;
     this.#watcher.isIncomplete = false;
@@ -219,9 +222,8 @@ export class RunningFolder {
     this.status = status;
     this.#deps.onStatus();
     if (status.state === 'syncing') return;
-    for (const resolve of this.#waiters.splice(0, this.#served)) resolve();
-    this.#served = 0;
-    if (this.#waiters.length > 0) this.#wakeIn(0);
+    for (const resolve of this.#waiters.present.splice(0)) resolve();
+    if (this.#waiters.next.length > 0) this.#wakeIn(0);
   }
 
   /** LevelDB does not say why it cannot write. */
