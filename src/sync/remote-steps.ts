@@ -81,14 +81,10 @@ export class RemoteSteps {
       const attributes = { mtimeMs: Math.max(0, Math.floor(local.mtimeMs)) as WallMillis };
       const [path, expect] = [this.#context.remotePath(item), expectOf(remote)];
       const onDone = (outcome: Done): void => {
-        const isExecutable = remote?.isExecutable ?? false;
-        const node = { ...nodeOf(item, outcome), isExecutable, contentId };
-        const wasExecutable = item.baseRemote?.isExecutable ?? false;
+        const node = { ...nodeOf(item, outcome), isExecutable: remote?.isExecutable ?? false, contentId };
         trees.set(item, 'local', local);
         trees.set(item, 'remote', node);
-        // A base that differs in the mode makes the next plan pass that on.
-        const hasMode = (local.isExecutable ?? isExecutable) === isExecutable;
-        trees.agree(item, item.local, hasMode ? node : { ...node, isExecutable: wasExecutable });
+        trees.accept(item, local, node);
       };
       const operation = { kind: 'publish', path, content, attributes, parents: 'must-exist', expect, follow } as const;
       return { item, operation, onDone };

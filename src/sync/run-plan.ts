@@ -38,8 +38,9 @@ export class PlanRunner {
     this.#endMs = endMs;
     jobs.keepOnly(largeOf(plan));
     for (const { item } of plan.agree) trees.agree(item);
-    for (const { item } of plan.release) trees.release(item);
+    // A move takes its base along, which releasing its old directory would remove.
     await this.#move(plan, signal);
+    for (const { item } of plan.release) trees.release(item);
     await forEachLimit(
       this.#inTime(plan.hash),
       limits.listingsMax,
@@ -68,8 +69,9 @@ export class PlanRunner {
     for (const move of moves)
       if (move.side === undefined) trees.moveBase(move.item, move.to);
       else if (move.side === 'local') {
-        if (trees.failures.has(move.item)) trees.unmovable.add(move.item);
+        const isRetry = trees.failures.has(move.item);
         await context.attempt(move.item, 'local', () => moveLocal(move, context));
+        if (isRetry && trees.failures.delete(move.item)) trees.unmovable.add(move.item);
       }
     await remote.move(
       moves.filter(({ side }) => side === 'remote'),

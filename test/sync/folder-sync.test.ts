@@ -29,6 +29,21 @@ async function worldWith(...paths: readonly string[]) {
   return { world, one, two, save, move, inos };
 }
 
+/** Five seconds of rounds. */
+async function work(world: World, laptop: Laptop): Promise<void> {
+  for (let round = 0; round < 10; round += 1) {
+    await world.round(laptop);
+    world.nowMs += 500;
+  }
+}
+
+/** After the cluster has carried it out. */
+async function killDuringUpload(world: World, laptop: Laptop): Promise<void> {
+  world.interleave = (_, call) => call === 'run' && queueMicrotask(() => laptop.crash('SIGKILL'));
+  while (laptop.sync !== undefined) await laptop.round().then(() => (world.nowMs += 1000));
+  world.interleave = () => undefined;
+}
+
 for (let seed = 1; seed <= 8; seed += 1)
   test(`seed ${seed}: three laptops converge, and no saved content is lost`, () => new World(seed).play());
 
@@ -79,15 +94,61 @@ test('of a deleted directory, only the file that was changed meanwhile comes bac
   assert.equal(Object.keys(inos()), ['a', 'a/f']);
 });
 
+test('a file that both sides have moved out of a deleted directory gets the edit of the other side', async () => {
+  const { world, one, two, save, move, inos } = await worldWith('a/', 'a/f');
+  for (const laptop of [one, two]) {
+    move(laptop, 'a/f', 'f');
+    laptop.disk.put('a', undefined);
+  }
+  await work(world, one);
+  const content = save(one, 'f');
+  await work(world, one);
+
+  await world.settle();
+
+  assert.equal([Object.keys(inos()), two.disk.find('f')?.content], [['f'], content]);
+});
+
+test('a file that is moved to a name that the disk confuses is not left under its old one', async () => {
+  const { world, one, move } = await worldWith('a', 'b');
+  const folding = world.laptops[2] as Laptop;
+  move(one, 'b', 'A');
+  await work(world, one);
+
+  await work(world, folding);
+
+  const notes = folding.sync?.status.notes.map(({ kind, path }) => `${kind} ${path}`);
+  assert.equal([[...folding.disk.all().keys()], notes], [['a'], ['skipped A']]);
+});
+
+test('an upload whose response is lost keeps its executable bit', async () => {
+  const { world, one, save } = await worldWith();
+  save(one, 'script');
+  one.disk.touch(one.disk.find('script') as Inode, { isExecutable: true });
+  await killDuringUpload(world, one);
+  await one.round();
+  one.crash('SIGKILL');
+
+  await world.settle();
+
+  assert.is(world.cluster.all().get('script')?.mode, 0o755);
+});
+
+test('an upload whose response is lost is not replaced by a later name in another Unicode form', async () => {
+  const { world, one, save } = await worldWith();
+  const content = save(one, 'é'.normalize('NFD'));
+  await killDuringUpload(world, one);
+  save(one, 'é'.normalize('NFC'));
+
+  await world.settle();
+
+  assert.is(world.cluster.all().get('é'.normalize('NFC'))?.content, content);
+});
+
 test('a laptop that is killed before the response to its upload has no conflict with itself', async () => {
   const { world, one, save, inos } = await worldWith('edited', 'deleted');
   for (const name of ['edited', 'deleted', 'new']) save(one, name);
-  world.interleave = (_, call) => call === 'run' && queueMicrotask(() => one.crash('SIGKILL'));
-  while (one.sync !== undefined) {
-    await one.round();
-    world.nowMs += 1000;
-  }
-  world.interleave = () => undefined;
+  await killDuringUpload(world, one);
   assert.equal(Object.keys(inos()), ['edited', 'deleted', 'new']);
   for (const name of ['edited', 'new']) save(one, name);
   one.disk.put('deleted', undefined);

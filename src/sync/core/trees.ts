@@ -1,6 +1,7 @@
 // The three trees of a folder, merged by path. They hold only observations, never pending work. Every change passes
 // through here, so that the ones to be saved are known.
 
+import { mustExist } from '../../base/assert.ts';
 import type { OffshoreError } from '../../base/errors.ts';
 import {
   baseOf,
@@ -72,7 +73,8 @@ export class Trees {
       const key = node.name.normalize();
       const rival = byKey.get(key);
       const item = rival && directory.children?.get(key);
-      const isPreferred = rival === undefined || node.name === ((item && baseOf(item, side)?.name) ?? key);
+      const synced = item && (baseOf(item, side) ?? (side === 'local' ? this.offers.get(item) : undefined));
+      const isPreferred = rival === undefined || node.name === (synced?.name ?? key);
       const twin = isPreferred ? rival : node;
       if (isPreferred) byKey.set(key, node);
       if (twin !== undefined) byKey.set(`${twin.name}\0`, twin);
@@ -136,10 +138,16 @@ export class Trees {
     this.#unsaved.add(item);
   }
 
+  /** The cluster has the content of `local` now. A base that differs in the mode makes the next plan pass that on. */
+  accept(item: Item, local: LocalNode, remote: RemoteNode): void {
+    const hasMode = (local.isExecutable ?? remote.isExecutable) === remote.isExecutable;
+    this.agree(item, local, hasMode ? remote : { ...remote, isExecutable: item.baseRemote?.isExecutable ?? false });
+  }
+
   /** Call after observing the cluster. An upload whose response was lost must not conflict with the file's next version. */
   settleOffers(): void {
     for (const [item, local] of this.offers) {
-      if (item.remote?.contentId === local.contentId) this.agree(item, local);
+      if (item.remote !== undefined && item.remote.contentId === local.contentId) this.accept(item, local, item.remote);
       this.#unsaved.add(item);
       this.#maybeEmpty.add(item);
     }
@@ -179,7 +187,7 @@ export class Trees {
 
   moveBase(from: Item, to: Item): void {
     const copy = (source: Item, target: Item): void => {
-      this.agree(target, source.baseLocal, source.baseRemote);
+      this.agree(target, mustExist(source.baseLocal, 'what is moved has a base'), source.baseRemote);
       for (const child of childrenOf(source))
         if (child.baseLocal !== undefined) copy(child, this.child(target, child.key));
     };

@@ -76,7 +76,7 @@ export class World implements Surroundings {
         laptop.sync?.scan();
         if (laptop.sync?.status.notes.some(({ kind }) => kind === 'deletions')) this.#decide(laptop);
         for (let rounds = 0; rounds < 50 && (rounds === 0 || laptop.sync?.status.state === 'syncing'); rounds += 1) {
-          await this.#round(laptop);
+          await this.round(laptop);
           this.nowMs += 500;
         }
       }
@@ -131,7 +131,7 @@ export class World implements Surroundings {
     const choice = rng();
     if (choice < 0.35) return this.#work();
     if (choice < 0.75) {
-      await Promise.all(this.laptops.filter((each) => each === laptop || rng() < 0.3).map((each) => this.#round(each)));
+      await Promise.all(this.laptops.filter((each) => each === laptop || rng() < 0.3).map((each) => this.round(each)));
       return;
     }
     if (choice < 0.92) {
@@ -183,7 +183,7 @@ export class World implements Surroundings {
     else this.users.workOn(this.users.pick(this.laptops));
   }
 
-  async #round(laptop: Laptop): Promise<void> {
+  async round(laptop: Laptop): Promise<void> {
     this.trace(`${laptop.name}: round at ${this.nowMs}`);
     this.#operationIds.delete(laptop);
     this.#deletions.set(laptop, this.#hasConfirmed.has(laptop) ? -Infinity : 0);
