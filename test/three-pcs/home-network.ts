@@ -21,8 +21,10 @@ mount -t proc proc "$1/root/proc"
 hostname debian
 exec chroot "$1/root" sleep infinity`;
 
+/** Links get no IPv6 address, because Chromium aborts the connections that it is opening when an address appears. */
 export function createNetwork(): void {
-  for (const command of ['link set lo up', 'link add home type bridge', 'link set home up']) ip(command);
+  const bridge = ['link add home type bridge', 'link set home addrgenmode none', 'link set home up'];
+  for (const command of ['link set lo up', ...bridge]) ip(command);
 }
 
 export class Machine {
@@ -61,6 +63,7 @@ export class Machine {
     this.#boots += 1;
     const veth = `${this.name}-${this.#boots}`;
     ip(`link add ${veth} type veth peer name eth0 netns ${this.#initPid}`);
+    ip(`link set ${veth} addrgenmode none`);
     ip(`link set ${veth} master home up`);
     await this.must(
       `ip addr add ${this.#address}/24 dev eth0; ip link set eth0 up; ip link set lo up; systemctl start-enabled`,
