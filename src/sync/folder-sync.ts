@@ -121,9 +121,10 @@ export class FolderSync {
     await this.#observeDisk(judge, signal);
     this.observingMs = clock.monotonicMs() - startMs;
     await this.#observer.catchUp(judge, signal);
-    trees.settleOffers();
     // The disk may have been removed during the scan.
     await mustHaveMarker(disk, settings);
+    trees.settleRemovals();
+    trees.settleOffers();
     progress.days = await this.#trash.expire(progress.days);
     await this.#store.save();
 

@@ -60,9 +60,10 @@ export function renameConflict(item: Item, context: SyncContext): void {
 export function setLocalExecutable(item: Item, context: SyncContext): void {
   const { trees, deps } = context;
   const [path, local] = [pathOf(item, 'local'), mustBeUntouched(item, context)];
-  deps.disk.setExecutable(path, mustExist(item.remote, 'both sides have the file'));
+  const { isExecutable } = mustExist(item.remote, 'both sides have the file');
+  deps.disk.setExecutable(path, { isExecutable });
   const after = deps.disk.stat(path);
-  if (!isUnwritten(local, after)) throw new OffshoreError('changed', { path });
+  if (!isUnwritten(local, after) || after.isExecutable !== isExecutable) throw new OffshoreError('changed', { path });
   trees.set(item, 'local', { ...after, contentId: local.contentId });
   trees.agree(item);
 }

@@ -5,7 +5,7 @@ import { forEachLimit } from '../async/for-each-limit.ts';
 import { limits as generalLimits } from '../base/limits.ts';
 import { syncLimits as limits } from '../base/limits/sync.ts';
 import type { DeletionGuard } from './core/deletion-guard.ts';
-import { isDirectory, type Item, lineOf, type Side, sides } from './core/item.ts';
+import { isDirectory, type Item, lineOf, pathOf, type Side, sides } from './core/item.ts';
 import { isCurrent, type Plan, type Removal, type Step } from './core/plan.ts';
 import { makeLocalDirectory, moveLocal, removeLocal, renameConflict, setLocalExecutable } from './local-steps.ts';
 import { isLackOfSpace } from './problems.ts';
@@ -37,7 +37,11 @@ export class PlanRunner {
     const { trees } = context;
     this.#endMs = endMs;
     jobs.keepOnly(largeOf(plan));
-    for (const { item } of plan.agree) trees.agree(item);
+    for (const { item } of plan.agree) {
+      // A process that was killed may have put it there.
+      if (item.baseLocal?.id !== item.local?.id) context.unflushed.add(pathOf(item.parent ?? item, 'local'));
+      trees.agree(item);
+    }
     // A move takes its base along, which releasing its old directory would remove.
     await this.#move(plan, signal);
     for (const { item } of plan.release) trees.release(item);
@@ -98,11 +102,13 @@ export class PlanRunner {
     evictions: readonly Removal[],
     signal: AbortSignal,
   ): Promise<void> {
-    const { context, remote, trash, guards } = this.#deps;
+    const { context, remote, trash, guards, store } = this.#deps;
     const count = (side: Side, item: Item, wasFile = item.baseLocal?.kind === 'file'): void =>
       wasFile ? guards[side].noteDeleted(item, this.#endMs) : undefined;
     // A conflict of a directory has removed the base below it.
     const isDue = (step: Removal): boolean => isCurrent(step) && step.item.baseLocal !== undefined;
+    for (const side of sides) for (const { item } of removals[side]) context.trees.announceRemoval(item, side);
+    if (sides.some((side) => removals[side].length > 0)) await store.save('synced');
     for (const step of removals.local.filter(isDue))
       await context.attempt(step.item, 'local', () => {
         removeLocal(step, context, trash);

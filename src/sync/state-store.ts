@@ -7,7 +7,7 @@ import { syncLimits as limits } from '../base/limits/sync.ts';
 import { decodeUtf8, encodeUtf8 } from '../base/utf8.ts';
 import type { Kv, KvDurability, KvWrite } from '../storage/kv/kv.ts';
 import type { SyncContext } from './context.ts';
-import { type Item, type LocalNode, pathOf, type RemoteNode } from './core/item.ts';
+import { type Item, type LocalNode, pathOf, type RemoteNode, type Side } from './core/item.ts';
 import type { Trees } from './core/trees.ts';
 
 export interface Progress {
@@ -28,6 +28,7 @@ interface Row {
   readonly remote?: Partial<RemoteNode> | 'base';
   readonly isStale?: true;
   readonly offer?: LocalNode;
+  readonly leaving?: Side;
 }
 
 const format = 1;
@@ -105,11 +106,12 @@ function toWrite(item: Item, trees: Trees): KvWrite {
     remote: remote && (remote === baseRemote ? 'base' : short(remote)),
     isStale: isStale || undefined,
     offer,
+    leaving: baseLocal && trees.leaving.get(item),
   };
   return { kind: 'put', key, value: encodeUtf8(JSON.stringify(row)) };
 }
 
-function loadRow(trees: Trees, path: string, { base, remote, isStale, offer }: Row): void {
+function loadRow(trees: Trees, path: string, { base, remote, isStale, offer, leaving }: Row): void {
   const names = path === '/' ? [] : path.slice(1).split('/');
   const item = names.reduce((parent, key) => trees.child(parent, key), trees.root);
   // Object literals with all fields, in one order, take the least memory.
@@ -122,11 +124,13 @@ function loadRow(trees: Trees, path: string, { base, remote, isStale, offer }: R
     const { contentId } = base.remote;
     item.baseLocal = { kind, name, id, bytes, isExecutable, contentId, mtimeMs, ctimeMs } as LocalNode;
     item.baseRemote = toRemote(base.remote);
-    item.local = item.baseLocal;
+    // No scan would remove it from a directory that is not known to exist.
+    if (item.parent === trees.root || item.parent?.local !== undefined) item.local = item.baseLocal;
   }
   item.remote = remote === 'base' ? item.baseRemote : remote && toRemote(remote);
   if (isStale) trees.setStale(item, 'remote');
   if (offer !== undefined) trees.offer(item, offer);
+  if (leaving !== undefined) trees.announceRemoval(item, leaving);
 }
 
 function parse<Value>(bytes: Uint8Array | undefined): Value | undefined {

@@ -5,10 +5,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { day, minute } from '../../src/base/limits.ts';
 import { syncLimits } from '../../src/base/limits/sync.ts';
+import type { Operation } from '../../src/model/operation.ts';
 import { conflictName } from '../../src/sync/core/conflict-name.ts';
 import { alteredText } from '../planted/planted-bug.ts';
 import { bugs } from './sim/bugs.ts';
 import type { Laptop } from './sim/laptop.ts';
+import { contentOf } from './sim/memory-cluster.ts';
 import type { Inode } from './sim/memory-disk.ts';
 import { World } from './sim/world.ts';
 
@@ -37,8 +39,8 @@ async function work(world: World, laptop: Laptop): Promise<void> {
   }
 }
 
-/** After the cluster has carried it out. */
-async function killDuringUpload(world: World, laptop: Laptop): Promise<void> {
+/** After the cluster has carried out its next change. */
+async function killDuringChange(world: World, laptop: Laptop): Promise<void> {
   world.interleave = (_, call) => call === 'run' && queueMicrotask(() => laptop.crash('SIGKILL'));
   while (laptop.sync !== undefined) await laptop.round().then(() => (world.nowMs += 1000));
   world.interleave = () => undefined;
@@ -71,6 +73,17 @@ test('a directory that two laptops have renamed differently exists once', async 
   await world.settle();
 
   assert.equal(Object.keys(inos()), ['c', 'c/f']);
+});
+
+test('a directory that one laptop has renamed is synced, although another gave it an excluded name', async () => {
+  const { world, one, two, move, inos } = await worldWith('a/', 'a/f');
+  Object.assign(two, { excluded: ['x'] }).crash('SIGKILL');
+  move(one, 'a', 'x');
+  move(two, 'a', 'b');
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['x', 'x/f', 'b', 'b/f']);
 });
 
 test('two directories that are moved into each other keep their files', async () => {
@@ -125,7 +138,7 @@ test('an upload whose response is lost keeps its executable bit', async () => {
   const { world, one, save } = await worldWith();
   save(one, 'script');
   one.disk.touch(one.disk.find('script') as Inode, { isExecutable: true });
-  await killDuringUpload(world, one);
+  await killDuringChange(world, one);
   await one.round();
   one.crash('SIGKILL');
 
@@ -137,7 +150,7 @@ test('an upload whose response is lost keeps its executable bit', async () => {
 test('an upload whose response is lost is not replaced by a later name in another Unicode form', async () => {
   const { world, one, save } = await worldWith();
   const content = save(one, 'é'.normalize('NFD'));
-  await killDuringUpload(world, one);
+  await killDuringChange(world, one);
   save(one, 'é'.normalize('NFC'));
 
   await world.settle();
@@ -148,7 +161,7 @@ test('an upload whose response is lost is not replaced by a later name in anothe
 test('a laptop that is killed before the response to its upload has no conflict with itself', async () => {
   const { world, one, save, inos } = await worldWith('edited', 'deleted');
   for (const name of ['edited', 'deleted', 'new']) save(one, name);
-  await killDuringUpload(world, one);
+  await killDuringChange(world, one);
   assert.equal(Object.keys(inos()), ['edited', 'deleted', 'new']);
   for (const name of ['edited', 'new']) save(one, name);
   one.disk.put('deleted', undefined);
@@ -156,6 +169,34 @@ test('a laptop that is killed before the response to its upload has no conflict 
   await world.settle();
 
   assert.equal(Object.keys(inos()), ['edited', 'new']);
+});
+
+test('a deletion that is undone stays undone, although a laptop was killed while it followed it', async () => {
+  const { world, one, two, inos } = await worldWith('f', 'g');
+  const { content } = one.disk.find('f') as Inode;
+  for (const name of ['f', 'g']) one.disk.put(name, undefined);
+  await work(world, one);
+  world.interleave = (_, __, path) => path === 'g' && two.disk.find('f') === undefined && two.crash('SIGKILL');
+  await world.round(two);
+  world.interleave = () => undefined;
+  assert.equal([[...two.disk.all().keys()], two.sync], [['g'], undefined]);
+  world.cluster.run([{ kind: 'publish', path: '/top/f', content: contentOf(content), attributes: {} } as Operation]);
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['f']);
+});
+
+test('a file that is put back is kept, although the laptop was killed while it deleted it in the cluster', async () => {
+  const { world, one, inos } = await worldWith('f');
+  const inode = one.disk.put('f', undefined);
+  await killDuringChange(world, one);
+  assert.equal(inos(), {});
+  one.disk.put('f', inode);
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['f']);
 });
 
 test('deletions that come in small parts are counted together, and time alone does not release them', async () => {

@@ -21,15 +21,14 @@ export interface Moves {
   readonly ready: readonly Move[];
   /** The items that must be left alone, because they take part in a move now or later. */
   readonly held: ReadonlyMap<Item, 'source' | 'target'>;
-  /** The first one that only waits for its target's directory. Two moves can wait for each other. */
+  /** The first one that may wait forever: for another move, or for the listing of an excluded directory. */
   readonly waiting: Move | undefined;
 }
 
 export function findMoves(trees: Trees, judge: Judge, nowMs: number): Moves {
   const isPaused = (item: Item): boolean =>
-    (trees.changing.get(item)?.quietAtMs ?? 0) > nowMs ||
-    (trees.failures.get(item)?.retryAtMs ?? 0) > nowMs ||
-    sides.some((side) => trees.stale[side].has(item));
+    (trees.changing.get(item)?.quietAtMs ?? 0) > nowMs || (trees.failures.get(item)?.retryAtMs ?? 0) > nowMs;
+  const isStale = (item: Item): boolean => sides.some((side) => trees.stale[side].has(item));
   const staysInCluster = (item: Item): boolean => {
     const failure = trees.failures.get(item);
     const isSkipped = failure !== undefined && failure.retryAtMs > nowMs && isAboutName(failure);
@@ -46,7 +45,7 @@ export function findMoves(trees: Trees, judge: Judge, nowMs: number): Moves {
     const lines = ends.flatMap(lineOf);
     for (const end of ends) held.set(end, end === to ? 'target' : (held.get(end) ?? 'source'));
     if (lines.some((each) => moving.has(each) || isPaused(each)) || ends.some((end) => aboveMoving.has(end))) continue;
-    if (side !== undefined && !isDirectory(to.parent?.[side])) {
+    if (lines.some(isStale) || (side !== undefined && !isDirectory(to.parent?.[side]))) {
       waiting ??= move;
       continue;
     }

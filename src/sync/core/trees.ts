@@ -9,6 +9,7 @@ import {
   isDirectory,
   isSameNode,
   type Item,
+  lineOf,
   type LocalNode,
   newItem,
   type Nodes,
@@ -44,6 +45,8 @@ export class Trees {
   readonly unmovable = new WeakSet<Item>();
   /** The local files whose upload has been sent, but has not been acknowledged. */
   readonly offers = new Map<Item, LocalNode>();
+  /** The items that sync is about to remove, with the side that it removes them from. */
+  readonly leaving = new Map<Item, Side>();
   /** Counts the changes of nodes and bases. */
   revision = 0;
   #unsaved = new Set<Item>();
@@ -152,6 +155,21 @@ export class Trees {
       this.#maybeEmpty.add(item);
     }
     this.offers.clear();
+  }
+
+  announceRemoval(item: Item, side: Side): void {
+    this.leaving.set(item, side);
+    this.#unsaved.add(item);
+  }
+
+  /** Call after observing both sides. What sync removed without recording it must not look deleted by a user. */
+  settleRemovals(): void {
+    for (const [item, side] of this.leaving) {
+      if (lineOf(item).some((each) => this.stale[side].has(each))) continue;
+      if (item[side] !== baseOf(item, side)) this.forget(item);
+      this.leaving.delete(item);
+      this.#unsaved.add(item);
+    }
   }
 
   /** Removes the base of the item and of all below it. Nothing there can be taken for a deletion afterwards. */
