@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
+import { installPackages } from '../../bench/harness/packages.ts';
 import { system } from '../bad-days/host.ts';
 import { type ProgramName, programs } from '../programs/programs.ts';
 import { pathOfProgram } from '../support/installed.ts';
@@ -52,6 +53,8 @@ async function main(): Promise<void> {
     (name) => !pathOfProgram(name),
   );
   if (missing.length > 0) wrongUse('laptops', `these programs are required: ${missing.join(', ')}`);
+  if (options.names.includes('programs'))
+    for (const name of options.programs) installPackages(programs[name].packages, console.log);
   await inIsolatedNetwork(async (directory) => {
     createInternet(directory);
     const suite = options.pjdfstest;
