@@ -199,6 +199,38 @@ test('a file that is put back is kept, although the laptop was killed while it d
   assert.equal(Object.keys(inos()), ['f']);
 });
 
+test('a download that was not flushed before a kill does not look deleted after a power loss', async () => {
+  const { world, one, two, save, inos } = await worldWith();
+  save(one, 'f');
+  await work(world, one);
+  const { flush } = two.disk;
+  two.disk.flush = async () => two.crash('SIGKILL');
+  await world.round(two);
+  two.disk.flush = flush;
+  await work(world, two);
+
+  two.disk.losePower();
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['f']);
+});
+
+test('a chmod that races with the one of the sync leaves both sides equal', async () => {
+  const { world, one, two } = await worldWith('f');
+  const inode = two.disk.find('f') as Inode;
+  one.disk.touch(one.disk.find('f') as Inode, { isExecutable: true });
+  await work(world, one);
+  world.interleave = () => {
+    if (!inode.isExecutable) return;
+    world.interleave = () => undefined;
+    two.disk.touch(inode, { isExecutable: false });
+  };
+
+  await world.settle();
+
+  assert.equal([inode.isExecutable, world.cluster.all().get('f')?.mode], [true, 0o755]);
+});
+
 test('deletions that come in small parts are counted together, and time alone does not release them', async () => {
   const names = Array.from({ length: 150 }, (_, at) => `f${at}`);
   const { world, one } = await worldWith(...names);

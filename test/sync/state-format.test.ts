@@ -11,11 +11,9 @@ import { memoryKv } from '../doubles/storage/kv-memory.ts';
 
 const fixture: Record<string, unknown> = JSON.parse(readFileSync('test/sync/format-1.json', 'utf8'));
 
-async function load(id: string) {
+async function load(id: string, state = fixture) {
   const [kv, context] = [memoryKv(), new SyncContext({ id } as FolderSettings, {} as SyncDeps)];
-  const rows = Object.entries(fixture).map(
-    ([key, row]) => [Buffer.from(key), Buffer.from(JSON.stringify(row))] as const,
-  );
+  const rows = Object.entries(state).map(([key, row]) => [Buffer.from(key), Buffer.from(JSON.stringify(row))] as const);
   await kv.write(
     rows.map(([key, value]) => ({ kind: 'put', key, value })),
     'synced',
@@ -43,6 +41,12 @@ test('format 1 loads, and is written again as it was', async () => {
     Object.fromEntries(saved.map(({ key, value }) => [Buffer.from(key), JSON.parse(String(Buffer.from(value)))])),
     fixture,
   );
+});
+
+test('a file is not presumed to exist in a directory that has no base', async () => {
+  const { items } = await load('0123', { ...fixture, '/new/moved': fixture['/deleted.sh'] });
+
+  assert.equal([items.get('new/moved')?.baseLocal?.id, items.get('new/moved')?.local], [13, undefined]);
 });
 
 test("another folder's state is discarded", async () => {
