@@ -50,6 +50,7 @@ export class FolderSync {
   readonly #runner: PlanRunner;
   readonly #guards = { local: new DeletionGuard(), remote: new DeletionGuard() };
   #hasDrafts = true;
+  #hasRecovered = false;
 
   static async open(settings: FolderSettings, deps: FolderSyncDeps): Promise<FolderSync> {
     const sync = new FolderSync(settings, deps);
@@ -120,6 +121,7 @@ export class FolderSync {
     const startMs = clock.monotonicMs();
     await this.#observeDisk(judge, signal);
     this.observingMs = clock.monotonicMs() - startMs;
+    if (!this.#hasRecovered) await this.#recover(judge, signal);
     await this.#observer.catchUp(judge, signal);
     // The disk may have been removed during the scan.
     await mustHaveMarker(disk, settings);
@@ -162,6 +164,18 @@ export class FolderSync {
   async interrupt(): Promise<void> {
     await this.#jobs.close();
     await this.#store.save().catch(ignoreOffshoreError);
+  }
+
+  /**
+   * A killed process has not saved its last downloads and moves. They are recognized by the saved side of the cluster,
+   * because once that has changed again they look like the user's changes.
+   */
+  async #recover(judge: Judge, signal: AbortSignal): Promise<void> {
+    const { trees } = this.#context;
+    // After a restore, the saved side has what the cluster has lost.
+    if (!trees.stale.remote.has(trees.root))
+      for (const _ of ['hash', 'agree']) await this.#runner.record(planSync(trees, judge, Infinity), signal);
+    this.#hasRecovered = true;
   }
 
   #observeDisk(judge: Judge, signal: AbortSignal): Promise<void> {

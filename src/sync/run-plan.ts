@@ -37,20 +37,11 @@ export class PlanRunner {
     const { trees } = context;
     this.#endMs = endMs;
     jobs.keepOnly(largeOf(plan));
-    for (const { item } of plan.agree) {
-      // A process that was killed may have put it there.
-      if (item.baseLocal?.id !== item.local?.id) context.unflushed.add(pathOf(item.parent ?? item, 'local'));
-      trees.agree(item);
-    }
+    this.#agree(plan.agree);
     // A move takes its base along, which releasing its old directory would remove.
     await this.#move(plan, signal);
     for (const { item } of plan.release) trees.release(item);
-    await forEachLimit(
-      this.#inTime(plan.hash),
-      limits.listingsMax,
-      (step, inner) => this.#transfers.hash(step, inner),
-      signal,
-    );
+    await this.#hash(plan.hash, signal);
     await this.#separateConflicts(plan.conflict, signal);
     await this.#remove(removals, plan.evict, signal);
 
@@ -64,6 +55,30 @@ export class PlanRunner {
     await remote.setExecutable(plan.setExecutable.remote.filter(isCurrent), signal);
     await store.save();
     await forEachLimit(sides, sides.length, (side, inner) => this.#copy(plan.copy[side], side, inner), signal);
+  }
+
+  /** Only records what both sides have alike. It changes neither of them. */
+  async record(plan: Plan, signal: AbortSignal): Promise<void> {
+    const { trees, deps } = this.#deps.context;
+    this.#endMs = deps.clock.monotonicMs() + limits.roundMs;
+    this.#agree(plan.agree);
+    for (const { item, to, side } of plan.moves) if (side === undefined) trees.moveBase(item, to);
+    const small = plan.hash.filter((step) => bytesOf(step, 'hash') <= limits.foregroundBytesMax);
+    await this.#hash(small, signal);
+  }
+
+  #agree(steps: readonly Step[]): void {
+    const { trees, unflushed } = this.#deps.context;
+    for (const { item } of steps) {
+      // A process that was killed may have put it there.
+      if (item.baseLocal?.id !== item.local?.id) unflushed.add(pathOf(item.parent ?? item, 'local'));
+      trees.agree(item);
+    }
+  }
+
+  #hash(steps: readonly Step[], signal: AbortSignal): Promise<void> {
+    const hash = (step: Step, inner: AbortSignal): Promise<void> => this.#transfers.hash(step, inner);
+    return forEachLimit(this.#inTime(steps), limits.listingsMax, hash, signal);
   }
 
   async #move({ moves, stuck }: Plan, signal: AbortSignal): Promise<void> {

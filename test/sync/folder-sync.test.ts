@@ -215,6 +215,24 @@ test('a download that was not flushed before a kill does not look deleted after 
   assert.equal(Object.keys(inos()), ['f']);
 });
 
+test('a download that was not saved before a kill is no conflict when the file changes again', async () => {
+  const { world, one, two, save, inos } = await worldWith('edited');
+  for (const name of ['edited', 'deleted']) save(one, name);
+  await work(world, one);
+  const { flush } = two.disk;
+  two.disk.flush = async () => two.crash('SIGKILL');
+  await world.round(two);
+  two.disk.flush = flush;
+  assert.equal([[...two.disk.all().keys()].sort(), two.sync], [['deleted', 'edited'], undefined]);
+  save(one, 'edited');
+  one.disk.put('deleted', undefined);
+  await work(world, one);
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), ['edited']);
+});
+
 test('a chmod that races with the one of the sync leaves both sides equal', async () => {
   const { world, one, two } = await worldWith('f');
   const inode = two.disk.find('f') as Inode;

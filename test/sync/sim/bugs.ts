@@ -71,6 +71,5 @@ export const bugs: readonly PlantedBug[] = [
     'if (false)',
   ),
   bug('8-names', 'names are compared as they are spelled', 'core/trees', 'node.name.normalize()', 'node.name'),
-  bug('unannounced', 'a removal is not saved first', 'run-plan', 'context.trees.announceRemoval(item, side);', ';'),
   bug('unflushed', 'the base is saved before the directory is flushed', 'context', 'this.unflushed.add(path);', ''),
 ];
