@@ -103,8 +103,7 @@ export class FolderSync {
 
   /** Whether this is one of the folder's local directories. */
   hasDirectory(path: string): boolean {
-    let item: Item | undefined = this.#context.trees.root;
-    for (const name of path === '' ? [] : path.split('/')) item = item?.children?.get(name.normalize());
+    const item = this.#context.trees.find(path);
     return item !== undefined && isDirectory(item.local) && pathOf(item, 'local') === path;
   }
 
@@ -125,8 +124,7 @@ export class FolderSync {
     await this.#observer.catchUp(judge, signal);
     // The disk may have been removed during the scan.
     await mustHaveMarker(disk, settings);
-    trees.settleRemovals();
-    trees.settleOffers();
+    trees.settleAnnouncements();
     progress.days = await this.#trash.expire(progress.days);
     await this.#store.save();
 
@@ -173,8 +171,11 @@ export class FolderSync {
   async #recover(judge: Judge, signal: AbortSignal): Promise<void> {
     const { trees } = this.#context;
     // After a restore, the saved side has what the cluster has lost.
-    if (!trees.stale.remote.has(trees.root))
-      for (const _ of ['hash', 'agree']) await this.#runner.record(planSync(trees, judge, Infinity), signal);
+    if (!trees.stale.remote.has(trees.root)) {
+      const plan = planSync(trees, judge, Infinity);
+      await this.#runner.record(plan, signal);
+      if (plan.hash.length + plan.moves.length > 0) await this.#runner.record(planSync(trees, judge, Infinity), signal);
+    }
     this.#hasRecovered = true;
   }
 

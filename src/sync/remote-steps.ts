@@ -10,7 +10,7 @@ import { syncLimits as limits } from '../base/limits/sync.ts';
 import { exceedsUtf8 } from '../base/utf8.ts';
 import type { Expect, FileContent, Operation, Outcome } from '../model/operation.ts';
 import type { SyncContext } from './context.ts';
-import { childrenOf, isDirectory, type Item, type RemoteNode } from './core/item.ts';
+import { childrenOf, isDirectory, type Item, pathOf, type RemoteNode } from './core/item.ts';
 import type { Move } from './core/moves.ts';
 import type { Removal, Step } from './core/plan.ts';
 import type { StateStore } from './state-store.ts';
@@ -154,9 +154,12 @@ export class RemoteSteps {
         expect,
         follow,
       } as const;
+      trees.announceRename(item, pathOf(to));
       return { item, operation, onDone, onRefused };
     };
-    await this.#run(await this.#prepare(moves, toChange, signal), signal);
+    const changes = await this.#prepare(moves, toChange, signal);
+    await this.#store.save();
+    await this.#run(changes, signal);
   }
 
   async setExecutable(steps: readonly Step[], signal: AbortSignal): Promise<void> {

@@ -99,7 +99,7 @@ export class PlanRunner {
   }
 
   async #separateConflicts(steps: readonly Step[], signal: AbortSignal): Promise<void> {
-    const { context } = this.#deps;
+    const { context, store } = this.#deps;
     const conflicts: Step[] = [];
     for (const step of this.#inTime(steps)) {
       const isSame = await context.attempt(step.item, 'remote', () =>
@@ -107,7 +107,9 @@ export class PlanRunner {
       );
       if (isSame === false) conflicts.push(step);
     }
-    await this.#forgetDurably(conflicts);
+    // After a crash, a file that has got another name must not look deleted.
+    for (const { item } of conflicts) context.trees.forget(item);
+    if (conflicts.length > 0) await store.save('synced');
     for (const step of conflicts)
       if (isCurrent(step)) await context.attempt(step.item, 'local', () => renameConflict(step.item, context));
   }
@@ -123,22 +125,16 @@ export class PlanRunner {
     // A conflict of a directory has removed the base below it.
     const isDue = (step: Removal): boolean => isCurrent(step) && step.item.baseLocal !== undefined;
     for (const side of sides) for (const { item } of removals[side]) context.trees.announceRemoval(item, side);
-    if (sides.some((side) => removals[side].length > 0)) await store.save('synced');
+    for (const { item } of evictions) context.trees.announceRemoval(item, 'local');
+    if (removals.local.length + removals.remote.length + evictions.length > 0) await store.save('synced');
     for (const step of removals.local.filter(isDue))
       await context.attempt(step.item, 'local', () => {
         removeLocal(step, context, trash);
         count('local', step.item, step.local?.kind === 'file');
       });
-    await this.#forgetDurably(evictions);
     for (const step of evictions)
       if (isCurrent(step)) await context.attempt(step.item, 'local', () => removeLocal(step, context, trash));
     await remote.remove(removals.remote.filter(isDue), (item) => count('remote', item), signal);
-  }
-
-  /** Before a local node is taken away although the cluster keeps its own. After a crash it must not look deleted. */
-  async #forgetDurably(steps: readonly Step[]): Promise<void> {
-    for (const { item } of steps) this.#deps.context.trees.forget(item);
-    if (steps.length > 0) await this.#deps.store.save('synced');
   }
 
   async #copy(steps: readonly Step[], to: Side, signal: AbortSignal): Promise<void> {

@@ -29,6 +29,7 @@ interface Row {
   readonly isStale?: true;
   readonly offer?: LocalNode;
   readonly leaving?: Side;
+  readonly renaming?: string;
 }
 
 const format = 1;
@@ -106,12 +107,13 @@ function toWrite(item: Item, trees: Trees): KvWrite {
     remote: remote && (remote === baseRemote ? 'base' : short(remote)),
     isStale: isStale || undefined,
     offer,
-    leaving: baseLocal && trees.leaving.get(item),
+    leaving: trees.leaving.get(item),
+    renaming: trees.renaming.get(item),
   };
   return { kind: 'put', key, value: encodeUtf8(JSON.stringify(row)) };
 }
 
-function loadRow(trees: Trees, path: string, { base, remote, isStale, offer, leaving }: Row): void {
+function loadRow(trees: Trees, path: string, { base, remote, isStale, offer, leaving, renaming }: Row): void {
   const names = path === '/' ? [] : path.slice(1).split('/');
   const item = names.reduce((parent, key) => trees.child(parent, key), trees.root);
   // Object literals with all fields, in one order, take the least memory.
@@ -131,6 +133,7 @@ function loadRow(trees: Trees, path: string, { base, remote, isStale, offer, lea
   if (isStale) trees.setStale(item, 'remote');
   if (offer !== undefined) trees.offer(item, offer);
   if (leaving !== undefined) trees.announceRemoval(item, leaving);
+  if (renaming !== undefined) trees.announceRename(item, renaming);
 }
 
 function parse<Value>(bytes: Uint8Array | undefined): Value | undefined {

@@ -171,6 +171,24 @@ test('a laptop that is killed before the response to its upload has no conflict 
   assert.equal(Object.keys(inos()), ['edited', 'new']);
 });
 
+test('a rename whose response is lost stays in step with whatever happens to the file next', async () => {
+  const names = ['edited', 'deleted', 'returned', 'shared'];
+  const { world, one, two, save, move, inos } = await worldWith(...names);
+  for (const name of names) move(one, name, `${name}2`);
+  await killDuringChange(world, one);
+  assert.equal(Object.keys(inos()).sort(), names.map((name) => `${name}2`).sort());
+  await work(world, two);
+  const contents = [save(one, 'edited2'), save(two, 'shared2')];
+  one.disk.put('deleted2', undefined);
+  move(one, 'returned2', 'returned');
+  await work(world, two);
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()).sort(), ['edited2', 'returned', 'shared2']);
+  assert.equal([two.disk.find('edited2')?.content, one.disk.find('shared2')?.content], contents);
+});
+
 test('a deletion that is undone stays undone, although a laptop was killed while it followed it', async () => {
   const { world, one, two, inos } = await worldWith('f', 'g');
   const { content } = one.disk.find('f') as Inode;

@@ -1,5 +1,5 @@
-// The three trees of a folder, merged by path. They hold only observations, never pending work. Every change passes
-// through here, so that the ones to be saved are known.
+// The three trees of a folder, merged by path. They hold observations, and announcements of the steps whose result may
+// get lost. No step is ever repeated from those. Every change passes through here, so that the ones to be saved are known.
 
 import { mustExist } from '../../base/assert.ts';
 import type { OffshoreError } from '../../base/errors.ts';
@@ -47,10 +47,19 @@ export class Trees {
   readonly offers = new Map<Item, LocalNode>();
   /** The items that sync is about to remove, with the side that it removes them from. */
   readonly leaving = new Map<Item, Side>();
+  /** The items that sync is about to rename in the cluster, with their new paths. */
+  readonly renaming = new Map<Item, string>();
   /** Counts the changes of nodes and bases. */
   revision = 0;
   #unsaved = new Set<Item>();
   readonly #maybeEmpty = new Set<Item>();
+
+  /** `path` is relative to the folder, in any Unicode form. */
+  find(path: string): Item | undefined {
+    let item: Item | undefined = this.root;
+    for (const name of path === '' ? [] : path.split('/')) item = item?.children?.get(name.normalize());
+    return item;
+  }
 
   /** Creates it if it is missing. */
   child(parent: Item, key: string): Item {
@@ -125,8 +134,12 @@ export class Trees {
     for (const child of childrenOf(item)) if (isDirectory(child[side])) this.setStale(child, side);
   }
 
-  /** Without arguments: both sides have the same now. */
-  agree(item: Item, local: LocalNode | undefined = item.local, remote: RemoteNode | undefined = item.remote): void {
+  /** Both sides have the same now. */
+  agree(item: Item): void {
+    this.#setBase(item, item.local, item.remote);
+  }
+
+  #setBase(item: Item, local: Nodes['local'], remote: Nodes['remote']): void {
     item.baseLocal = local;
     item.baseRemote = remote;
     this.revision += 1;
@@ -144,11 +157,33 @@ export class Trees {
   /** The cluster has the content of `local` now. A base that differs in the mode makes the next plan pass that on. */
   accept(item: Item, local: LocalNode, remote: RemoteNode): void {
     const hasMode = (local.isExecutable ?? remote.isExecutable) === remote.isExecutable;
-    this.agree(item, local, hasMode ? remote : { ...remote, isExecutable: item.baseRemote?.isExecutable ?? false });
+    this.#setBase(item, local, hasMode ? remote : { ...remote, isExecutable: item.baseRemote?.isExecutable ?? false });
   }
 
-  /** Call after observing the cluster. An upload whose response was lost must not conflict with the file's next version. */
-  settleOffers(): void {
+  announceRemoval(item: Item, side: Side): void {
+    this.leaving.set(item, side);
+    this.#unsaved.add(item);
+  }
+
+  announceRename(item: Item, path: string): void {
+    this.renaming.set(item, path);
+    this.#unsaved.add(item);
+  }
+
+  /** Call after observing both sides. What sync has done without recording it must not look like a user's change. */
+  settleAnnouncements(): void {
+    for (const [item, path] of this.renaming) {
+      const to = this.find(path);
+      if (to?.remote !== undefined && to.remote.id === item.baseRemote?.id) this.moveBase(item, to);
+      this.#unsaved.add(item);
+    }
+    this.renaming.clear();
+    for (const [item, side] of this.leaving) {
+      if (lineOf(item).some((each) => this.stale[side].has(each))) continue;
+      if (item[side] !== baseOf(item, side)) this.forget(item);
+      this.leaving.delete(item);
+      this.#unsaved.add(item);
+    }
     for (const [item, local] of this.offers) {
       if (item.remote !== undefined && item.remote.contentId === local.contentId) this.accept(item, local, item.remote);
       this.#unsaved.add(item);
@@ -157,27 +192,14 @@ export class Trees {
     this.offers.clear();
   }
 
-  announceRemoval(item: Item, side: Side): void {
-    this.leaving.set(item, side);
-    this.#unsaved.add(item);
-  }
-
-  /** Call after observing both sides. What sync removed without recording it must not look deleted by a user. */
-  settleRemovals(): void {
-    for (const [item, side] of this.leaving) {
-      if (lineOf(item).some((each) => this.stale[side].has(each))) continue;
-      if (item[side] !== baseOf(item, side)) this.forget(item);
-      this.leaving.delete(item);
-      this.#unsaved.add(item);
-    }
-  }
-
   /** Removes the base of the item and of all below it. Nothing there can be taken for a deletion afterwards. */
   forget(item: Item): void {
     walk(item, (each) => {
       if (each.baseLocal === undefined) return;
       each.baseLocal = undefined;
       each.baseRemote = undefined;
+      this.leaving.delete(each);
+      this.renaming.delete(each);
       this.revision += 1;
       this.#unsaved.add(each);
       this.#maybeEmpty.add(each);
@@ -205,7 +227,7 @@ export class Trees {
 
   moveBase(from: Item, to: Item): void {
     const copy = (source: Item, target: Item): void => {
-      this.agree(target, mustExist(source.baseLocal, 'what is moved has a base'), source.baseRemote);
+      this.#setBase(target, mustExist(source.baseLocal, 'what is moved has a base'), source.baseRemote);
       for (const child of childrenOf(source))
         if (child.baseLocal !== undefined) copy(child, this.child(target, child.key));
     };

@@ -77,14 +77,16 @@ export async function proveKills(home: Home, kills: number): Promise<string> {
     [],
     'no file is torn',
   );
-  const present = new Set(files.map(([, summary]) => summary));
+  const present = new Map(files);
   assert.deepEqual(
-    [...saved].filter(([, summary]) => !present.has(summary)),
+    [...saved].filter(([path, summary]) => present.get(path) !== summary),
     [],
-    'no saved content is lost',
+    'every saved file has its name and its content',
   );
-  const extra = files.filter(([path, summary]) => saved.get(path) !== summary).length;
-  return `${kills} kills (${busyKills} while working) during ${changes} changes; all ${saved.size} saved files are intact, beside ${extra} older versions`;
+  // A large download that was not saved before a kill can become a conflict.
+  const extra = files.flatMap(([path]) => (saved.has(path) ? [] : path));
+  assert.ok(extra.length <= kills / 50, `older versions are left: ${extra.join(', ')}`);
+  return `${kills} kills (${busyKills} while working) during ${changes} changes; all ${saved.size} saved files are intact, beside ${extra.length} older versions`;
 }
 
 /** `restored`: from an off-site backup onto a new disk. `recovered`: from older names on the same disk. */
