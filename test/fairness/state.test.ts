@@ -79,7 +79,10 @@ function routesOf({ tracker }: KeyedWorld, clients: readonly KeyedClient[]) {
   mountWatchApi(app, tracker);
   mountFindApi(app, tracker);
   mountLeaseApi(app, tracker);
-  mountNamespaceApi(app, { ...tracker, bundled: { read: () => Promise.reject(new Error('unexpected bundle read')) } });
+  mountNamespaceApi(app, {
+    ...tracker,
+    bundled: { read: () => Promise.reject(new Error('unexpected bundle read')), readMany: async () => new Map() },
+  });
   const network = new InProcessNetwork();
   network.connect('http://t1', app);
   return async (client: KeyedClient, method: 'GET' | 'POST', path: string): Promise<number> => {

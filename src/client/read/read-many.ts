@@ -2,12 +2,13 @@
 // other copies, tells seeders of damage and says what is wrong.
 
 import { forEachLimit } from '../../async/for-each-limit.ts';
-import { fromBase64 } from '../../base/base64.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import type { ChunkId, Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { neighbours } from '../../model/chunk-parts.ts';
 import type { Layout, SeederInfo } from '../../model/layout.ts';
 import { isCut, parseStorageClass } from '../../model/storage-class.ts';
+import { decodeJsonBytes } from '../../protocol/json-body.ts';
 import { type ManifestsAnswer, manifestsAnswer } from '../../protocol/namespace-api.ts';
 import type { Bandwidth } from '../wire/bandwidth.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
@@ -51,7 +52,7 @@ export async function readMany(files: readonly ListedFile[], deps: ReadManyDeps,
     if (manifest.bundled !== undefined && entry?.kind === 'chunk') {
       const place = { path, storageClass: manifest.storageClass, bundle: { chunk: entry.chunk, bytes: entry.bytes }, bytes: node.bytes, ...manifest.bundled };
       bundles.set(entry.chunk, [...(bundles.get(entry.chunk) ?? []), place]);
-    } else if (manifest.inline !== undefined) found.set(path, fromBase64(manifest.inline) ?? new Uint8Array(0));
+    } else if (manifest.inline !== undefined) found.set(path, decodeJsonBytes(manifest.inline) ?? new Uint8Array(0));
     else if (entry === undefined || entry.bytes !== node.bytes) continue;
     else if (entry.kind === 'hole') found.set(path, new Uint8Array(entry.bytes));
     else if (parseStorageClass(manifest.storageClass)?.kind === 'copies') {
@@ -73,18 +74,6 @@ export async function readMany(files: readonly ListedFile[], deps: ReadManyDeps,
   }, signal);
   for (const { path, node } of files) if (found.get(path)?.length !== node.bytes) found.delete(path);
   return found;
-}
-
-/** Cuts the files of a bundle where many others lie between two of them. */
-function neighbours(places: readonly BundledLocation[]): readonly (readonly BundledLocation[])[] {
-  const runs: BundledLocation[][] = [];
-  let end = -Infinity;
-  for (const place of [...places].sort((left, right) => left.offset - right.offset)) {
-    if (place.offset - end > limits.bundledBytesMax) runs.push([]);
-    runs.at(-1)?.push(place);
-    end = Math.max(end, place.offset + place.bytes);
-  }
-  return runs;
 }
 
 /** Files of one bundle lie side by side as their directory does: one request brings what lies between the first and the last of them. */

@@ -52,7 +52,7 @@ export function pointTracker(machine: MetaMachine, clock: Clock, user?: PointUse
     gate: { isClosed: () => true, authenticate: () => caller },
     onBug: () => undefined,
   });
-  mountNamespaceApi(app, { ...deps, bundled: { read: refuse } });
+  mountNamespaceApi(app, { ...deps, bundled: { read: refuse, readMany: async () => new Map() } });
   mountFindApi(app, deps);
   mountHistoryApi(app, deps);
   mount(app, 'layout', (c) =>

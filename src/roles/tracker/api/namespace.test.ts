@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import { assertRecalls } from '../../../../test/support/leased-routes.ts';
 import { mountNamespaceApi } from './namespace.ts';
 
-const bundled = { read: () => Promise.reject(new Error('no file is read')) };
+const bundled = { read: () => Promise.reject(new Error('no file is read')), readMany: async () => new Map() };
 
 test('reads that can reach a leased tree wait, including searches by content id, but listing its parent does not', () =>
   assertRecalls((app, world) => mountNamespaceApi(app, { ...world, bundled }), {

@@ -19,7 +19,6 @@ import type { BundledFileReader } from '../bundled-file-reader.ts';
 import { readState, type StateReader } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
-import { mapLimit } from '../../../async/for-each-limit.ts';
 import type { AuthorizedManifest, UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import { queriesForCaller } from '../access/route-helpers.ts';
 import { editLocksQuery } from '../../../protocol/console-api.ts';
@@ -28,7 +27,7 @@ import { encodeJsonBytes } from '../../../protocol/json-body.ts';
 export interface NamespaceApiDeps {
   readonly raft: StateReader;
   readonly recalls: Pick<TreeRecalls, 'read'>;
-  readonly bundled: Pick<BundledFileReader, 'read'>;
+  readonly bundled: Pick<BundledFileReader, 'read' | 'readMany'>;
 }
 
 export function mountNamespaceApi(app: Hono, deps: NamespaceApiDeps): void {
@@ -132,13 +131,14 @@ async function manifests(c: Context, { recalls, bundled }: NamespaceApiDeps, sig
     }
     return { found, done };
   });
-  const files = await mapLimit(value.found, limits.pingsInFlight, async (file, inner): Promise<readonly ListedManifest[]> => {
+  const read = await bundled.readMany(value.found.filter(({ bundles }) => bundles === 'hidden'), signal);
+  const files = value.found.flatMap((file): readonly ListedManifest[] => {
     if (file.body.kind !== 'bundled' || file.bundles === 'named') return [toListed(file)];
     // The client asks for such a file by itself, and hears then what is wrong.
-    const bytes = await bundled.read(file, file.body, inner).catch((error: unknown) => (isOffshoreError(error) ? undefined : Promise.reject(error)));
+    const bytes = read.get(file.node.ino);
     return bytes === undefined ? [] : [toListed({ ...file, body: { kind: 'inline', bytes } })];
-  }, signal);
-  return answerJson(c, { index, files: files.flat(), done: value.done } satisfies ManifestsAnswer);
+  });
+  return answerJson(c, { index, files, done: value.done } satisfies ManifestsAnswer);
 }
 
 type ListedManifest = ManifestsAnswer['files'][number];
