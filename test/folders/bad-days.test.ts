@@ -178,6 +178,7 @@ test('it waits quietly while the cluster is down, and what a restore has lost is
   await machine.must('sync');
 
   await cluster.cluster('stop', 'tracker-1', 'seeder-1');
+  await until('offline', 120, async () => (await machine.status()).state === 'offline' || 'not noticed');
   machine.write('offline', 'written offline');
   await mustSay(machine, /offline, last up to date .*\n.*The cluster is not responding/);
   await cluster.must(['cluster', 'up', '--detach', '--dir', cluster.dir, '--restore', cluster.path('backup')]);

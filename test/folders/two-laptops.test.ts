@@ -106,8 +106,11 @@ test('edits on a paused folder become a conflict that both get, with a note and 
   assert.match(notes[0]?.path ?? '', /^both \(conflict, [\w.-]*, \d{4}-\d\d-\d\d\)\.txt$/);
   await one.mustGet({ ...two.tree(), 'both.txt': 'first', [notes[0]?.path ?? '']: 'second' });
   await until('the notification', 30, async () => two.logOf('notify-send').includes('Two versions') || 'none');
+  for (const words of [['pause'], ['resume'], ['sync']]) await two.must(...words);
+  assert.is(two.logOf('notify-send').split('Two versions').length, 2, 'it is not repeated');
   fs.rmSync(`${two.top}/${notes[0]?.path}`);
   assert.equal((await two.status('sync')).notes, []);
+  await one.mustGet(two.tree());
 });
 
 test('ignored files stay where they are, and do not keep their directory from being deleted', async () => {
@@ -207,7 +210,7 @@ test('wrong input is refused by name, and changes no setting', async () => {
     [['add', config, '/home/anna/x'], 'contains your keys'],
     [['add', `${one.home}/bin/systemctl`, '/home/anna/x'], 'must be a directory'],
     [['add', `${one.home}/other`, `${remote}/run.sh`], 'must be a directory, not a file'],
-    [['add', `${one.home}/other`, '/elsewhere'], 'Permission denied'],
+    [['add', `${one.home}/other`, '/elsewhere'], '/elsewhere cannot be synced: Permission denied'],
     [['add', one.top], 'usage: folder add DIR PATH'],
     [['limit', '5'], 'the rate must be at least'],
     [['exclude', `${one.top}/run.sh`], 'must be a directory that the cluster has'],
@@ -230,6 +233,9 @@ test('`folder service` installs and starts a unit that runs this program, and `o
   assert.match(one.logOf('systemctl'), /--user enable --now offshore-folders.service\n$/);
   await one.must('service', 'off');
   assert.not.ok(fs.existsSync(unit));
+
+  fs.writeFileSync(`${one.home}/bin/systemctl`, '#!/bin/sh\necho no bus >&2; exit 1\n');
+  assert.match((await one.shell.run(['folder', 'service'])).stderr, /daemon-reload: no bus\n.*offshore folder run/);
 });
 
 test.run();

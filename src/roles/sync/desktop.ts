@@ -67,11 +67,8 @@ export async function setService(
     for (const command of start) await run(command);
   } catch (cause) {
     const hint = 'Have your desktop start this command at login instead: offshore folder run';
-    throw new OffshoreError(
-      'local-io',
-      { hint },
-      { cause, message: `Cannot start the service: ${messageOf(cause).trim()}` },
-    );
+    const reason = messageOf(cause).trim().split(/\r?\n/).join(': ');
+    throw new OffshoreError('local-io', { hint }, { cause, message: `Cannot start the service: ${reason}` });
   }
 }
 

@@ -23,6 +23,8 @@ export class FolderHost {
   /** By cluster: the latest report. */
   readonly #reported = new Map<string, { readonly text: string; readonly atMs: number }>();
   readonly #upToDateMs = new Map<string, number | undefined>();
+  /** They outlast a change of settings, which must not repeat a notification. */
+  readonly #news = new Map<string, FolderNews>();
   #settings: readonly FolderSettings[] = [];
   #reloaded: Promise<void> = Promise.resolve();
   #cancelReport: (() => void) | undefined;
@@ -48,6 +50,7 @@ export class FolderHost {
   async close(): Promise<void> {
     await this.#reloaded;
     await Promise.all([...this.#running.values()].map((folder) => folder.stop()));
+    for (const news of this.#news.values()) news.close();
     this.#cancelReport?.();
   }
 
@@ -79,13 +82,14 @@ export class FolderHost {
   }
 
   #start(settings: FolderSettings): void {
-    const news = new FolderNews(settings.local, this.#deps);
+    const news = this.#news.get(settings.id) ?? new FolderNews(settings.local, this.#deps);
+    this.#news.set(settings.id, news);
     const onStatus = (): void => {
       news.take(folder.status);
       this.#report('if-due').catch(this.#deps.onBug);
     };
     const folder: RunningFolder = new RunningFolder(settings, { ...this.#deps, onStatus });
-    folder.ended.finally(() => news.close()).catch(this.#deps.onBug);
+    folder.ended.catch(this.#deps.onBug);
     this.#running.set(settings.id, folder);
   }
 

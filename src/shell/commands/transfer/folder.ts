@@ -2,9 +2,10 @@
 // process that syncs; this file decides nothing about files.
 
 import { mustExist } from '../../../base/assert.ts';
-import { OffshoreError } from '../../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { joinPath } from '../../../base/fs-path.ts';
 import { countText, sizeText } from '../../../base/human-format.ts';
+import type { Ino } from '../../../base/ids.ts';
 import { syncLimits as limits } from '../../../base/limits/sync.ts';
 import { randomId } from '../../../base/random-id.ts';
 import { parseBytes } from '../../../base/units.ts';
@@ -137,6 +138,26 @@ Exit status: 1 if a folder is not up to date, for status, sync, confirm and keep
     const here = await findLocal(local, 'never');
     if (here !== undefined && here.kind !== 'directory') throw new UsageProblem(`${local} must be a directory`);
 
+    const ino = await this.#prepareRemote(remote).catch((error: unknown) => {
+      if (!isOffshoreError(error) || error.code === 'aborted') throw error;
+      throw new OffshoreError(error.code, error.details, { message: `${remote} cannot be synced: ${error.message}` });
+    });
+    if (here === undefined) await makeLocalDirectory(local);
+    const [id, trackers] = [randomId(this.session.deps.rng), await this.session.trackers()];
+    const cluster = mustExist(files.cluster, 'a tracker has responded');
+    const isRunning = await this.#folders.save(
+      [...others, { id, local, remote, trackers, cluster, ino, excluded: [], isPaused: false }],
+      this.signal,
+    );
+    await this.reportSuccess(
+      { type: 'folder-added', local, remote },
+      `Added ${local}.${isRunning ? ' It is being synced' : ` ${notRunning}`}`,
+    );
+  }
+
+  /** Creates the directory if it is missing, and checks that it can be listed. */
+  async #prepareRemote(remote: string): Promise<Ino> {
+    const files = await this.remote();
     if ((await statIfThere(files, remote, 'none', this.signal)) === undefined) {
       const make = {
         kind: 'make-directory',
@@ -153,17 +174,7 @@ Exit status: 1 if a folder is not up to date, for status, sync, confirm and keep
     if (kind !== 'directory')
       throw new UsageProblem(`${remote} must be a directory, not a ${kind === 'file' ? kind : 'symbolic link'}`);
     for await (const _ of files.list(remote, this.signal)) break;
-    if (here === undefined) await makeLocalDirectory(local);
-    const [id, trackers] = [randomId(this.session.deps.rng), await this.session.trackers()];
-    const cluster = mustExist(files.cluster, 'a tracker has responded');
-    const isRunning = await this.#folders.save(
-      [...others, { id, local, remote, trackers, cluster, ino, excluded: [], isPaused: false }],
-      this.signal,
-    );
-    await this.reportSuccess(
-      { type: 'folder-added', local, remote },
-      `Added ${local}.${isRunning ? ' It is being synced' : ` ${notRunning}`}`,
-    );
+    return ino;
   }
 
   async #remove(dir: string): Promise<void> {
