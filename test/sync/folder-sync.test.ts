@@ -158,6 +158,20 @@ test('an upload whose response is lost is not replaced by a later name in anothe
   assert.is(world.cluster.all().get('é'.normalize('NFC'))?.content, content);
 });
 
+test('a directory that sync has just moved is not replaced by a name in another Unicode form', async () => {
+  const { world, one, two, save, move, inos } = await worldWith('a/', 'a/f');
+  const name = 'é'.normalize('NFC');
+  move(one, 'a', name);
+  await work(world, one);
+  world.interleave = (_, call) => call === 'rename' && save(two, name.normalize('NFD'));
+  await world.round(two);
+  world.interleave = () => undefined;
+
+  await world.settle();
+
+  assert.equal(Object.keys(inos()), [name, `${name}/f`]);
+});
+
 test('a laptop that is killed before the response to its upload has no conflict with itself', async () => {
   const { world, one, save, inos } = await worldWith('edited', 'deleted');
   for (const name of ['edited', 'deleted', 'new']) save(one, name);

@@ -226,12 +226,21 @@ export class Trees {
   }
 
   moveBase(from: Item, to: Item): void {
-    const copy = (source: Item, target: Item): void => {
-      this.#setBase(target, mustExist(source.baseLocal, 'what is moved has a base'), source.baseRemote);
-      for (const child of childrenOf(source))
-        if (child.baseLocal !== undefined) copy(child, this.child(target, child.key));
+    const copyBelow = (source: Item, target: Item): void => {
+      for (const child of childrenOf(source)) {
+        if (child.baseLocal === undefined) continue;
+        const copy = this.child(target, child.key);
+        this.#setBase(copy, child.baseLocal, child.baseRemote);
+        copyBelow(child, copy);
+      }
     };
-    copy(from, to);
+    // Of two names with one NFC form, the one that the base has is synced.
+    const renamed = <Node extends LocalNode | RemoteNode>(base: Node | undefined, side: Side): Node => ({
+      ...mustExist(base, 'what is moved has a base'),
+      name: to[side]?.name ?? to.key,
+    });
+    this.#setBase(to, renamed(from.baseLocal, 'local'), renamed(from.baseRemote, 'remote'));
+    copyBelow(from, to);
     this.forget(from);
   }
 
