@@ -15,11 +15,12 @@ import { putLarge } from './put-large.ts';
 import { repair } from './repair.ts';
 import type { Row } from './row.ts';
 import { serve } from './serve.ts';
-import { scale } from './scale.ts';
+import { moreSeeders } from './scale.ts';
+import { scale } from './more-files.ts';
 import { threeLinks } from './three-links.ts';
 import { tls } from './tls.ts';
 import { s3 } from './s3.ts';
 import { volumeRow } from './volume.ts';
 import { threeMachines } from './three-machines.ts';
 
-export const rows: readonly Row[] = [putLarge, getLarge, threeMachines, objectStores, serve, backupToDirectory, backupToMinio, frozenSeeder, threeLinks, tls, volumeRow, ...atRestRows, library, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];
+export const rows: readonly Row[] = [putLarge, getLarge, threeMachines, objectStores, serve, backupToDirectory, backupToMinio, frozenSeeder, threeLinks, tls, volumeRow, ...atRestRows, library, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, moreSeeders, scale];

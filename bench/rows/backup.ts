@@ -2,10 +2,9 @@
 // them from a closed cluster. Every turn finds its input in the page cache. A runner normally keeps running, so the round
 // after a change is measured both in a running process and in a new one.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { appendFile, mkdir, rm, writeFile } from 'node:fs/promises';
 import { S3User } from '../../test/s3/s3-user.ts';
+import { openBackupShell } from '../harness/backup-shell.ts';
 import type { Bench } from '../harness/bench.ts';
 import { writeMixedTree } from '../harness/mixed-tree.ts';
 import { type OwnCluster, withOwnCluster } from '../harness/own-cluster.ts';
@@ -113,7 +112,7 @@ async function runRound({ round, races, target, cluster }: Round, { folder, clie
     ours: { ...ours, prepare: cache(cluster.live.dir), work: ownBackup },
     reference: { ...reference, prepare: cache('files'), work: resticBackup },
   });
-  await using shell = openShell(cluster.live.program, env);
+  await using shell = openBackupShell(cluster.live.program, env);
   // A running runner has made a round before.
   await offshore('touch', '/files');
   await shell.backUp();
@@ -142,23 +141,6 @@ async function runRound({ round, races, target, cluster }: Round, { folder, clie
       reference: restoreOf('restic', () => restic('restore', 'latest', '--target', 'restored')),
     });
   for (const name of compared) await rm(`${target.directory}/${round}-${name}`, { recursive: true });
-}
-
-function openShell(program: string, env: Target['env']): AsyncDisposable & { backUp(): Promise<void> } {
-  const child = spawn(process.execPath, [program, 'shell'], {
-    env: { ...process.env, ...env },
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-  return {
-    async backUp() {
-      child.stdin.write('backup now | grep -c "is complete"\n');
-      if (Number(String(await once(child.stdout, 'data'))) !== 1) throw new Error('the round has failed');
-    },
-    async [Symbol.asyncDispose]() {
-      child.stdin.end();
-      await once(child, 'close');
-    },
-  };
 }
 
 function timed(work: () => Promise<void>): () => Promise<number> {

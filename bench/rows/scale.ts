@@ -1,4 +1,4 @@
-// What more seeders, more clients and more files change: there is no reference but ourselves with fewer.
+// What more seeders and more clients change: there is no reference but ourselves with fewer.
 
 import { rm } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
@@ -7,7 +7,6 @@ import { withOwnCluster, type OwnCluster } from '../harness/own-cluster.ts';
 import { Race } from '../harness/race.ts';
 import type { Result } from '../harness/result.ts';
 import { portsOfReferences } from '../references/ports.ts';
-import { costsByInodes } from './costs-by-inodes.ts';
 import type { Row } from './row.ts';
 
 /** Seeders and clients. */
@@ -15,9 +14,9 @@ const uploads = [[1, 1], [2, 1], [4, 1], [4, 2], [4, 4], [4, 8], [8, 1]] as cons
 /** Together a client's worth of bytes, however many they are. */
 const smallestMiB = 16;
 
-export const scale: Row = {
-  name: 'scale',
-  about: '1 to 8 seeders, 1 to 8 clients, a thousand to ten million inodes; reference: a smaller OFFSHORE cluster',
+export const moreSeeders: Row = {
+  name: 'seeders',
+  about: '1 to 8 seeders, 1 to 8 clients; reference: a smaller OFFSHORE cluster',
   packages: [],
   async run(bench: Bench) {
     const results: Result[] = [];
@@ -28,7 +27,7 @@ export const scale: Row = {
         results.push(await uploading(bench, { cluster, seeders, clients }, one));
       }));
     }
-    return [...results, ...await costsByInodes(bench)];
+    return results;
   },
 };
 

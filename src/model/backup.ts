@@ -186,6 +186,10 @@ export interface StateBlock {
   readonly rows: Uint8Array;
 }
 
+/** What changes require of a round. `bookkeeping`: no new point. `skipping`: listing all chunks again. */
+export const changeExtents = ['bookkeeping', 'data', 'skipping'] as const;
+export type ChangeExtent = (typeof changeExtents)[number];
+
 export interface StateBlockPage {
   readonly blocks: readonly StateBlock[];
   /** The key after which the range continues. */

@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import { isHex } from '../base/bytes.ts';
 import { limits } from '../base/limits.ts';
-import type { ListedChunk } from '../model/backup.ts';
+import { changeExtents, type ListedChunk } from '../model/backup.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { chunkId, classNumber, flag, hex, logIndex, whole } from './schema/values.ts';
 
@@ -25,20 +25,24 @@ export const backupPageQuery = v.object({ after: v.optional(hexKey) });
 /** `base`: the index of the previous point. */
 export const backupRoundRequest = v.object({ base: v.optional(logIndex) });
 
+/** The keys are in order. */
+const changes = v.object({ keys: v.array(hexKey), extent: v.picklist(changeExtents) });
+export type BackupChanges = TypeOf<typeof changes>;
+
+export const backupChangesRequest = v.object({ id: v.string(), after: logIndex });
+/** `next`: the `after` of the next page. Without `changes`, the tracker's record has a gap. */
+export const backupChangesAnswer = v.object({ changes: v.exactOptional(changes), next: v.exactOptional(logIndex) });
+export type BackupChangesAnswer = TypeOf<typeof backupChangesAnswer>;
+
 export const backupRoundStart = v.object({
   ...backupStart.entries,
   wallMs: whole,
   stateHash: hex(32),
   secretNumber: whole,
-  /** Absent if the tracker does not know what has changed since `base`. */
-  changes: v.exactOptional(
-    v.object({
-      /** In order. */
-      keys: v.array(hexKey),
-      /** `bookkeeping`: no new point is needed. `skipping`: the chunks must be listed again. */
-      extent: v.picklist(['bookkeeping', 'data', 'skipping']),
-    }),
-  ),
+  /** All changes since `base`, if they fit into one page. */
+  changes: v.exactOptional(changes),
+  /** Otherwise, the `after` of the first page. Without either, the tracker does not know what has changed. */
+  next: v.exactOptional(logIndex),
 });
 export type BackupRoundStart = TypeOf<typeof backupRoundStart>;
 

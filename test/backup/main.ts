@@ -5,10 +5,12 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { writeMixedTree } from '../../bench/harness/mixed-tree.ts';
 import { pause } from '../chaos/harms.ts';
+import { encryptCluster } from '../encryption/turn-on.ts';
 import { fill } from '../large-state/fill.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { flag, some, toldOptions, whole } from '../support/told-options.ts';
 import { type LiveCluster, peakMemoryMiB, withCluster } from '../cluster/live-cluster.ts';
+import { readShareAfterBurst } from './burst.ts';
 import { checkDamage } from './damage.ts';
 import { loseEverything } from './disaster.ts';
 import { directoryAt, newBucket, saveSecret, serverNames, type TestTarget, withServer } from './targets.ts';
@@ -22,7 +24,7 @@ const options = toldOptions(
   },
   {
     targets: some(['directory', ...serverNames], 'disaster, damage: the targets'),
-    encrypted: flag('disaster: encrypt the disks of the cluster'),
+    encrypted: flag('disaster, million: encrypt the disks of the cluster'),
     files: whole(1_000_000, 'million: number of files'),
   },
 );
@@ -68,6 +70,7 @@ function change(cluster: LiveCluster, path: string): Promise<unknown> {
 
 async function changeOneOfMany(cluster: LiveCluster): Promise<void> {
   const path = '/large/000000/file-500.txt';
+  if (options.encrypted) await encryptCluster(cluster);
   const { inodes } = await fill(cluster.trackerUrls, options.files, () => undefined);
   await addTarget(cluster);
   await measureRound(cluster, `the first backup of ${inodes} files`, Infinity);
@@ -77,6 +80,9 @@ async function changeOneOfMany(cluster: LiveCluster): Promise<void> {
   for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'tracker-1');
   await change(cluster, path);
   await measureRound(cluster, 'one changed file, after a restart of the tracker', 2 ** 20);
+  const share = await readShareAfterBurst(cluster, { before: inodes, added: inodes / 20 });
+  print(`${inodes / 20} new files, and a killed tracker: the round reads ${(100 * share).toFixed(1)} % of the state`);
+  assert.ok(share < 0.2);
 }
 
 /** The 5 GB of the benchmark, in ten times as many files. */
@@ -96,6 +102,7 @@ for (const kind of onTargets.length === 0 ? [] : options.targets) {
     await withTempFolder((folder) => runOn(kind, async (name) => directoryAt(`${folder}/${name}`)));
   else await withServer(kind, (server) => runOn(kind, (name) => newBucket(server, name)));
 }
-if (options.names.includes('million')) await withCluster(small, changeOneOfMany);
+if (options.names.includes('million'))
+  await withCluster({ ...small, trackers: options.encrypted ? 2 : 1 }, changeOneOfMany);
 if (options.names.includes('memory')) await withCluster({ trackers: 1, seeders: 1 }, backUpManyFiles);
 print(`${options.names.length} passed, 0 failed`);

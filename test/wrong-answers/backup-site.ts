@@ -161,7 +161,9 @@ export class BackupSite {
       header: '',
       secretNumber: 1,
       stateHash: sumOf(files.reduce((total, content) => total + content, 0)),
-      ...(base !== undefined && { changes: { keys: changed, extent: base === index ? 'bookkeeping' : 'data' } }),
+      async *changePages() {
+        yield { keys: changed, extent: base === index ? 'bookkeeping' : 'data' };
+      },
       async *blocks({ after = '', through = 'ff' }) {
         for (const [at, content] of files.entries())
           if (keyOf(at) > after && keyOf(at) <= through)

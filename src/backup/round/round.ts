@@ -14,8 +14,9 @@ import { chunkListShape, type ListedChunk } from '../../model/backup.ts';
 import type { SecretAnswer } from '../../protocol/access-api.ts';
 import { type BackupFormat, nameAfter, serialOf } from '../store/objects.ts';
 import { PackWriter } from '../store/pack-writer.ts';
-import { type BlockRef, listPointNames, type Point, readBlockRefs, readPoints, writePoint } from '../store/points.ts';
+import { listPointNames, type Point, readPoints, writePoint } from '../store/points.ts';
 import type { Repository } from '../store/repository.ts';
+import { type BlockLists, findStaleBlocks, loadBlockLists, type StaleBlocks } from './block-lists.ts';
 import { checkChunkLists, type CheckedLists, type ChunkLists, storeChunkLists } from './chunk-lists.ts';
 import { storeState } from './store-state.ts';
 
@@ -44,7 +45,7 @@ export interface RoundResult {
   readonly wallMs: number;
   readonly uploadedBytes: number;
   readonly missingBytes: number;
-  /** How long the state was pinned. */
+  /** How long the state was pinned, apart from the daily listing of all chunks. */
   readonly stateMs: number;
 }
 
@@ -61,14 +62,13 @@ export async function runBackupRound(options: RoundOptions): Promise<RoundResult
   const base = newest === undefined ? undefined : await loadBase(context, newest);
 
   const pinnedMs = elapsedMs();
-  const { state, stored } = await cluster.withState(base?.point.index, signal, async (pinned) => ({
-    state: pinned,
-    stored:
-      base?.isIntact && base.point.name === names[0] && pinned.changes?.extent === 'bookkeeping'
-        ? undefined
-        : await storeMetadata(context, pinned, base),
-  }));
-  const common = { index: state.index, wallMs: state.wallMs, stateMs: elapsedMs() - pinnedMs };
+  const { state, stored } = await cluster.withState(base?.point.index, signal, async (pinned) => {
+    const stale = base?.blocks && (await findStaleBlocks(context, pinned, base.blocks));
+    const isCurrent = base?.isIntact && base.point.name === names[0] && stale?.extent === 'bookkeeping';
+    return { state: pinned, stored: isCurrent ? undefined : await storeMetadata(context, pinned, base, stale) };
+  });
+  const stateMs = elapsedMs() - pinnedMs - (stored?.dailyMs ?? 0);
+  const common = { index: state.index, wallMs: state.wallMs, stateMs };
   if (stored === undefined)
     return { ...common, outcome: 'unchanged', point: serialOf(base?.point.name), uploadedBytes: 0, missingBytes: 0 };
 
@@ -101,17 +101,15 @@ export async function runBackupRound(options: RoundOptions): Promise<RoundResult
 /** The newest point, and how much of it the target still has. */
 interface Base {
   readonly point: Point;
-  readonly blocks: readonly BlockRef[] | undefined;
+  readonly blocks: BlockLists | undefined;
   readonly lists: CheckedLists | undefined;
   readonly isIntact: boolean;
 }
 
 async function loadBase(context: RoundContext, point: Point): Promise<Base> {
-  const { repository, signal } = context;
-  const blocks = await readBlockRefs(repository, point, signal);
+  const blocks = await loadBlockLists(context, point);
   const lists = await checkChunkLists(context, point);
-  const isStored = (id: string): boolean => repository.index.isStored(id, 'metadata');
-  const hasState = point.blockLists.every(isStored) && blocks?.every(({ id }) => isStored(id)) === true;
+  const hasState = blocks?.every(({ isIntact }) => isIntact) === true;
   return {
     point,
     blocks,
@@ -124,18 +122,20 @@ async function storeMetadata(
   context: RoundContext,
   state: PinnedState,
   base: Base | undefined,
-): Promise<Pick<Point, 'blockLists' | 'listedMs'> & { readonly chunks: ChunkLists }> {
+  stale: StaleBlocks | undefined,
+): Promise<Pick<Point, 'blockLists' | 'listedMs'> & { readonly chunks: ChunkLists; readonly dailyMs: number }> {
   if (state.secretNumber !== context.secret.number)
     throw new OffshoreError('changed', {}, { message: 'The cluster secret was rotated during the round' });
-  const { blockLists, isIncremental } = await storeState(context, state, base?.blocks);
+  const { blockLists, isIncremental } = await storeState(context, state, stale);
   const listedMs = base?.point.listedMs ?? 0;
-  const extendsLists =
-    isIncremental && state.changes?.extent !== 'skipping' && Math.abs(state.wallMs - listedMs) < limits.backupRelistMs;
-  const previous = extendsLists ? base?.lists : undefined;
+  const isDaily = Math.abs(state.wallMs - listedMs) >= limits.backupRelistMs;
+  const previous = isIncremental && stale?.extent !== 'skipping' && !isDaily ? base?.lists : undefined;
+  const startMs = context.elapsedMs();
   return {
     blockLists,
     chunks: await storeChunkLists(context, state, previous),
     listedMs: previous === undefined ? state.wallMs : listedMs,
+    dailyMs: isDaily ? context.elapsedMs() - startMs : 0,
   };
 }
 

@@ -2,73 +2,98 @@
 // tracker's state hash; if they do not, the whole state is read.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
-import { compareBytes, fromHex, toHex } from '../../base/bytes.ts';
+import { toHex } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { PinnedState } from '../../client/admin/backup-admin.ts';
 import { blockListShape, type BlockRef, type Point } from '../store/points.ts';
+import { type StaleBlocks, sumOf } from './block-lists.ts';
 import { ListWriter } from './list-writer.ts';
 import type { RoundContext } from './round.ts';
 
-/** `previous`: the blocks of the point that `state.changes` refers to. */
+/** An undefined bound is open. */
+interface KeyRange {
+  readonly after: Uint8Array | undefined;
+  readonly through: Uint8Array | undefined;
+}
+
+interface StoredLists {
+  readonly ids: readonly string[];
+  readonly sum: string;
+}
+
+const allKeys: KeyRange = { after: undefined, through: undefined };
+
 export async function storeState(
   context: RoundContext,
   state: PinnedState,
-  previous: readonly BlockRef[] | undefined,
+  stale: StaleBlocks | undefined,
 ): Promise<Pick<Point, 'blockLists'> & { readonly isIncremental: boolean }> {
-  const updated = previous && state.changes && (await updateBlocks(context, state, previous));
-  const isIncremental = updated !== undefined && sumOf(updated) === state.stateHash;
-  const blocks = isIncremental ? updated : await storeRange(context, state, { after: undefined, through: undefined });
-  if (!isIncremental && sumOf(blocks) !== state.stateHash)
+  const updated = stale && (await updateLists(context, state, stale));
+  if (updated?.sum === state.stateHash) return { blockLists: updated.ids, isIncremental: true };
+  const { ids, sum } = await storeLists(context, await storeRange(context, state, allKeys));
+  if (sum !== state.stateHash)
     throw new OffshoreError('state-damaged', {}, { message: "The tracker's state does not match its own hash" });
-  const lists = new ListWriter({ shape: blockListShape, meanLength: limits.backupListedBlocks }, context);
-  const ids: string[] = [];
-  for (const block of blocks) if (lists.add(block.id, block)) ids.push(...(await lists.flush()));
-  return { blockLists: [...ids, ...(await lists.flush())], isIncremental };
+  return { blockLists: ids, isIncremental: false };
 }
 
-async function updateBlocks(
+async function updateLists(
   context: RoundContext,
   state: PinnedState,
-  previous: readonly BlockRef[],
-): Promise<readonly BlockRef[]> {
-  const keys = (state.changes?.keys ?? []).map(fromHex);
-  // The last block also covers all later keys.
-  const endOf = (position: number): Uint8Array | undefined =>
-    position < previous.length - 1 ? previous[position]?.lastKey : undefined;
-  const runs: { readonly isStale: boolean; readonly first: number; last: number }[] = [];
-  let nextKey = 0;
-  for (const [position, { id }] of previous.entries()) {
-    const [firstKey, end] = [nextKey, endOf(position)];
-    while (nextKey < keys.length && (end === undefined || compareBytes(keys[nextKey] as Uint8Array, end) <= 0))
-      nextKey += 1;
-    const isStale = nextKey > firstKey || !context.writer.has(id, 'metadata');
-    const run = runs.at(-1);
-    if (run?.isStale === isStale) run.last = position;
-    else runs.push({ isStale, first: position, last: position });
+  { lists, opened }: StaleBlocks,
+): Promise<StoredLists> {
+  const parts: StoredLists[] = [];
+  const marked = lists.map((list, position) => ({ ...list, position, isStale: opened.has(position) }));
+  for (const run of runsOf(marked, allKeys)) {
+    if (!run.isStale) {
+      parts.push({ ids: run.items.map(({ id }) => id), sum: sumOf(run.items) });
+      continue;
+    }
+    const blocks = run.items.flatMap(({ position }) => opened.get(position) ?? []);
+    const update = async (each: Run<BlockRef>) => (each.isStale ? storeRange(context, state, each) : each.items);
+    parts.push(await storeLists(context, (await mapLimit(runsOf(blocks, run), 2, update, context.signal)).flat()));
   }
-  const update = async ({ isStale, first, last }: (typeof runs)[number]): Promise<readonly BlockRef[]> => {
-    const [after, through] = [endOf(first - 1), endOf(last)].map((key) => key && toHex(key));
-    return isStale ? storeRange(context, state, { after, through }) : previous.slice(first, last + 1);
-  };
-  return (await mapLimit(runs, 2, update, context.signal)).flat();
+  return { ids: parts.flatMap(({ ids }) => ids), sum: sumOf(parts) };
+}
+
+interface Run<Item> extends KeyRange {
+  readonly isStale: boolean;
+  readonly items: readonly Item[];
+}
+
+/** Groups neighbours that are all stale or all current. Together they cover `range`. */
+function runsOf<Item extends BlockRef & { readonly isStale: boolean }>(
+  items: readonly Item[],
+  range: KeyRange,
+): readonly Run<Item>[] {
+  const starts = items.flatMap(({ isStale }, at) => (isStale === items[at - 1]?.isStale ? [] : [{ at, isStale }]));
+  return starts.map(({ at, isStale }, number) => {
+    const end = starts[number + 1]?.at;
+    return {
+      isStale,
+      items: items.slice(at, end),
+      after: items[at - 1]?.lastKey ?? range.after,
+      through: end === undefined ? range.through : items[end - 1]?.lastKey,
+    };
+  });
 }
 
 async function storeRange(
   { writer }: RoundContext,
   state: PinnedState,
-  range: Parameters<PinnedState['blocks']>[0],
+  { after, through }: KeyRange,
 ): Promise<readonly BlockRef[]> {
   const blocks: BlockRef[] = [];
+  const range = { after: after && toHex(after), through: through && toHex(through) };
   // The key is copied, or it would keep the whole response in memory.
   for await (const { lastKey, sum, rows } of state.blocks(range))
     blocks.push({ id: await writer.addMetadata(rows), lastKey: Uint8Array.from(lastKey), sum });
   return blocks;
 }
 
-/** Adds four lanes modulo 2^32, as the state hash does. */
-function sumOf(blocks: readonly BlockRef[]): string {
-  const laneSum = (at: number): number =>
-    blocks.reduce((total, { sum }) => (total + Number.parseInt(sum.slice(at, at + 8), 16)) % 2 ** 32, 0);
-  return [0, 8, 16, 24].map((at) => laneSum(at).toString(16).padStart(8, '0')).join('');
+async function storeLists(context: RoundContext, blocks: readonly BlockRef[]): Promise<StoredLists> {
+  const lists = new ListWriter({ shape: blockListShape, meanLength: limits.backupListedBlocks }, context);
+  const ids: string[] = [];
+  for (const block of blocks) if (lists.add(block.id, block)) ids.push(...(await lists.flush()));
+  return { ids: [...ids, ...(await lists.flush())], sum: sumOf(blocks) };
 }

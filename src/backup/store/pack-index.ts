@@ -6,6 +6,7 @@ import { emptyBytes } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
 import { blob, count, decodeShape, encodeShape, listOf, maybe, struct, text } from '../../base/shape.ts';
 import { inOrder } from '../../client/read/in-order.ts';
+import type { StateBlock } from '../../model/backup.ts';
 import { type BlobCopy, blobsOf, BlobTable, isActive, type Pack, toPackEntries } from './blob-table.ts';
 import { type BackupStore, getSealed, listObjects, nameAfter, putSealed } from './objects.ts';
 import { findLostBlobs, hasAllEntries, readPackEntries } from './pack-format.ts';
@@ -21,6 +22,8 @@ export class PackIndex {
   readonly damaged = new Set<string>();
   /** For callers to remember lists whose blobs are all stored. It is cleared when any pack changes. */
   readonly intactLists = new Set<string>();
+  /** Likewise for lists of blocks, with their last key and the sum of their blocks. */
+  readonly intactBlockLists = new Map<string, Omit<StateBlock, 'rows'>>();
   /** Packs that no index object listed, after a crash or the loss of such an object. */
   adoptedPacks = 0;
   readonly #store: BackupStore;
@@ -79,6 +82,7 @@ export class PackIndex {
     else {
       this.#table = undefined;
       this.intactLists.clear();
+      this.intactBlockLists.clear();
     }
   }
 

@@ -25,8 +25,15 @@ export const backupLimits = {
   backupPruneMs: 7 * day,
   /** The share of the packs that is read before each automatic pruning. */
   backupSampleShare: 0.01,
-  /** A tracker remembers this many changed keys, up to twice as many. After more, a round reads the whole state. */
-  backupChangedKeysMax: 32_768,
+  /**
+   * The size of a tracker's record of changed keys: a tenth of its state, within these bounds. A new file takes 120 to
+   * 200 bytes. After more changes than fit, a round reads the whole state.
+   */
+  backupChangedBytesPerInode: 42,
+  backupChangedBytesMin: 16 * MiB,
+  backupChangedBytesMax: 1024 * MiB,
+  /** The part of that record that is read or deleted at once. */
+  backupChangedPageBytes: 1 * MiB,
   /** Incremental rounds only add to the list of chunks. It is rebuilt after this time, or if more chunks are missing. */
   backupRelistMs: 1 * day,
   backupRecheckedChunksMax: 10_000,

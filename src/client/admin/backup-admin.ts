@@ -2,11 +2,13 @@
 
 import type { LogIndex } from '../../base/ids.ts';
 import type { ListedChunk, StateBlock } from '../../model/backup.ts';
-import type { BackupChunksRequest, BackupRoundStart } from '../../protocol/backup-api.ts';
+import type { BackupChanges, BackupChunksRequest, BackupRoundStart } from '../../protocol/backup-api.ts';
 import type { BackupAccess, BackupChangeRequest, BackupOverview } from '../../protocol/backup-target-api.ts';
 
 /** A state that one tracker has pinned. Requests are not retried: if that tracker fails, so does the round. */
 export interface PinnedState extends BackupRoundStart {
+  /** What has changed since the base. The last page is undefined if the tracker does not know all of it. */
+  changePages(): AsyncIterable<BackupChanges | undefined>;
   /** Keys are hex digits. An undefined bound is open. */
   blocks(range: {
     readonly after: string | undefined;

@@ -9,7 +9,12 @@ import { partsOf } from '../../base/parts.ts';
 import { decodeShape } from '../../base/shape.ts';
 import { type ListedChunk, stateBlockPageShape } from '../../model/backup.ts';
 import { type ClassCode, formatStorageClass, fromClassCode } from '../../model/storage-class.ts';
-import { backupChunksAnswer, backupRoundStart } from '../../protocol/backup-api.ts';
+import {
+  backupChangesAnswer,
+  type BackupChangesAnswer,
+  backupChunksAnswer,
+  backupRoundStart,
+} from '../../protocol/backup-api.ts';
 import { backupAccess, backupOverview } from '../../protocol/backup-target-api.ts';
 import type { RouteName } from '../../protocol/routes.ts';
 import { mustParse } from '../../protocol/schema/matches-schema.ts';
@@ -75,6 +80,14 @@ async function withPinnedState<Result>(
     postToTracker(tracker.url, route, { id: start.id, ...body }, deps, until);
   const state: PinnedState = {
     ...start,
+    async *changePages() {
+      let page: BackupChangesAnswer = start;
+      if (page.next === undefined) yield page.changes;
+      while (page.next !== undefined) {
+        page = mustParse(await post('backupChanges', { after: page.next }), backupChangesAnswer, tracker.name);
+        yield page.changes;
+      }
+    },
     async *blocks({ after: first, through }) {
       const fetchPage = async (after: string | undefined, inner: AbortSignal) => {
         const { body } = await post('backupBlocks', { after: after ?? first, through }, inner);

@@ -73,8 +73,7 @@ export class Backups {
     const wallMs = Math.max(0, Math.floor(this.#deps.clock.wallMs()));
     const start = await this.begin(signal);
     const held = this.#held.get(start.id);
-    const changed = base === undefined || base > start.index ? undefined : metaMachine(this.#deps.raft).keysChangedAfter(base);
-    if (held !== undefined) held.round = new RoundSource((held.pin as MetaPin).reader, changed);
+    if (held !== undefined) held.round = new RoundSource((held.pin as MetaPin).reader, base);
     return { ...start, wallMs, ...await this.round(start.id).describe() };
   }
 

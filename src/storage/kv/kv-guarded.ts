@@ -6,7 +6,7 @@ import { compareBytes, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import {
-  chainKey, chainRange, chainRowsKept, checkChain, decodeChainRow, encodeChainRow, foundingRows, nextRow, reservedPrefix,
+  chainKey, chainRange, chainRowsKept, checkChain, decodeChainRow, encodeChainRow, foundingRows, localPrefix, nextRow, reservedPrefix,
   type ChainRow, type SealedWrite,
 } from './core/batch-chain.ts';
 import { sealBytes, sealValue, unsealValue } from './core/seal.ts';
@@ -161,7 +161,7 @@ function guardedReader(folder: string, inner: KvReader): KvReader {
 }
 
 function withoutReserved(range: KvRange): KvRange {
-  return range.from !== undefined && compareBytes(range.from, firstKey) >= 0 ? range : { ...range, from: firstKey };
+  return range.from !== undefined && (compareBytes(range.from, firstKey) >= 0 || (isLocal(range.from) && range.to !== undefined && isLocal(range.to))) ? range : { ...range, from: firstKey };
 }
 
 function mustUnseal(folder: string, key: Uint8Array, sealed: Uint8Array): Uint8Array {
@@ -171,5 +171,9 @@ function mustUnseal(folder: string, key: Uint8Array, sealed: Uint8Array): Uint8A
 }
 
 function mustBeCallers(key: Uint8Array): void {
-  assert(key.length > 0 && key[0] !== reservedPrefix, 'a key begins with a byte that is not the guard\'s');
+  assert(key.length > 0 && (key[0] !== reservedPrefix || isLocal(key)), 'a key begins with a byte that is not the guard\'s');
+}
+
+function isLocal(key: Uint8Array): boolean {
+  return key[0] === localPrefix[0] && key[1] === localPrefix[1];
 }

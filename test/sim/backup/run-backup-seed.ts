@@ -44,7 +44,9 @@ Object.assign(limits, {
   backupSmallObjectBytes: 4096,
   backupSmallObjectsMax: 4,
   backupSampleShare: 0.2,
-  backupChangedKeysMax: 300,
+  backupChangedBytesPerInode: 0,
+  backupChangedBytesMin: 30_000,
+  backupChangedPageBytes: 3000,
   backupInlineBytesMax: Infinity,
   backupIdleMsMax: 5000,
 });

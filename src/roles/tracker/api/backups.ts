@@ -6,7 +6,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { encodeShape } from '../../../base/shape.ts';
 import { stateBlockPageShape } from '../../../model/backup.ts';
-import { backupBlocksRequest, backupChunksRequest, backupEndRequest, backupPageQuery, backupRoundRequest } from '../../../protocol/backup-api.ts';
+import { backupBlocksRequest, backupChangesRequest, backupChunksRequest, backupEndRequest, backupPageQuery, backupRoundRequest } from '../../../protocol/backup-api.ts';
 import { bytesType, headerNames } from '../../../protocol/headers.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 import { answer, answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
@@ -27,6 +27,10 @@ export function mountBackupApi(app: Hono, backups: Backups, noteDeed: (by: Reque
   mount(app, 'beginBackupRound', async (c, signal) => {
     const { base } = await readJson(c, backupRoundRequest, limits.jsonBodyBytesMax, signal);
     return answerJson(c, await backups.beginRound(base, signal));
+  });
+  mount(app, 'backupChanges', async (c, signal) => {
+    const { id, after } = await readJson(c, backupChangesRequest, limits.jsonBodyBytesMax, signal);
+    return answerJson(c, await backups.round(id).changesAfter(after));
   });
   mount(app, 'backupBlocks', async (c, signal) => {
     const request = await readJson(c, backupBlocksRequest, limits.jsonBodyBytesMax, signal);

@@ -9,6 +9,8 @@ import { readSeal } from './seal.ts';
 
 /** First byte of every key of the guard; callers' keys begin with another. */
 export const reservedPrefix = 0x00;
+/** The exception: rows that describe only this copy of a store. A scan returns them only if both of its bounds have this prefix, and older releases never do. */
+export const localPrefix = Uint8Array.of(reservedPrefix, 0x6c);
 /** Second byte of the chain's rows: `q`. */
 const chainPrefix = 0x71;
 const rowVersion = 1;

@@ -7,11 +7,8 @@ import { limits } from '../../../base/limits.ts';
 import { partsOf } from '../../../base/parts.ts';
 import type { ListedChunk } from '../../../model/backup.ts';
 import { decodePage } from '../../../model/manifest.ts';
-import type { OperationKind } from '../../../model/operation.ts';
-import { backupsFact, backupsOf, type FileVersionName, versionNamed } from '../core/backup/records.ts';
+import { type FileVersionName, versionNamed } from '../core/backup/records.ts';
 import { bodyAt, type Key, readU64, tableAt } from '../core/records/key.ts';
-import { sinceIn } from '../core/records/record-parts.ts';
-import { changeTable } from '../core/records/records-change.ts';
 import { contentTable, pageTable } from '../core/records/records-content.ts';
 import {
   type ContentNumber,
@@ -38,41 +35,25 @@ export async function* listAllChunks(view: PinnedView): ChunkPages {
     );
 }
 
-/** Whether the changes may have brought files out of a skipped directory. That does not change the files' rows. */
-export async function affectsSkipping(view: PinnedView, changed: readonly Key[]): Promise<boolean> {
-  if (bodiesIn(changed, backupsFact).includes(backupsFact.key('only'))) return true;
-  if (backupsOf(view).skipped.length === 0) return false;
-  const changes = await view.getMany(
-    changeTable,
-    bodiesIn(changed, changeTable).map((body) => sinceIn(body)),
-  );
-  const inPlace: readonly (OperationKind | undefined)[] = [
-    'publish',
-    'make-directory',
-    'set-attributes',
-    'set-extended',
-  ];
-  return changes.some((change) => !inPlace.includes(change?.what));
-}
-
-/** The chunks that may have become necessary through these changes, unless `affectsSkipping`. */
-export async function* listChangedChunks(view: PinnedView, changed: readonly Key[]): ChunkPages {
+/** The chunks that may have become necessary through these changes, unless their extent is `skipping`. */
+export async function* listChangedChunks(view: PinnedView, changed: AsyncIterable<readonly Key[]>): ChunkPages {
   const isSkipped = skipFilter(view);
-  // Moving a file to another bundle changes only the row of its content.
-  const contents = new Set(bodiesIn(changed, contentTable).map((body) => readU64(body, 0)));
-  const wanted = new Set<ContentNumber>();
-  const names = [
-    ...bodiesIn(changed, inodeTable).map((body): FileVersionName => ({ ino: readU64(body, 0) as Ino })),
-    ...bodiesIn(changed, historyTable).flatMap((body) => (body.startsWith(historyOfInodes) ? [replacedIn(body)] : [])),
-  ];
-  for (const part of partsOf(names, limits.backupListedRowsMax)) {
-    for (const { ino, content } of part.flatMap((name) => ifChunked(name, versionNamed(view, name)))) {
-      contents.delete(content);
-      if (!isSkipped(ino)) wanted.add(content);
+  const [wanted, skipped, rewritten] = [new Set<ContentNumber>(), new Set<ContentNumber>(), new Set<ContentNumber>()];
+  for await (const keys of changed) {
+    for (const body of bodiesIn(keys, contentTable)) rewritten.add(readU64(body, 0));
+    const names = [
+      ...bodiesIn(keys, inodeTable).map((body): FileVersionName => ({ ino: readU64(body, 0) as Ino })),
+      ...bodiesIn(keys, historyTable).flatMap((body) => (body.startsWith(historyOfInodes) ? [replacedIn(body)] : [])),
+    ];
+    for (const part of partsOf(names, limits.backupListedRowsMax)) {
+      for (const { ino, content } of part.flatMap((name) => ifChunked(name, versionNamed(view, name))))
+        (isSkipped(ino) ? skipped : wanted).add(content);
+      yield [];
     }
-    yield [];
   }
-  for (const part of partsOf([...wanted, ...contents], limits.backupListedRowsMax)) yield* chunksOf(view, part);
+  // Moving a file to another bundle changes only the row of its content.
+  for (const content of rewritten) if (!skipped.has(content)) wanted.add(content);
+  for (const part of partsOf([...wanted], limits.backupListedRowsMax)) yield* chunksOf(view, part);
 }
 
 export async function* chunkedVersions(view: PinnedView): AsyncGenerator<readonly ChunkedVersion[], void, undefined> {
@@ -101,7 +82,7 @@ async function* chunksOf(view: PinnedView, contents: readonly ContentNumber[]): 
   yield chunks;
 }
 
-function bodiesIn(keys: readonly Key[], table: { readonly number: number }): readonly string[] {
+export function bodiesIn(keys: readonly Key[], table: { readonly number: number }): readonly string[] {
   return keys.filter((key) => key.charCodeAt(tableAt) === table.number).map((key) => key.slice(bodyAt));
 }
 

@@ -18,19 +18,23 @@ export function isSkippedPath(skipped: readonly string[], path: string | undefin
  * only as a whole, because it can be restored only as a whole.
  */
 export function skipFilter(rows: Rows): (file: Ino) => boolean {
+  if (backupsOf(rows).skipped.length === 0) return () => false;
+  const isSkipped = skippedDirectories(rows);
+  return (file) => {
+    const names = lastNamesOf(rows, file);
+    return names.length > 0 && names.every(({ parent }) => isSkipped(parent));
+  };
+}
+
+export function skippedDirectories(rows: Rows): (directory: Ino) => boolean {
   const { skipped } = backupsOf(rows);
-  if (skipped.length === 0) return () => false;
   const directories = new LruCache<Ino, boolean>(limits.backupListedRowsMax);
-  const isSkipped = (directory: Ino): boolean => {
+  return (directory) => {
     const cached = directories.get(directory);
     if (cached !== undefined) return cached;
     const top = topOf(rows, directory) ?? directory;
     const verdict = isSkippedPath(skipped, lastPathOf(rows, top === rootIno ? directory : top));
     directories.set(directory, verdict);
     return verdict;
-  };
-  return (file) => {
-    const names = lastNamesOf(rows, file);
-    return names.length > 0 && names.every(({ parent }) => isSkipped(parent));
   };
 }
