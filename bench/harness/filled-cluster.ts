@@ -28,6 +28,8 @@ export function withFilledCluster(
     await using runner = openBackupShell(live.program, { OFFSHORE_TRACKER: live.trackerUrls.join() });
     try {
       const cluster = new FilledCluster(inodes, { live, files, runner, signal: bench.signal });
+      // The layout must be older than the stamps of the chunks.
+      await live.must(['put', '-', '/first'], { stdin: 'x'.repeat(1e6) });
       await fill(live.trackerUrls, inodes, bench.say, bench.signal);
       await cluster.addChunks();
       await saveSecret(live);

@@ -4,12 +4,12 @@ import type { Bench } from '../harness/bench.ts';
 import { type FilledCluster, withFilledCluster } from '../harness/filled-cluster.ts';
 import { peaksByKind, type Result } from '../harness/result.ts';
 import { quotients, summarize } from '../harness/statistics.ts';
-import { portsOfReferences } from '../references/ports.ts';
 import type { Row } from './row.ts';
 
 /** By how much a cost may grow. */
 const [oneOperation, wholeState] = [1.5, 12];
-const trackerMiBMax = 1e9 / 2 ** 20;
+/** 1 GB. */
+const trackerMiBMax = 953;
 
 interface Cost<Prepared> {
   readonly name: string;
@@ -28,7 +28,7 @@ export const scale: Row = {
   async run(bench) {
     const { inodes } = bench.sizes;
     let results: readonly Result[] = [];
-    await withFilledCluster(bench, { inodes: inodes / 10, basePort: portsOfReferences(bench) }, (small) =>
+    await withFilledCluster(bench, { inodes: inodes / 10, basePort: bench.basePort + 300 }, (small) =>
       withFilledCluster(bench, { inodes, basePort: bench.basePort }, async (large) => {
         results = await compare(bench, large, small);
       }),
@@ -80,9 +80,10 @@ async function compare(bench: Bench, large: FilledCluster, small: FilledCluster)
   await measure({ ...killed, name: 'starting a tracker', rounds: few, work: (each, name) => each.startTracker(name) });
   await measure({ ...killed, name: 'replacing a tracker', rounds: 1, work: (each, name) => each.replaceTracker(name) });
   const [ours, theirs] = [large, small].map(({ peaks }) => peaksByKind(Object.fromEntries(peaks)));
-  for (const [role, mib] of ours ?? []) {
-    const reference = theirs?.get(role) ?? 0;
-    add(`peak memory: ${role}`, 'MiB', [mib], [reference], role === 'tracker' ? trackerMiBMax / reference : wholeState);
-  }
-  return results;
+  for (const [role, mib] of ours ?? []) add(`peak memory: ${role}`, 'MiB', [mib], [theirs?.get(role) ?? 0], wholeState);
+  const tracker = { name: `${large.inodes} files`, figures: [ours?.get('tracker') ?? Infinity], peakMiB: {} };
+  return [
+    ...results,
+    { name: 'the largest tracker', unit: 'MiB', better: 'less', ours: tracker, figureAim: trackerMiBMax },
+  ];
 }
