@@ -2,6 +2,7 @@
 // of a thousand. One in a hundred has a chunk of its own, and the others are stored in the metadata.
 
 import { hash, randomBytes } from 'node:crypto';
+import { rm } from 'node:fs/promises';
 import { forEachLimit } from '../../src/async/for-each-limit.ts';
 import type { ChunkId, LogIndex } from '../../src/base/ids.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
@@ -127,6 +128,7 @@ export class FilledCluster {
   async replaceTracker(name: string): Promise<void> {
     const { live, files, signal } = this.#parts;
     await files.trackers.compact(signal);
+    await rm(`${live.dir}/${name}/states`, { recursive: true });
     await this.startTracker(name, '--join');
     await live.must(['tracker', 'replace', name, '--yes'], long);
   }

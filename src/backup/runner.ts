@@ -124,6 +124,7 @@ export class BackupRunner {
         level: this.#level,
         setRisk: (risk, state) => this.#setRisk(target, risk, state, signal),
         settings: target.settings,
+        standbys: target.standbys ?? [],
         cluster: files.backups,
         clock,
         nowMs: this.#nowMs,

@@ -4,8 +4,10 @@ import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { BackupAdmin } from '../client/admin/backup-admin.ts';
 import { type BackupRisk, type BackupSettings, isBucketUrl, unreadableText } from '../model/backup.ts';
+import type { StandbyRecord } from '../model/standby.ts';
 import type { BackupReportUpdate } from '../protocol/backup-target-api.ts';
 import { type RoundOptions, type RoundResult, runBackupRound } from './round/round.ts';
+import { exchangeReceipts } from './standby-receipts.ts';
 import type { KeyMaterial } from './store/keys.ts';
 import { listPointNames } from './store/points.ts';
 import type { Repository } from './store/repository.ts';
@@ -22,6 +24,7 @@ export interface TargetJobDeps extends KeyMaterial {
   /** The cluster's format level. */
   readonly level: number;
   readonly setRisk: (risk: BackupRisk, state: 'found' | 'gone') => Promise<void>;
+  readonly standbys: readonly StandbyRecord[];
   /** The leader's wall time. */
   readonly nowMs: () => number;
   /** So much of the recent time may be a leap of a wrong clock. */
@@ -51,6 +54,9 @@ export class TargetJob {
         onProgress?.(progress);
       },
     };
+    const record = (standby: StandbyRecord) =>
+      this.#deps.cluster.change({ kind: 'standby', name: settings.name, standby }, signal);
+    if (level >= 6) await exchangeReceipts(repository, { known: this.#deps.standbys, nowMs: nowMs(), record }, signal);
     let result = await runBackupRound(options);
     for (let round = 1; result.outcome === 'unreadable' && round < limits.backupCatchUpRoundsMax; round += 1) {
       const next = await runBackupRound(options);

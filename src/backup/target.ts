@@ -4,7 +4,7 @@
 import type { ByteRange } from '../base/byte-range.ts';
 import type { TargetAddress } from '../model/backup.ts';
 
-export type TargetArea = 'keys' | 'packs' | 'index' | 'points';
+export type TargetArea = 'keys' | 'packs' | 'index' | 'points' | 'standbys';
 
 export type TargetRange = ByteRange & { readonly into?: Uint8Array | undefined };
 

@@ -6,6 +6,7 @@ import { countText, durationText, sizeText } from '../base/human-format.ts';
 import type { ChunkId, LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import { blob, count, hexOf, listOf, maybe, type Shape, struct } from '../base/shape.ts';
+import { type StandbyHealth, standbyHealthOf, type StandbyRecord } from './standby.ts';
 import { type ClassCode, type StorageClass, widthOf } from './storage-class.ts';
 
 /** For how many hours, days and months the last point is kept. */
@@ -95,8 +96,9 @@ export const keepOldSecretText =
 export interface ConfiguredTarget {
   readonly settings: BackupSettings;
   readonly report: BackupReport;
-  /** Recorded from format level 6. */
+  /** Both are recorded from format level 6. */
   readonly risks?: readonly BackupRisk[];
+  readonly standbys?: readonly StandbyRecord[];
 }
 
 export function mustFindTarget(targets: readonly ConfiguredTarget[], name: string): ConfiguredTarget {
@@ -114,9 +116,14 @@ export interface BackupHealth {
   readonly completeAgeMs?: number;
   readonly verifiedAgeMs?: number;
   readonly risks?: readonly BackupRisk[];
+  readonly standbys?: readonly StandbyHealth[];
 }
 
-export function backupHealthOf(target: BackupSettings, report: BackupReport, nowMs: number): BackupHealth {
+export function backupHealthOf(
+  { settings: target, report, standbys = [] }: ConfiguredTarget,
+  nowMs: number,
+): BackupHealth {
+  const following = standbys.filter(({ state }) => state === 'following');
   const { addedMs, completeMs, verifiedMs, failure } = report;
   const ageMs = nowMs - (completeMs ?? addedMs);
   return {
@@ -126,7 +133,12 @@ export function backupHealthOf(target: BackupSettings, report: BackupReport, now
     isOverdue: ageMs > target.overdueMs || ageMs < -limits.clockToleranceMs,
     ...(completeMs !== undefined && { completeAgeMs: Math.max(0, nowMs - completeMs) }),
     ...(verifiedMs !== undefined && { verifiedAgeMs: Math.max(0, nowMs - verifiedMs) }),
+    ...(following.length > 0 && { standbys: following.map((each) => standbyHealthOf(each, { ...target, nowMs })) }),
   };
+}
+
+export function overdueStandbysOf(backups: readonly BackupHealth[] = []): readonly StandbyHealth[] {
+  return backups.flatMap(({ standbys = [] }) => standbys.filter(({ isOverdue }) => isOverdue));
 }
 
 export function backupAgeText({ completeAgeMs, verifiedAgeMs }: BackupHealth): string {

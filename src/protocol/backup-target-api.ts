@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import { day, KiB, second } from '../base/limits/measures.ts';
 import { backupRisks, type BackupSettings, type KeepPolicy, type RemoteCredentials } from '../model/backup.ts';
+import { type StandbyRecord, standbyStates } from '../model/standby.ts';
 import { secretAnswer } from './access-api.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { flag, hex, path, printable, text, whole } from './schema/values.ts';
@@ -53,6 +54,15 @@ const reportUpdate = v.object({
 });
 export type BackupReportUpdate = TypeOf<typeof reportUpdate>;
 
+const standbyRecord = objectOf<StandbyRecord>({
+  id: hex(16),
+  name: printable(255),
+  receiptMs: whole,
+  provedMs: whole,
+  pointMs: whole,
+  state: v.picklist(standbyStates),
+});
+
 export const backupOverview = v.object({
   nowMs: whole,
   /** Points after this time are not pruned, and do not count, because the clock may have leapt. */
@@ -62,6 +72,7 @@ export const backupOverview = v.object({
       settings: backupSettings,
       report: v.object({ ...reportUpdate.entries, addedMs: whole }),
       risks: optional(v.array(v.picklist(backupRisks))),
+      standbys: optional(v.array(standbyRecord)),
     }),
   ),
   skipped: v.array(v.string()),
@@ -83,7 +94,9 @@ export const backupChangeRequest = v.variant('kind', [
   v.object({ kind: v.literal('unskip'), path }),
   v.object({ kind: v.literal('report'), name: targetName, report: reportUpdate }),
   v.object({ kind: v.literal('finish-restore') }),
-  /** Requires format level 6. */
+  /** These require format level 6. */
+  v.object({ kind: v.literal('standby'), name: targetName, standby: standbyRecord }),
+  v.object({ kind: v.literal('forget-standby'), name: printable(255) }),
   v.object({
     kind: v.literal('risk'),
     name: targetName,

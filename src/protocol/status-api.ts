@@ -128,6 +128,9 @@ export const clusterStatus = v.object({
         completeAgeMs: v.exactOptional(finite),
         verifiedAgeMs: v.exactOptional(finite),
         risks: v.exactOptional(v.array(v.picklist(backupRisks))),
+        standbys: v.exactOptional(
+          v.array(v.object({ name: v.string(), provedAgeMs: finite, pointAgeMs: finite, isOverdue: v.boolean() })),
+        ),
       }),
     ),
   ),

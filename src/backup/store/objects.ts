@@ -18,6 +18,7 @@ const namePatterns: Readonly<Record<TargetArea, RegExp>> = {
   packs: /^packs\/(?:2\/[0-9a-f]{2}\/)?[0-9a-f]{32}(?:\.[12])?$/,
   index: /^index\/\d{10}-[0-9a-f]{16}$/,
   points: /^points\/\d{10}-[0-9a-f]{16}\.[12]$/,
+  standbys: /^standbys\/[0-9a-f]{16}$/,
 };
 
 /**

@@ -72,6 +72,16 @@ export const backupLimits = {
   backupDiskBytesPerSecondMin: 64 * KiB,
   backupDiskStopMsMax: 5 * second,
 
+  /** The pause between two cycles of a standby. After a failure, it starts at `backupRetryMs` and doubles. */
+  standbyCycleMs: 1 * hour,
+  /** How often a standby looks for the requests of `offshore standby`, which waits this long for a sign of life. */
+  standbyPollMs: 500,
+  standbyAnswerMsMax: 10 * second,
+  /** Each tracker of a standby begins at least this many log entries after the previous one. */
+  standbyIndexStep: 2 ** 22,
+  /** The standbys of a target that runners and trackers keep track of. Further receipts are ignored. */
+  standbyReceiptsMax: 64,
+
   /** The points that a gateway keeps open for the console, and for how long after their last use. */
   backupOpenPointsMax: 3,
   backupOpenPointIdleMs: 5 * minute,

@@ -19,7 +19,7 @@ export const backupCalls = {
     const { targets, nowMs, skipped } = await files.backups.overview(signal);
     const described = targets.map((target) => ({
       ...target,
-      health: backupHealthOf(target.settings, target.report, nowMs),
+      health: backupHealthOf(target, nowMs),
       notices: backupNotices(target, nowMs),
     }));
     return { targets: described, skipped, nowMs };

@@ -2,6 +2,7 @@
 // verdict of `status`, so the two never disagree.
 
 import { hasNamesOnOneDisk } from '../../client/admin/usable-space.ts';
+import { overdueStandbysOf } from '../../model/backup.ts';
 import { domainText } from '../../model/domain.ts';
 import { machineNameOf } from '../../model/machine-name.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
@@ -25,7 +26,12 @@ export const unreachableBanner: StatusBanner = {
 
 export function statusBannerOf(status: ClusterStatus, verdict: HealthVerdict): StatusBanner {
   const banner = storageBannerOf(status, verdict);
-  const text = [...machineProblemTexts(status), overdueBackupText(status) ?? [], domainProblemText(status) ?? []]
+  const text = [
+    ...machineProblemTexts(status),
+    overdueBackupText(status) ?? [],
+    overdueStandbyTexts(status),
+    domainProblemText(status) ?? [],
+  ]
     .flat()
     .join(' ');
   if (text === '') return banner;
@@ -55,6 +61,13 @@ export function overdueBackupText({ backups = [], restoring, leader }: ClusterSt
   return texts.length === 0 || restoring || leader === undefined
     ? undefined
     : `${texts.join(' ')} The Backups page shows why.`;
+}
+
+function overdueStandbyTexts({ backups }: ClusterStatus): readonly string[] {
+  return overdueStandbysOf(backups).map(
+    ({ name, provedAgeMs }) =>
+      `The standby “${name}” has not proved for ${durationText(provedAgeMs)} that it can take over. Check that machine.`,
+  );
 }
 
 function domainProblemText({ domain }: ClusterStatus): string | undefined {

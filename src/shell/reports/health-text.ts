@@ -4,7 +4,8 @@
 import { assert } from '../../base/assert.ts';
 import { second } from '../../base/limits.ts';
 import { hasProblem, wrongClocks } from '../../client/admin/node-problems.ts';
-import { backupAgeText, riskTexts } from '../../model/backup.ts';
+import { backupAgeText, type BackupHealth, riskTexts } from '../../model/backup.ts';
+import { standbyText } from '../../model/standby.ts';
 import { parseStorageClass } from '../../model/storage-class.ts';
 import { lossesPromised, type Survival } from '../../model/survival.ts';
 import type { ClassHealth, ClusterStatus, RepairQueue } from '../../protocol/status-api.ts';
@@ -82,8 +83,14 @@ export function backupLines({ backups }: ClusterStatus): readonly string[] {
   return (backups ?? []).flatMap((each) => {
     const state = { ok: '', paused: '; paused', failing: '; the last round failed' }[each.state];
     const line = `${each.isOverdue ? 'BACKUP OVERDUE' : 'backup'} ${each.name}: ${backupAgeText(each)}${state}${each.isOverdue || state !== '' ? ' (offshore backup ls)' : ''}`;
-    return [line, ...(each.risks ?? []).map((risk) => `BACKUP AT RISK ${each.name}: ${riskTexts[risk]}`)];
+    return [line, ...(each.risks ?? []).map((risk) => `BACKUP AT RISK ${each.name}: ${riskTexts[risk]}`), ...standbyLines(each)];
   });
+}
+
+export function standbyLines({ standbys = [] }: BackupHealth): readonly string[] {
+  return standbys.map((each) => (each.isOverdue
+    ? `STANDBY OVERDUE ${each.name}: ${standbyText(each)}. Run \`offshore standby DIRECTORY\` there. If it is gone: offshore backup forget-standby ${each.name}`
+    : `standby ${each.name}: ${standbyText(each)}`));
 }
 
 export function repairLine({ chunks, bytes, remainingMs }: RepairQueue): string | undefined {

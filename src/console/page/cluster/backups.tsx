@@ -2,6 +2,7 @@
 
 import { durationText, sizeText } from '../../../base/human-format.ts';
 import { backupAgeText, type BackupHealth, riskTexts } from '../../../model/backup.ts';
+import { standbyText } from '../../../model/standby.ts';
 import { showConfirmation } from '../parts/dialog.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Button, Card, Empty, ErrorMessage, Page, Table } from '../parts/page.tsx';
@@ -92,14 +93,25 @@ function Targets() {
 export function BackupSummary({ health }: { readonly health: BackupHealth }) {
   const isGood = !health.isOverdue && health.state === 'ok' && health.completeAgeMs !== undefined && !health.risks;
   return (
-    <p class="named">
-      <Icon name={isGood ? 'shield' : 'warning'} class={isGood ? 'success' : 'warning'} />
-      <span>
-        {health.name}
-        {health.isOverdue && ' is overdue'}: {backupAgeText(health)}.{' '}
-        {health.risks?.map((risk) => riskTexts[risk]).join(' ')}
-      </span>
-    </p>
+    <>
+      <p class="named">
+        <Icon name={isGood ? 'shield' : 'warning'} class={isGood ? 'success' : 'warning'} />
+        <span>
+          {health.name}
+          {health.isOverdue && ' is overdue'}: {backupAgeText(health)}.{' '}
+          {health.risks?.map((risk) => riskTexts[risk]).join(' ')}
+        </span>
+      </p>
+      {health.standbys?.map((standby) => (
+        <p class="named" key={standby.name}>
+          <Icon name={standby.isOverdue ? 'warning' : 'shield'} class={standby.isOverdue ? 'warning' : 'success'} />
+          <span>
+            The standby {standby.name} {standby.isOverdue && 'is overdue: it '}
+            {standbyText(standby)}.
+          </span>
+        </p>
+      ))}
+    </>
   );
 }
 

@@ -8,6 +8,7 @@ import {
   statusBannerOf,
   unreachableBanner,
 } from '../../../console/api/status-banner.ts';
+import { overdueStandbysOf } from '../../../model/backup.ts';
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { headlineOf } from '../../../shell/reports/health-text.ts';
 import type { AlarmMessage } from './deliver.ts';
@@ -44,10 +45,17 @@ export function observe(status: ClusterStatus | undefined): Observation | undefi
     (overdueBackupText(status) && status.backups?.flatMap(({ name, isOverdue }) => (isOverdue ? [name] : [])).join()) ??
     '';
   const domain = status.domain?.needsAttention ? ` ${status.domain.name}` : '';
+  const standbys = overdueStandbysOf(status.backups).map(({ name }) => ` standby ${name}`);
+  const others = domain + standbys.join('');
   if (isHealthy && overdue !== '')
     return {
-      condition: `BACKUP OVERDUE ${crc32(overdue + domain)}`,
+      condition: `BACKUP OVERDUE ${crc32(overdue + others)}`,
       message: { severity: 'warning', title: 'A backup is overdue', text: banner.text },
+    };
+  if (isHealthy && standbys.length > 0)
+    return {
+      condition: `STANDBY OVERDUE ${crc32(others)}`,
+      message: { severity: 'warning', title: 'A standby is overdue', text: banner.text },
     };
   if (isHealthy && domain !== '')
     return {
@@ -74,7 +82,7 @@ export function observe(status: ClusterStatus | undefined): Observation | undefi
     .map(({ name }) => name)
     .sort()
     .join();
-  return { condition: `${word === 'CHECKING' ? 'DEGRADED' : word} ${crc32(names + overdue + domain)}`, message };
+  return { condition: `${word === 'CHECKING' ? 'DEGRADED' : word} ${crc32(names + overdue + others)}`, message };
 }
 
 export class ConditionTimer {

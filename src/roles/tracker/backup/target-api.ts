@@ -16,7 +16,7 @@ import {
 } from '../../../protocol/backup-target-api.ts';
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
-import { backupsOf, restoringFact, targetsOf } from '../../../storage/meta/core/backup/records.ts';
+import { backupsOf, restoringFact, standbysOf, targetsOf } from '../../../storage/meta/core/backup/records.ts';
 import { lookUp } from '../../../storage/meta/core/leases/tree-footprint.ts';
 import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import type { Rows } from '../../../storage/meta/core/records/tables.ts';
@@ -53,7 +53,7 @@ export function mountBackupTargetApi(
     const change = await readJson(c, backupChangeRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
     mustAuthorize(c, change);
-    if (change.kind !== 'report' && change.kind !== 'risk')
+    if (change.kind !== 'report' && change.kind !== 'risk' && change.kind !== 'standby')
       await auditCommand(c, deps, await readRows(deps, signal, (rows) => validate(rows, change)), signal);
     await deps.proposer.one({ kind: 'backup', change }, signal, 'frees');
     if (change.kind === 'set-target' && change.secrets !== undefined) {
@@ -87,9 +87,9 @@ export function mountBackupTargetApi(
 }
 
 export function backupStatusOf(rows: Rows, nowMs: number): Pick<ClusterStatus, 'backups' | 'restoring'> {
-  const backups = targetsOf(rows).map(({ settings, report, risks }) => ({
-    ...backupHealthOf(settings, report, nowMs),
-    ...(risks && { risks }),
+  const backups = targetsOf(rows).map((target) => ({
+    ...backupHealthOf(target, nowMs),
+    ...(target.risks && { risks: target.risks }),
   }));
   const isPossible =
     rows.get(accessFact, 'only')?.access === 'closed' && (rows.get(foundedFact, 'only')?.level ?? 0) >= 5;
@@ -114,12 +114,15 @@ function mustAuthorize(c: Context, change: BackupChangeRequest): void {
   const isRunners =
     change.kind === 'report'
       ? Object.keys(change.report).some((field) => field !== 'dueMs')
-      : change.kind === 'risk' || change.kind === 'finish-restore';
+      : change.kind === 'risk' || change.kind === 'standby' || change.kind === 'finish-restore';
   if (isRunners) throw new OffshoreError('permission-denied', { hint: 'Only root can run backups and refills.' });
 }
 
 /** Returns the text of the audit record. */
-function validate(rows: Rows, change: Exclude<BackupChangeRequest, { readonly kind: 'report' | 'risk' }>): string {
+function validate(
+  rows: Rows,
+  change: Exclude<BackupChangeRequest, { readonly kind: 'report' | 'risk' | 'standby' }>,
+): string {
   switch (change.kind) {
     case 'set-target': {
       const { name, url, state } = change.settings;
@@ -138,6 +141,10 @@ function validate(rows: Rows, change: Exclude<BackupChangeRequest, { readonly ki
     case 'unskip':
       if (backupsOf(rows).skipped.includes(change.path)) return `backup unskip ${change.path}`;
       throw new OffshoreError('not-found', {}, { message: `${change.path} is not on the list of skipped directories` });
+    case 'forget-standby':
+      if (standbysOf(rows).some(({ name, state }) => name === change.name && state === 'following'))
+        return `backup forget-standby ${change.name}`;
+      throw new OffshoreError('not-found', {}, { message: `There is no standby named ${change.name}` });
     case 'finish-restore':
       return 'backup refill';
     default:

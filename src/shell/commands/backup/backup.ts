@@ -18,6 +18,7 @@ import { mustBeValid } from '../../../protocol/schema/typed.ts';
 import { addressOf, locationOf } from '../../backup/backup-source.ts';
 import { UsageProblem } from '../../failure.ts';
 import { Option } from '../../framework/base-command.ts';
+import { standbyLines } from '../../reports/health-text.ts';
 import { BackupRuns } from './backup-runs.ts';
 
 export class Backup extends BackupRuns {
@@ -33,6 +34,7 @@ backup resume NAME               continue
 backup remove NAME               forget a target; its data stays readable
 backup skip DIRECTORY            leave out the contents of its files
 backup unskip DIRECTORY          include them again
+backup forget-standby NAME       stop expecting a standby that you have switched off
 backup run                       back up, verify and prune continuously; \`serve\` does this itself
 backup now [NAME]                run one round
 backup prune [NAME]              remove expired points and free their space
@@ -82,6 +84,10 @@ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a prompt. To change it, add the 
       { form: 'remove NAME', run: (name) => this.#remove(name) },
       { form: 'skip DIRECTORY', run: (path) => this.#skip('skip', path) },
       { form: 'unskip DIRECTORY', run: (path) => this.#skip('unskip', path) },
+      {
+        form: 'forget-standby NAME',
+        run: (name) => this.#change({ kind: 'forget-standby', name }, `Forgot the standby ${name}`),
+      },
       { form: 'run', run: () => this.runContinuously() },
       { form: 'now [NAME]', run: (name) => this.backUpNow(name) },
       { form: 'prune [NAME]', run: (name) => this.prune(name) },
@@ -97,15 +103,17 @@ AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a prompt. To change it, add the 
     const { targets, skipped, nowMs } = await this.#overview();
     if (targets.length === 0 && !this.json)
       await this.note('There are no backup targets. To add one: backup add NAME LOCATION');
-    for (const { settings, report, risks = [] } of targets) {
-      const health = backupHealthOf(settings, report, nowMs);
+    for (const target of targets) {
+      const { settings, report, risks = [] } = target;
+      const health = backupHealthOf(target, nowMs);
       const { name, url, everyMs, overdueMs, keep } = settings;
       const kept =
         keep === undefined ? 'all' : `${keep.hourly} hourly, ${keep.daily} daily and ${keep.monthly} monthly`;
       const lines = [
         `${health.isOverdue ? 'OVERDUE: ' : ''}${backupAgeText(health)}; ${sizeText(report.storedBytes ?? 0)} stored`,
         `every ${exactMillis(everyMs)}, overdue after ${exactMillis(overdueMs)}, keeps ${kept} points`,
-        ...backupNotices({ settings, report, risks }, nowMs),
+        ...standbyLines(health),
+        ...backupNotices(target, nowMs),
       ];
       if (this.json) await this.jsonLine({ type: 'backup-target', ...settings, ...report, ...health, risks });
       else

@@ -10,6 +10,7 @@ import { wrapWords } from '../../../base/wrap-words.ts';
 import { fitTable } from '../../core/fit-table.ts';
 import { counted, formatSize } from '../../core/format.ts';
 import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
+import { overdueStandbysOf } from '../../../model/backup.ts';
 import { domainText } from '../../../model/domain.ts';
 import { backupLines, classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
 import { adviceLines } from '../../reports/machine-advice.ts';
@@ -41,7 +42,7 @@ or data has fewer copies than its storage class requires, 5 if there is no leade
       const status = await remote.status(this.signal);
       if (this.json) await this.jsonLine(status);
       else await this.#show(status);
-      if (!this.watch) return headlineOf(status).exit || (status.backups?.some(({ isOverdue }) => isOverdue) || status.domain?.needsAttention ? exitStatus.failed : exitStatus.ok);
+      if (!this.watch) return headlineOf(status).exit || (status.backups?.some(({ isOverdue }) => isOverdue) || overdueStandbysOf(status.backups).length > 0 || status.domain?.needsAttention ? exitStatus.failed : exitStatus.ok);
       await this.run.stdout.flush();
       await this.session.sleep(2 * second, this.signal);
     }
@@ -63,7 +64,7 @@ or data has fewer copies than its storage class requires, 5 if there is no leade
     else if (status.trackers.length === 1 && (status.trackers[0]?.nameCopies ?? 0) > 1) await tell(`names: on the first disk of ${status.trackers[0]?.name}, with a copy on each disk. If the first disk fails, the changes of the last minutes are lost`);
     for (const line of adviceLines(status)) await tell(this.safe(line));
     if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
-    for (const line of backupLines(status)) await tell(line);
+    for (const line of backupLines(status)) await tell(this.safe(line));
     if (status.domain !== undefined) await tell(this.safe(`${status.domain.needsAttention ? 'DOMAIN NEEDS ATTENTION' : 'domain'} ${status.domain.name}: ${domainText(status.domain)}`));
     if (status.encryption !== undefined) for (const line of [`encryption: ${encryptionText(status.encryption)}`, ...status.encryption.notes.map((note) => `  ${note}`)]) await tell(this.safe(line));
     const repair = repairLine(status.repair);

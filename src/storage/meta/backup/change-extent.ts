@@ -3,7 +3,7 @@
 import type { ChangeExtent } from '../../../model/backup.ts';
 import type { OperationKind } from '../../../model/operation.ts';
 import { auditCountFact } from '../core/access/records.ts';
-import { backupsFact, backupsOf } from '../core/backup/records.ts';
+import { backupsFact, backupsOf, standbysFact } from '../core/backup/records.ts';
 import { bodyAt, type Key, tableAt } from '../core/records/key.ts';
 import { sinceIn } from '../core/records/record-parts.ts';
 import { type ChangeRow, changeTable } from '../core/records/records-change.ts';
@@ -58,9 +58,15 @@ const bookkeepingTables: readonly number[] = (
     'backupReport',
   ] as const
 ).map((name) => tableNumbers[name]);
-const bookkeepingFacts = [clockFact, countsFact, horizonFact, feedFact, auditCountFact, eventCursorFact].map(
-  ({ key }) => key('only'),
-);
+const bookkeepingFacts = [
+  clockFact,
+  countsFact,
+  horizonFact,
+  feedFact,
+  auditCountFact,
+  eventCursorFact,
+  standbysFact,
+].map(({ key }) => key('only'));
 
 /** True for rows that change in an idle cluster, or because of the backup itself. They do not justify a new point. */
 function isBookkeeping(key: Key): boolean {

@@ -41,7 +41,7 @@ export function levelOf(command: Command): number {
     case 'expire-leases':
       return 3;
     case 'backup':
-      return 'risk' in command.change ? 6 : 5;
+      return ['risk', 'standby', 'forget-standby'].includes(command.change.kind) ? 6 : 5;
     case 'events':
       return command.change.kind === 'discard' ? 6 : 5;
     case 'recover-stream':

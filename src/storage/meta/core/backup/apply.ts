@@ -14,6 +14,8 @@ import {
   backupsFact,
   backupsOf,
   restoringFact,
+  standbysFact,
+  standbysOf,
 } from './records.ts';
 
 export function applyBackupChange(context: Context, change: BackupChange): void {
@@ -28,6 +30,7 @@ export function applyBackupChange(context: Context, change: BackupChange): void 
       draft.remove(backupReportTable, change.name);
       draft.remove(vaultTable, `backup ${change.name}`);
       removeRisks(context, change.name);
+      removeStandbys(context, change.name);
       return;
     case 'skip':
       if (skipped.length >= limits.backupSkippedMax)
@@ -46,6 +49,21 @@ export function applyBackupChange(context: Context, change: BackupChange): void 
       removeRisks(context, name, risk);
       if (change.state === 'found' && targets.some((each) => each.name === name))
         draft.put(backupRisksFact, 'only', [...(draft.get(backupRisksFact, 'only') ?? []), { name, risk }]);
+      return;
+    }
+    case 'standby': {
+      const { name: target, standby } = change;
+      const others = standbysOf(draft).filter((each) => each.target !== target || each.id !== standby.id);
+      const hasRoom = others.filter((each) => each.target === target).length < limits.standbyReceiptsMax;
+      if (hasRoom && targets.some(({ name }) => name === target))
+        draft.put(standbysFact, 'only', [...others, { target, ...standby }]);
+      return;
+    }
+    case 'forget-standby': {
+      const standbys = standbysOf(draft).map((each) =>
+        each.name === change.name && each.state === 'following' ? { ...each, state: 'forgotten' as const } : each,
+      );
+      if (standbys.length > 0) draft.put(standbysFact, 'only', standbys);
       return;
     }
     case 'finish-restore':
@@ -76,7 +94,7 @@ function setTarget(context: Context, settings: BackupSettings): void {
   const next = old === undefined ? [...targets, settings] : targets.map((each) => (each === old ? settings : each));
   draft.put(backupsFact, 'only', { skipped, targets: next });
   const report = old?.url === settings.url ? draft.get(backupReportTable, settings.name) : undefined;
-  if (report === undefined) removeRisks(context, settings.name);
+  if (report === undefined) for (const remove of [removeRisks, removeStandbys]) remove(context, settings.name);
   const { wallMs } = leaderTimeOf(context);
   draft.put(backupReportTable, settings.name, { addedMs: wallMs, ...report, dueMs: wallMs });
 }
@@ -88,4 +106,10 @@ function removeRisks({ draft }: Context, name: string, risk?: BackupRisk): void 
     ?.filter((each) => each.name !== name || each.risk !== (risk ?? each.risk));
   if (rest?.length === 0) draft.remove(backupRisksFact, 'only');
   else if (rest !== undefined) draft.put(backupRisksFact, 'only', rest);
+}
+
+function removeStandbys({ draft }: Context, name: string): void {
+  const rest = draft.get(standbysFact, 'only')?.filter(({ target }) => target !== name);
+  if (rest?.length === 0) draft.remove(standbysFact, 'only');
+  else if (rest !== undefined) draft.put(standbysFact, 'only', rest);
 }

@@ -11,6 +11,7 @@ import {
   type ConfiguredTarget,
   type KeepPolicy,
 } from '../../../../model/backup.ts';
+import { type StandbyRecord, standbyStates } from '../../../../model/standby.ts';
 import { fact, table } from '../access/records.ts';
 import { utf8 } from '../records/key.ts';
 import type { Since } from '../records/record-parts.ts';
@@ -37,7 +38,9 @@ export type BackupChange =
   /** Absent fields are unchanged. */
   | { readonly kind: 'report'; readonly name: string; readonly report: Omit<BackupReport, 'addedMs'> }
   | { readonly kind: 'finish-restore' }
-  /** Requires format level 6. */
+  /** These three require format level 6. `name` is the target's, except in `forget-standby`. */
+  | { readonly kind: 'standby'; readonly name: string; readonly standby: StandbyRecord }
+  | { readonly kind: 'forget-standby'; readonly name: string }
   | { readonly kind: 'risk'; readonly name: string; readonly risk: BackupRisk; readonly state: 'found' | 'gone' }
   /** This and the following changes are never proposed: trackers apply them while they load a backup. */
   | { readonly kind: 'lose-seeders'; readonly discardedJournals: readonly Ino[] }
@@ -66,6 +69,15 @@ const reportFields = {
   failure: maybe(text),
 };
 
+const standbyFields = {
+  id: hexOf(8),
+  name: text,
+  receiptMs: count(),
+  provedMs: count(),
+  pointMs: count(),
+  state: oneOf(standbyStates),
+};
+
 export const backupChangeShape = kinds<BackupChange>({
   'set-target': { settings: settingsShape },
   'remove-target': { name: text },
@@ -81,6 +93,8 @@ export const backupChangeShape = kinds<BackupChange>({
     ),
   },
   risk: { name: text, risk: oneOf(backupRisks), state: oneOf(['found', 'gone']) },
+  standby: { name: text, standby: struct<StandbyRecord>(standbyFields) },
+  'forget-standby': { name: text },
 });
 
 /** Once it exists, rotation keeps the lasting key. */
@@ -95,6 +109,11 @@ export const backupRisksFact = fact(
   listOf(struct<{ readonly name: string; readonly risk: BackupRisk }>({ name: text, risk: oneOf(backupRisks) })),
 );
 
+type TargetStandby = StandbyRecord & { readonly target: string };
+
+/** Absent while there are none. */
+export const standbysFact = fact(35, listOf(struct<TargetStandby>({ target: text, ...standbyFields })));
+
 /** By the name of the target. */
 export const backupReportTable = table<string, BackupReport>(
   tableNumbers.backupReport,
@@ -106,13 +125,18 @@ export function backupsOf(rows: Rows): BackupsFact {
   return rows.get(backupsFact, 'only') ?? { targets: [], skipped: [] };
 }
 
+export function standbysOf(rows: Rows): readonly TargetStandby[] {
+  return rows.get(standbysFact, 'only') ?? [];
+}
+
 export function targetsOf(rows: Rows): readonly ConfiguredTarget[] {
   return backupsOf(rows).targets.map((settings) => {
     const risks = rows
       .get(backupRisksFact, 'only')
       ?.flatMap(({ name, risk }) => (name === settings.name ? [risk] : []));
     const report = mustExist(rows.get(backupReportTable, settings.name), 'a target has a report');
-    return { settings, report, ...(risks?.length ? { risks } : {}) };
+    const standbys = standbysOf(rows).flatMap(({ target, ...standby }) => (target === settings.name ? [standby] : []));
+    return { settings, report, ...(risks?.length ? { risks } : {}), ...(standbys.length > 0 && { standbys }) };
   });
 }
 
