@@ -2,7 +2,7 @@
 // Nothing else may read process.argv or end the process in the ordinary way.
 
 import { setMaxListeners } from 'node:events';
-import { clusterHelp, generalHelp, joinHelp, roleHelp, serveHelp } from './config/core/help.ts';
+import { clusterHelp, generalHelp, joinHelp, roleHelp, serveHelp, standbyHelp } from './config/core/help.ts';
 import type { OptionProblem } from './config/core/parse.ts';
 import { readRoleOptions, roleNames } from './config/core/role-options.ts';
 import { versionLine } from './model/program-version.ts';
@@ -21,12 +21,13 @@ setMaxListeners(0);
 async function main(argv: readonly string[]): Promise<number> {
   const [first] = argv;
   const asksHelp = argv.includes('--help') || argv.includes('-h');
-  const isServer = isRole(argv) || ['cluster', 'serve', 'join', 'service', 'csi', 'kubernetes', 'prepare-disks'].includes(first ?? '');
+  const isServer = isRole(argv) || ['cluster', 'serve', 'standby', 'join', 'service', 'csi', 'kubernetes', 'prepare-disks'].includes(first ?? '');
   if (isServer && !asksHelp && process.platform !== 'linux') return showUsage('offshore: servers require Linux. Run them on a Linux machine, and connect from this one with: offshore login URL\n');
   if (isRole(argv)) return asksHelp ? showRoleHelp(argv) : runRoles(argv);
   if (first === undefined) return showUsage(generalHelp);
   if (first === 'cluster') return argv.length === 1 ? showUsage(clusterHelp) : asksHelp ? show(clusterHelp) : (await import('./roles/local-cluster/run-cluster.ts')).runCluster(argv.slice(1));
   if (first === 'serve' || first === 'join' || first === 'service') return asksHelp ? show(first === 'serve' ? serveHelp : joinHelp) : (await import('./roles/join/run-join.ts')).runJoin(argv);
+  if (first === 'standby') return asksHelp ? show(standbyHelp) : (await import('./roles/join/run-join.ts')).runJoin(argv);
   if (first === 'csi' || first === 'kubernetes') return (await import('./roles/kubernetes-bundle.ts')).runKubernetesBundle(argv);
   if (first === 'prepare-disks') return (await import('./roles/local-cluster/prepare-disks.ts')).prepareDisks(argv.slice(1));
   if (first === 'health') return (await import('./roles/health-probe/health-probe.ts')).runHealthProbe(argv.slice(1));

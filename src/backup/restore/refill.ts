@@ -16,16 +16,27 @@ export interface RefillResult {
   readonly missingBytes: number;
 }
 
-export async function refillCluster(
-  {
-    files,
-    repository,
-    onProgress,
-  }: { readonly files: RemoteFiles; readonly repository: Repository; readonly onProgress: (bytesDone: number) => void },
+export interface RefillOptions {
+  readonly files: RemoteFiles;
+  readonly repository: Repository;
+  readonly onProgress: (bytesDone: number) => void;
+  /** `skip`: a chunk with too few copies is left to healing if it can be read, which saves its download. */
+  readonly readable?: 'skip';
+}
+
+export async function refillCluster(options: RefillOptions, signal: AbortSignal): Promise<RefillResult> {
+  const { files } = options;
+  const result = await storeLackingChunks(options, signal);
+  if ((await files.status(signal)).restoring) await files.backups.change({ kind: 'finish-restore' }, signal);
+  return result;
+}
+
+export async function storeLackingChunks(
+  { files, repository, onProgress, readable }: RefillOptions,
   signal: AbortSignal,
 ): Promise<RefillResult> {
   const { backups } = files;
-  const { seeders, restoring } = await files.status(signal);
+  const { seeders } = await files.status(signal);
   const seedersUp = seeders.filter(({ state }) => state === 'up').length;
   await repository.index.refresh(signal);
   let [storedBytes, missingBytes, seedersNeeded] = [0, 0, 0];
@@ -35,6 +46,7 @@ export async function refillCluster(
     return needed <= seedersUp;
   };
   const store = async (listed: ListedChunk, inner: AbortSignal): Promise<void> => {
+    if (readable === 'skip' && (await backups.canReadChunk(listed, inner))) return;
     const bytes = await repository.read({ id: listed.chunk, bytes: listed.bytes }, inner);
     if (bytes === undefined) {
       // A chunk that is newer than the backup may only have too few copies, which healing corrects.
@@ -58,6 +70,5 @@ export async function refillCluster(
     const message = `Some files require ${countText(seedersNeeded, 'seeder')}, but ${countText(seedersUp, 'is', 'are')} up`;
     throw new OffshoreError('too-few-copies', { hint: 'Add disks, and run this command again.' }, { message });
   }
-  if (restoring) await backups.change({ kind: 'finish-restore' }, signal);
   return { storedBytes, missingBytes };
 }

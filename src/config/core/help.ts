@@ -15,6 +15,7 @@ Usage:
   offshore cluster up|down|status …  run a cluster on this machine
   offshore join                      join a cluster as a node, using an invitation
   offshore service add               run serve or join as a systemd service
+  offshore standby DIRECTORY         check or promote a standby at a second site
   offshore --role=tracker …          run a tracker
   offshore --role=seeder …           run a seeder
   offshore --role=gateway …          run a gateway: the console, WebDAV and links
@@ -31,6 +32,21 @@ Examples:
   offshore cluster up --detach
   offshore put -r photos /photos
   OFFSHORE_TRACKER=http://10.0.0.1:7001,http://10.0.0.2:7001 offshore ls /photos
+`;
+
+export const standbyHelp = `offshore standby: check or promote the standby on this machine
+
+Usage:
+  offshore standby [status] [--json] DIRECTORY   show when it last proved itself
+  offshore standby update [--json] DIRECTORY     fetch the newest point now
+  offshore standby promote [OPTION…] DIRECTORY   make it the cluster
+
+A standby is started with "offshore serve --standby TARGET DIRECTORY…". status and
+update exit with 1 unless it is running and its last cycle was complete.
+
+Options of promote:
+  --yes     do not ask for confirmation
+  --force   promote although the first site seems to be alive
 `;
 
 export const serveHelp = `offshore serve: store files on this machine, alone or with others
@@ -56,6 +72,7 @@ Examples:
   sudo offshore service add /mnt/disk1/offshore /mnt/disk2/offshore
   sudo offshore service add --join /srv/offshore
   sudo offshore service add --recover /srv/offshore
+  sudo offshore service add --standby https://s3.example.org/bucket /srv/offshore
 `;
 
 export const joinHelp = `offshore join: add this machine to a closed cluster as a node

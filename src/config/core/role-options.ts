@@ -42,6 +42,8 @@ export interface TrackerOptions extends Invited {
   readonly unlockFile?: string | undefined;
   /** A joining tracker asks the leader to add it, instead of waiting for `tracker add`. */
   readonly requestsSeat?: true;
+  /** It is read-only, and runs only the duties that keep chunks in place. */
+  readonly isStandby?: true;
   /** The first write waits for no more seeders than this. */
   readonly expectedSeeders?: number;
   readonly data: string;

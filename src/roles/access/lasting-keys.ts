@@ -23,6 +23,10 @@ export function trackerBackupKeyOf(secret: ClusterSecret): DiskKey {
   return derive(secret.lastingKey(), 'tracker backup');
 }
 
+export function standbyKeyOf(secret: ClusterSecret): DiskKey {
+  return derive(secret.lastingKey(), 'standby');
+}
+
 export function retireLastingKey({
   old,
   next,

@@ -51,6 +51,8 @@ export interface MachineHooks extends Pick<RoleDeps, 'provisioned'> {
   readonly background: (log: Logger, signal: AbortSignal) => Promise<void>;
   /** Runs while the roles do, ready or not. They restart when it resolves. */
   readonly watch: (tracker: LocalTracker | undefined, log: Logger, signal: AbortSignal) => Promise<void>;
+  /** For the log. By default, an address has changed. */
+  readonly restartReason?: string;
   /** Whether the roles are to start again after this failure of the tracker. Asked only once they have been ready. */
   readonly restartsAfter: (error: unknown, tracker: LocalTracker | undefined) => boolean;
   /** Gives a role's error the remedy for a whole machine. */
@@ -181,7 +183,7 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock, l
       boundYoungGeneration();
       if (machine !== undefined) {
         const { signal } = lifecycle.own('network', new AbortController(), (each) => each.abort());
-        machine.watch(tracker, log, signal).then(() => restart('an address has changed'), (error: unknown) => signal.aborted || fail({ kind: 'failed', role: 'process', error }));
+        machine.watch(tracker, log, signal).then(() => restart(machine.restartReason ?? 'an address has changed'), (error: unknown) => signal.aborted || fail({ kind: 'failed', role: 'process', error }));
       }
       await Promise.all(ready);
       wasReady = true;

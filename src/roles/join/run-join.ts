@@ -11,15 +11,17 @@ import { saveInvitation } from '../access/node-identity.ts';
 import { runDaemon } from '../daemon/daemon.ts';
 import { ownProgram } from '../local-cluster/node-process.ts';
 import { addServeService, serve } from '../serve/run-serve.ts';
+import { standbyCommand } from '../serve/standby/standby-command.ts';
 import { ignoredVariables, type NewNode, planNewNode } from './new-node.ts';
 import { frontendOptionsOf, serviceOf, serviceText, serviceUser, unitName } from './service-unit.ts';
 import { prepareServiceUser, runTool, serviceUserMust, startService } from './systemd.ts';
 
-/** `argv` begins with `join`, `serve` or `service`. */
+/** `argv` begins with `join`, `serve`, `service` or `standby`. */
 export async function runJoin([command = '', ...argv]: readonly string[]): Promise<number> {
   try {
     if (command === 'join') return await join(await plan(command, argv));
     if (command === 'serve') return await serve(argv);
+    if (command === 'standby') return await standbyCommand(argv);
     const [verb, ...options] = argv;
     if (verb !== 'add')
       throw new OffshoreError(

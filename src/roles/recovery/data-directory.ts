@@ -13,7 +13,7 @@ const retiring = 'retiring';
 /** `build` fills an empty directory. Returns where the old contents are. */
 export async function replaceContents(
   data: string,
-  build: (directory: string) => Promise<void>,
+  build: (directory: string) => Promise<unknown>,
 ): Promise<string | undefined> {
   const files = nodeFileIo();
   await files.removeFolder(`${data}/${building}`);

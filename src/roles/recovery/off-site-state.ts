@@ -4,6 +4,8 @@ import { within } from '../../async/deadline.ts';
 import { openConfigured } from '../../backup/open-backup.ts';
 import { selectPoint, readPointState } from '../../backup/restore/read-point.ts';
 import { RestoreRepository } from '../../backup/restore/restore-repository.ts';
+import type { Point } from '../../backup/store/points.ts';
+import type { Repository } from '../../backup/store/repository.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
@@ -11,6 +13,7 @@ import { decodeBackupHeader } from '../../protocol/backup-file.ts';
 import type { TargetSecrets } from '../../protocol/backup-target-api.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { backupsOf } from '../../storage/meta/core/backup/records.ts';
+import type { MetaMachine } from '../../storage/meta/machine.ts';
 import { backupDeps } from '../backup/targets.ts';
 import { toSecretResponse } from '../tracker/access/secret-api.ts';
 import { Vault } from '../tracker/access/vault.ts';
@@ -25,7 +28,7 @@ export async function withNewerPoint(
   scratch: Scratch,
 ): Promise<FoundState> {
   const { rows } = state.machine;
-  const vault = new Vault({ secrets: { of: ({ key }) => (key === secret.authority.key ? secret : undefined) } });
+  const vault = vaultOf(secret);
   const { signal } = new AbortController();
   let newest = state;
   for (const { name, url } of backupsOf(rows).targets.filter((each) => each.state === 'active')) {
@@ -39,14 +42,7 @@ export async function withNewerPoint(
       );
       if (point.index <= newest.machine.progress().index) continue;
       const [source, header] = [`the backup ${name}`, decodeBackupHeader(point.header)];
-      const rowsOf = async function* (): AsyncIterable<Uint8Array> {
-        for await (const block of readPointState(repository, point, signal)) yield block.rows;
-      };
-      const machine = await openStoredState(
-        { source, header, pages: () => pagesOfBlocks(rowsOf()) },
-        async () => [],
-        scratch,
-      );
+      const machine = await openPointState({ repository, point, source }, scratch, signal);
       const secrets = [
         ...state.secrets,
         ...[ClusterSecret.parse(point.secret.number, point.secret.secret) ?? []].flat(),
@@ -58,4 +54,20 @@ export async function withNewerPoint(
     }
   }
   return newest;
+}
+
+export function openPointState(
+  { repository, point, source }: { readonly repository: Repository; readonly point: Point; readonly source: string },
+  scratch: Scratch,
+  signal: AbortSignal,
+): Promise<MetaMachine> {
+  async function* rowsOf(): AsyncIterable<Uint8Array> {
+    for await (const block of readPointState(repository, point, signal)) yield block.rows;
+  }
+  const header = decodeBackupHeader(point.header);
+  return openStoredState({ source, header, pages: () => pagesOfBlocks(rowsOf()) }, async () => [], scratch);
+}
+
+export function vaultOf(secret: ClusterSecret): Vault {
+  return new Vault({ secrets: { of: ({ key }) => (key === secret.authority.key ? secret : undefined) } });
 }

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { mustExist } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { listText, sizeText } from '../../base/human-format.ts';
-import type { NodeId } from '../../base/ids.ts';
+import type { LogIndex, NodeId } from '../../base/ids.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { silentLog } from '../../observe/log.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
@@ -158,10 +158,11 @@ async function missingContentsText(
   return `${sizeText(bytes)} of contents are not on these disks. They come back ${source}; \`offshore fsck\` names the files.`;
 }
 
-async function buildTracker(
+/** Returns the index at which its log begins. */
+export async function buildTracker(
   options: Parameters<typeof continueCluster>[0],
   secret: ClusterSecret | undefined,
-): Promise<void> {
+): Promise<LogIndex> {
   const tracker = { data: options.folder, id: options.name };
   const secrets = new SecretStore(options.folder);
   const isEncrypted = options.from.machine.rows.get(encryptionFact, 'only') !== undefined;
@@ -175,7 +176,7 @@ async function buildTracker(
     const fact = rows.get(accessFact, 'only');
     if (fact !== undefined) node?.list.update(trustOf(rows, fact));
   };
-  await continueCluster(
+  return continueCluster(
     { ...options, finish },
     { files: nodeFileIo(), openKv: openWithKeys(diskKeys), sha256: sha256Of, clock: nodeClock, drawIncarnation },
   );

@@ -1,4 +1,4 @@
-// What `--recover` asks on the terminal, or reads from a pipe.
+// What `--recover` and a standby ask on the terminal, or read from a pipe.
 
 import { OffshoreError } from '../../base/errors.ts';
 import { readPrivate } from '../../platform/private-files.ts';
@@ -11,7 +11,7 @@ export class RecoveryDialog {
   readonly #trackers: readonly string[];
   readonly #backupFile: string | undefined;
   readonly #source = new StreamSource(process.stdin);
-  readonly #input = openStdin(process.stdin, {
+  readonly input = openStdin(process.stdin, {
     pull: this.#source.pull,
     write: async (text) => void process.stderr.write(text),
   });
@@ -29,7 +29,7 @@ export class RecoveryDialog {
     const text = named
       ? readPrivate(named)
       : ((this.#backupFile && readPrivate(`${this.#backupFile}.secret`)) ??
-        (await readPasted(this.#input, 'Paste the cluster secret: ', new AbortController().signal)));
+        (await readPasted(this.input, 'Paste the cluster secret: ', new AbortController().signal)));
     if (text) return text;
     throw new OffshoreError(
       'bad-option',
@@ -41,7 +41,7 @@ export class RecoveryDialog {
   async mustConfirm(question: string, isConfirmed: boolean): Promise<void> {
     if (isConfirmed) return;
     const { signal } = new AbortController();
-    const answer = await this.#input.nextLine({ prompt: `${question} (y/N) `, echo: 'on', signal });
+    const answer = await this.input.nextLine({ prompt: `${question} (y/N) `, echo: 'on', signal });
     if (/^y(?:es)?$/i.test(answer?.trim() ?? '')) return;
     throw new OffshoreError(
       'bad-option',

@@ -11,11 +11,16 @@ import type { FileIo } from '../../storage/file-io.ts';
 
 export class Scratch {
   readonly #closers: (() => Promise<unknown>)[] = [];
+  readonly #parent: string;
   #root: string | undefined;
   #count = 0;
 
+  constructor(parent = tmpdir()) {
+    this.#parent = parent;
+  }
+
   async directory(): Promise<string> {
-    this.#root ??= await mkdtemp(`${tmpdir()}/offshore-`);
+    this.#root ??= await mkdtemp(`${this.#parent}/offshore-`);
     this.#count += 1;
     await mkdir(`${this.#root}/${this.#count}`);
     return `${this.#root}/${this.#count}`;

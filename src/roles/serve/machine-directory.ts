@@ -33,6 +33,8 @@ const machineFile = v.object({
   invitation: v.optional(v.string()),
   /** It has recovered the cluster, and has not yet looked for missing contents in the backups. */
   isRefillDue: v.optional(v.literal(true)),
+  /** While it follows a backup, its tracker's directory is disposable. */
+  standby: v.optional(v.picklist(['following', 'promoted'])),
 });
 export type MachineFile = TypeOf<typeof machineFile>;
 

@@ -46,8 +46,12 @@ export interface Machine extends MachineLayout {
   readonly unlockSecret?: ClusterSecret | undefined;
 }
 
-/** `found`: where the other trackers were seen before a restart. */
-export async function prepareMachine(options: ServeOptions, found: readonly FoundTracker[] = []): Promise<Machine> {
+/** `found`: where the other trackers were seen before a restart. `rebuild` gives a standby its next tracker. */
+export async function prepareMachine(
+  options: ServeOptions,
+  found: readonly FoundTracker[] = [],
+  rebuild?: (nodes: readonly MachineNode[]) => Promise<Recovery>,
+): Promise<Machine> {
   const { home, file, disks, warnings } = surveyDirectories(options);
   const trackerData = `${home}/tracker`;
   const hasChunks = disks.some((disk) => readSeederDisk(seederDirectoryOf(disk)) !== undefined);
@@ -70,7 +74,9 @@ export async function prepareMachine(options: ServeOptions, found: readonly Foun
   const planned = machineRoles({ ...base, peers: [], tracker: 'found' }, options);
   const nodes = planned.map(({ role, options: { id, advertise: url, data = '' } }) => ({ role, name: id, url, data }));
   const beforeAsking = () => mustBeAbleToListen(planned, options);
-  const recovery = recovers ? await recoverMachine({ ...base, trust, nodes, beforeAsking }, options) : undefined;
+  const recovery = await (recovers
+    ? recoverMachine({ ...base, trust, nodes, beforeAsking }, options)
+    : rebuild?.(nodes));
   await beforeAsking();
   await finishReplacement(trackerData);
 
@@ -134,7 +140,7 @@ export async function prepareMachine(options: ServeOptions, found: readonly Foun
 }
 
 /** The cluster's list of nodes decides, because `machine rename` changes only that. */
-function machineNameFor(
+export function machineNameFor(
   {
     home,
     file,

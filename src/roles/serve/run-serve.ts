@@ -1,8 +1,10 @@
 // `offshore serve` runs all roles of one machine in one process. `offshore service add DIRECTORY…` installs the same as a
 // systemd service.
 
+import { rm } from 'node:fs/promises';
 import { mustExist } from '../../base/assert.ts';
 import { isOffshoreError } from '../../base/errors.ts';
+import { shellWord } from '../../base/shell-word.ts';
 import type { ClusterSecret } from '../../security/cluster-secret.ts';
 import type { FoundTracker } from '../access/find-trackers.ts';
 import { runDaemon, type MachineHooks, restartCode } from '../daemon/daemon.ts';
@@ -16,7 +18,10 @@ import { surveyDirectories } from './machine-directory.ts';
 import { watchNetwork } from './machine-network.ts';
 import { removePendingRestore, unlockRestoredService } from './machine-restore.ts';
 import { type Machine, prepareMachine } from './prepare-machine.ts';
-import { parseServeOptions, serviceArguments, type ServeOptions } from './serve-options.ts';
+import { parseServeOptions, serveError, serviceArguments, type ServeOptions } from './serve-options.ts';
+import { openStandby } from './standby/open-standby.ts';
+import { runStandby } from './standby/run-standby.ts';
+import { StandbyFiles } from './standby/standby-files.ts';
 import { updatePublicUrl, welcomeText } from './welcome.ts';
 
 export async function serve(argv: readonly string[]): Promise<number> {
@@ -24,7 +29,12 @@ export async function serve(argv: readonly string[]): Promise<number> {
   const provision = readS3Provision(process.env);
   // A closed pipe must not stop the server.
   process.stdout.on('error', () => undefined);
-  let machine = await prepareMachine(options);
+  const standby = await openStandby(options);
+  if (standby === undefined && options.standby !== undefined)
+    warn('--standby is ignored, because this machine was promoted.');
+  const first = await (standby === undefined ? prepareMachine(options) : runStandby(standby, options));
+  if (typeof first === 'number') return first;
+  let machine = first;
   for (const warning of machine.warnings) warn(warning);
   for (;;) {
     const end = await runMachine(machine, options, provision);
@@ -46,6 +56,7 @@ async function runMachine(machine: Machine, options: ServeOptions, provision: S3
     removePendingRestore(machine.home);
     if (provision !== undefined) await provisionS3(machine, provision).catch(warnOf).finally(onProvisioned);
     await updatePublicUrl(machine, options);
+    await rm(new StandbyFiles(machine.home).directory, { recursive: true, force: true });
     process.stdout.write(await welcomeText(machine, options));
   };
   let restart:
@@ -96,6 +107,10 @@ export async function addServeService(argv: readonly string[]): Promise<number> 
     return 0;
   }
   prepareServiceUser(options.certificate);
+  if ((file === undefined ? options.standby : file.standby) !== undefined && file?.standby !== 'promoted')
+    return addStandbyService(service, options);
+  if (options.standby !== undefined)
+    throw serveError(`--standby requires empty directories, but ${home} already has a cluster`);
   const prepare = (): Promise<Machine> => prepareMachine(options);
   const machine = await (file === undefined && !options.recover && !options.join
     ? prepare()
@@ -110,6 +125,19 @@ export async function addServeService(argv: readonly string[]): Promise<number> 
   );
   if (provision !== undefined) await provisionS3(machine, provision);
   process.stdout.write(`Started ${service.name}, which also starts at boot.\n${await welcomeText(machine, options)}`);
+  return 0;
+}
+
+/** The unit does not name the target, so the same unit runs the cluster after a promotion. */
+async function addStandbyService(service: Service, options: ServeOptions): Promise<number> {
+  await whileStopped(service.name, async () => {
+    if ((await openStandby(options))?.startsUnattended === false)
+      throw serveError('The standby of an encrypted cluster requires --unlock-file to run as a service');
+  });
+  for (const directory of options.directories) giveToServiceUser(directory);
+  startService(service);
+  const command = `sudo offshore standby ${shellWord(service.required[0] ?? '')}`;
+  process.stdout.write(`Started ${service.name} as a standby, which also starts at boot. To check it: ${command}\n`);
   return 0;
 }
 

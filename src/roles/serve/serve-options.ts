@@ -31,6 +31,8 @@ export function parseServeOptions(argv: readonly string[]): ServeOptions {
   if ((chain === undefined) !== (key === undefined))
     throw serveError('--certificate and --certificate-key must be used together');
   if (values.recover && values.join) throw serveError('--recover cannot be used with --join');
+  if (values['standby-ping'] !== undefined && values.standby === undefined)
+    throw serveError('--standby-ping requires --standby');
   if (values.yes && !values.recover) throw serveError('--yes requires --recover');
   if (given.words.length === 0 || given.words.includes(''))
     throw serveError('A directory for the data is required, such as: offshore serve ~/offshore');

@@ -23,10 +23,12 @@ export class Proposer {
   readonly time: Timekeeper;
   readonly #raft: TrackerRaft;
   readonly #age: ClusterAgeCounter;
+  readonly #mustAllow: ((command: Command) => void) | undefined;
   #witnessPauses = 0;
 
-  constructor(deps: { readonly raft: TrackerRaft; readonly clock: Clock } & Pick<TimekeeperDeps, 'peerClocks'>) {
+  constructor(deps: { readonly raft: TrackerRaft; readonly clock: Clock; readonly mustAllow?: ((command: Command) => void) | undefined } & Pick<TimekeeperDeps, 'peerClocks'>) {
     this.#raft = deps.raft;
+    this.#mustAllow = deps.mustAllow;
     this.#age = new ClusterAgeCounter(deps);
     this.time = new Timekeeper({
       ...deps, clusterAge: () => this.clusterAge(), append: (time, command, signal) => deps.raft.propose(encodeEntry(time, [encodeCommand(command)]), signal, 'frees'),
@@ -35,6 +37,7 @@ export class Proposer {
 
   /** One entry; one result a command, in order. Throws what `RaftNode.propose` throws. */
   async propose(wanted: readonly Command[], signal: AbortSignal, urgency: ProposalUrgency = 'ordinary'): Promise<Committed<readonly CommandResult[]>> {
+    if (this.#mustAllow !== undefined) wanted.forEach(this.#mustAllow);
     if (this.#raft.leadership() === undefined) await this.#mustLead(signal);
     if (this.time.isReviewDue) await this.time.review(signal);
     const level = metaMachine(this.#raft).level();

@@ -15,11 +15,14 @@ interface Seen {
 
 export class StrayWatch {
   readonly #proposer: Pick<Proposer, 'clusterAge'>;
+  readonly #isComplete: (() => boolean) | undefined;
   #term: Term | undefined;
   /** Oldest first. */
   #seen: Seen[] = [];
 
-  constructor(deps: { readonly proposer: Pick<Proposer, 'clusterAge'> }) {
+  /** `isComplete`: this is a standby that has all chunks of its point, and no longer needs those of the one before. */
+  constructor(deps: { readonly proposer: Pick<Proposer, 'clusterAge'>; readonly isComplete?: () => boolean }) {
+    this.#isComplete = deps.isComplete;
     this.#proposer = deps.proposer;
   }
 
@@ -41,6 +44,6 @@ export class StrayWatch {
     const now = this.#proposer.clusterAge();
     const marked = await queries.strayBounds(now);
     const seen = this.#seen.findLast((each) => each.age <= now - marked.graceMs)?.index ?? 0;
-    return { ...marked, aged: Math.max(marked.aged, seen) as LogIndex };
+    return { ...marked, aged: Math.max(marked.aged, seen) as LogIndex, ...(this.#isComplete?.() && { kept: 0 as LogIndex }) };
   }
 }

@@ -98,6 +98,8 @@ import { peerClocks, ClockDuty, mountClockApi } from './time/clock-duty.ts';
 import { TrackerStores } from './logged/tracker-stores.ts';
 import { BodyEraser } from './logged/body-eraser.ts';
 import { BodyMover } from './logged/body-mover.ts';
+import { mustSuitStandby, standbyDuties } from './standby-rules.ts';
+import { restoringFact } from '../../storage/meta/core/backup/records.ts';
 import { takesBodies } from './logged/takes-bodies.ts';
 
 /** What only a process or a simulated one can give. */
@@ -141,7 +143,7 @@ export interface RunningTracker {
   readonly ended: Promise<void>;
 }
 
-export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders' | 'found' | 'nameCopyDirectories'> & TrackerTuning, ports: RoleDeps & TrackerPorts): Promise<Tracker> {
+export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'restoredSeeders' | 'chunks' | 'requestsSeat' | 'expectedSeeders' | 'found' | 'nameCopyDirectories' | 'isStandby'> & TrackerTuning, ports: RoleDeps & TrackerPorts): Promise<Tracker> {
   const { clock, log, metrics, identity, lock } = ports;
   const stores = new TrackerStores({ data: options.data, prewrittenBytes: options.prewrittenBytes ?? limits.prewrittenBytes }, ports);
   const encryption = identity && lock && new TrackerEncryption(options, { ...ports, openKv: stores.open, identity, lock });
@@ -182,7 +184,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   raft.failed.then(failAs, () => undefined);
 
   const roster = new Roster({ clock, tell: (news) => wakeUps.notify(news) });
-  const proposer = new Proposer({ raft, clock, peerClocks: (signal) => peerClocks({ ...deps, raft }, signal) });
+  const proposer = new Proposer({ raft, clock, mustAllow: options.isStandby && mustSuitStandby, peerClocks: (signal) => peerClocks({ ...deps, raft }, signal) });
   const witness = new Witness(options, { ...deps, raft, fail: failAs });
   const recovery: StreamRecovery = new StreamRecovery({ ...deps, raft, proposer, witness });
   const recalls = new TreeRecalls({ raft, proposer, wakeUps, clock });
@@ -190,7 +192,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const { gate, credentialManager, secretManager } = access;
   const nameCopies = options.nameCopyDirectories && new NameCopies(options.nameCopyDirectories, { ...deps, raft, secretManager });
   const layouts = new LayoutMemo();
-  const strays = new StrayWatch({ proposer });
+  const strays = new StrayWatch({ proposer, isComplete: () => options.isStandby === true && metaMachine(raft).rows.get(restoringFact, 'only') === undefined });
   const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout, options.expectedSeeders);
   const roomMaker = new SpaceReclaimer({ raft, proposer, roster, clock, log });
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, reclaimer: roomMaker });
@@ -206,7 +208,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     new EventQueuer({ raft, proposer, backlogs: access.eventSender.backlogs }),
     access.eventSender, new EncryptionDuty(encryptionDeps), new ClockDuty({ ...deps, raft, proposer }), new BodyMover({ ...deps, raft, proposer, layouts, rebalancer, roster }),
     ...domain.duties,
-  ];
+  ].filter(({ name }) => !options.isStandby || standbyDuties.includes(name));
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
   mountNodeRoutes(app, {

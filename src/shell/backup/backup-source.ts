@@ -13,10 +13,10 @@ import { localRules, resolveLocal } from '../files/local-paths.ts';
 import type { ShellSession } from '../session.ts';
 import type { Input } from '../streams/input.ts';
 import { readPasted } from '../text/pasted-text.ts';
-import { askCredentials, readNamedFile } from './remote-credentials.ts';
+import { askCredentials, readNamedFile, type Variables } from './remote-credentials.ts';
 
-export interface BackupSourceDeps {
-  readonly session: ShellSession;
+export interface BackupSourceDeps<Session = ShellSession> {
+  readonly session: Session;
   readonly input: Input;
   readonly signal: AbortSignal;
 }
@@ -25,7 +25,7 @@ export function isTargetName(typed: string): boolean {
   return /^[\w-]+$/.test(typed);
 }
 
-export function locationOf(session: ShellSession, typed: string): string {
+export function locationOf(session: Variables, typed: string): string {
   if (typed === '' || (!hasDrive(typed) && /^[a-z]+:\/\/[^/]*@|^(?!https?:\/\/)[a-z][\w+.-]*:/i.test(typed)))
     throw new UsageProblem(
       'the location must be a directory, or a URL such as https://HOST/BUCKET/PREFIX without a key in it',
@@ -43,7 +43,10 @@ function hasDrive(location: string): boolean {
   return localRules === 'windows' && /^[a-z]:/i.test(location);
 }
 
-export async function addressOf(url: string, { session, input, signal }: BackupSourceDeps): Promise<TargetAddress> {
+export async function addressOf(
+  url: string,
+  { session, input, signal }: BackupSourceDeps<Variables>,
+): Promise<TargetAddress> {
   return isUrl(url) ? { url, credentials: await askCredentials(session, { url, input }, signal) } : { url };
 }
 
@@ -70,7 +73,10 @@ export async function openNamedBackup(
   return tools.openWithSecret(address, () => askSecret('a backup', deps), signal);
 }
 
-export async function askSecret(what: string, { session, input, signal }: BackupSourceDeps): Promise<string> {
+export async function askSecret(
+  what: string,
+  { session, input, signal }: BackupSourceDeps<Variables>,
+): Promise<string> {
   if (session.lookup('OFFSHORE_SECRET_FILE')) return readNamedFile(session, 'OFFSHORE_SECRET_FILE', signal);
   const pasted = await readPasted(input, 'Paste the cluster secret: ', signal);
   if (pasted !== '') return pasted;

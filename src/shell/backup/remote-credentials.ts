@@ -13,8 +13,10 @@ import { resolveLocal } from '../files/local-paths.ts';
 import type { ShellSession } from '../session.ts';
 import type { Input } from '../streams/input.ts';
 
+export type Variables = Pick<ShellSession, 'lookup' | 'localCwd'>;
+
 export async function askCredentials(
-  session: ShellSession,
+  session: Variables,
   { url, input }: { readonly url: string; readonly input: Input },
   signal: AbortSignal,
 ): Promise<RemoteCredentials> {
@@ -48,11 +50,11 @@ export async function askCredentials(
 }
 
 /** The text of the file that a variable names. */
-export async function readNamedFile(session: ShellSession, variable: string, signal: AbortSignal): Promise<string> {
+export async function readNamedFile(session: Variables, variable: string, signal: AbortSignal): Promise<string> {
   return decodeTextFile(await readNamedBytes(session, variable, signal)) ?? '';
 }
 
-async function readNamedBytes(session: ShellSession, variable: string, signal: AbortSignal): Promise<Uint8Array> {
+async function readNamedBytes(session: Variables, variable: string, signal: AbortSignal): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   try {
     for await (const part of readLocal(

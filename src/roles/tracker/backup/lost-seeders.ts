@@ -33,10 +33,7 @@ export async function adaptToLostSeeders(
       {},
       { message: '--seeders=lost requires a file from `offshore backup fetch`' },
     );
-  const apply: Apply = (command) => {
-    const { index, term } = machine.progress();
-    return machine.apply([{ index: (index + 1) as LogIndex, term, data: encodeEntry(time, [encodeCommand(command)]) }]);
-  };
+  const apply: Apply = (command) => applyCommand(machine, time, command);
   const { skipped } = backupsOf(rows);
   const leased = machine.treeLeases().map(({ top }) => top);
   const discardedJournals = leased.filter((top) => isSkippedPath(skipped, lastPathOf(rows, top)));
@@ -52,6 +49,12 @@ export async function adaptToLostSeeders(
     }
   });
   await apply({ kind: 'collect-now', what: 'chunks' });
+}
+
+/** Outside any log. */
+export function applyCommand(machine: MetaMachine, time: Omit<Entry, 'commands'>, command: Command): Promise<unknown> {
+  const { index, term } = machine.progress();
+  return machine.apply([{ index: (index + 1) as LogIndex, term, data: encodeEntry(time, [encodeCommand(command)]) }]);
 }
 
 async function removeSkippedFiles(view: PinnedView, apply: Apply, operation: OperationId): Promise<void> {

@@ -59,20 +59,23 @@ export async function applyLogTail(machine: MetaMachine, log: SalvagedLog): Prom
     );
 }
 
-/** `folder` must have no log yet. `finish` may read the first state. */
+/** `folder` must have no log yet. `finish` may read the first state. Returns the index at which the log begins. */
 export async function continueCluster(
   options: TrackerAddress & {
     readonly folder: string;
     readonly from: ContinuedState;
     readonly disks: readonly string[] | undefined;
+    /** For seeders that have known another tracker since the state. */
+    readonly indexMin?: LogIndex;
     readonly finish?: (rows: Rows) => void;
   },
   deps: ContinueClusterDeps,
-): Promise<void> {
+): Promise<LogIndex> {
   const { folder, name, url, from, disks } = options;
   const identity = await openIdentity({ folder, name }, deps);
   const old = from.machine.progress();
-  const at = { index: restoredIndex(old.index, identity.drawnMs), term: old.term };
+  const index = Math.max(restoredIndex(old.index, identity.drawnMs), options.indexMin ?? 0) as LogIndex;
+  const at = { index, term: old.term };
   const id = recoveredId(decodeClusterConfig(old.confState).nextId, at.index);
   const members = [{ id, name, url, incarnation: identity.incarnation }];
   const founding = encodeRestoring({ before: from.founding, members, backup: 'recovered', at });
@@ -101,6 +104,7 @@ export async function continueCluster(
   const log = await openLog(folder, deps.openKv);
   await log.write(first).finally(() => log.close());
   await markJoined(folder, identity, { cluster, id }, deps.files);
+  return index;
 }
 
 async function applyWitnessedRecords(

@@ -1,0 +1,146 @@
+// The two halves of a standby's cycle: fetching the newest point's metadata, and, once a tracker runs with it, its chunks.
+// Only then does the point replace the kept one, and only after that is anything deleted.
+
+import { sleep } from '../../../async/sleep.ts';
+import { readPointState, selectPoint } from '../../../backup/restore/read-point.ts';
+import { storeLackingChunks } from '../../../backup/restore/refill.ts';
+import { writeReceipt } from '../../../backup/standby-receipts.ts';
+import { serialOf } from '../../../backup/store/objects.ts';
+import type { Point } from '../../../backup/store/points.ts';
+import { hintOf, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import { sizeText } from '../../../base/human-format.ts';
+import { limits } from '../../../base/limits.ts';
+import type { RemoteFiles } from '../../../client/remote-files.ts';
+import { nodeClock } from '../../../platform/node-clock.ts';
+import { backupDeps } from '../../backup/targets.ts';
+import { deliver } from '../../gateway/alarms/deliver.ts';
+import type { CachedRepository } from './block-cache.ts';
+import { isEncryptedPoint } from './open-standby.ts';
+import { pointText, type StandbyFiles } from './standby-files.ts';
+import { type FirstSite, type StandbyState, withSecret } from './standby-state.ts';
+
+export interface StandbyCycleDeps {
+  readonly state: StandbyState;
+  readonly repository: CachedRepository;
+  readonly files: StandbyFiles;
+}
+
+export class StandbyCycle {
+  readonly #deps: StandbyCycleDeps;
+  #startMs = 0;
+  #failures = 0;
+
+  constructor(deps: StandbyCycleDeps) {
+    this.#deps = deps;
+  }
+
+  /** Until the next cycle is due or requested. */
+  async pause(signal: AbortSignal): Promise<void> {
+    const { files } = this.#deps;
+    const retryMs = this.#failures === 0 ? Infinity : limits.backupRetryMs * 2 ** (this.#failures - 1);
+    await files.until(() => files.has('update'), Math.min(limits.standbyCycleMs, retryMs), signal);
+  }
+
+  /** Undefined after a failure. */
+  fetchPoint(signal: AbortSignal): Promise<Point | undefined> {
+    const { state, repository, files } = this.#deps;
+    files.remove('update');
+    this.#startMs = backupDeps.nowMs();
+    return this.#attempt(signal, async () => {
+      const [{ point }, kept] = [
+        await selectPoint(repository, { kind: 'time', wallMs: Infinity }, signal),
+        state.keptPoint,
+      ];
+      if (kept !== undefined && (point.name === kept.name || (point.index < kept.index && point.wallMs < kept.wallMs)))
+        return kept;
+      if (point.missingBytes > 0)
+        throw new OffshoreError('not-found', {}, { message: 'The backup has no complete point yet' });
+      for await (const _ of readPointState(repository, point, signal));
+      await repository.flush();
+      const isEncrypted = await isEncryptedPoint(repository, point, signal);
+      await state.save({ isEncrypted, secrets: withSecret(state.contents.secrets, point.secret) });
+      return point;
+    });
+  }
+
+  async complete(
+    {
+      point,
+      site,
+      name,
+      cluster,
+    }: {
+      readonly point: Point;
+      readonly site: FirstSite;
+      readonly name: string;
+      readonly cluster: <Result>(use: (files: RemoteFiles) => Promise<Result>) => Promise<Result | undefined>;
+    },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { state, repository, files } = this.#deps;
+    const storedBytes = await this.#attempt(signal, () =>
+      cluster(async (client) => {
+        while ((await client.status(signal)).seeders.some(({ starting }) => starting))
+          await sleep(limits.standbyPollMs, nodeClock, signal);
+        const refill = { files: client, repository, onProgress: () => undefined, readable: 'skip' } as const;
+        const { storedBytes, missingBytes } = await storeLackingChunks(refill, signal);
+        if (missingBytes > 0)
+          throw new OffshoreError(
+            'backup-damaged',
+            { hint: 'At the first site, run: offshore backup verify --read' },
+            { message: `The backup lacks ${sizeText(missingBytes)} of point ${serialOf(point.name)}` },
+          );
+        await state.keep(point, site);
+        await client.backups.change({ kind: 'finish-restore' }, signal);
+        await client.collection.hurry('chunks', signal);
+        await repository.removeAllBut(point, signal);
+        return storedBytes;
+      }),
+    );
+    if (storedBytes === undefined) return;
+    const proof = { point: serialOf(point.name), pointMs: point.wallMs, provedMs: backupDeps.nowMs() };
+    const warnings = await this.#report({ ...proof, name }, signal);
+    this.#failures = 0;
+    files.updateStatus({ proof, checkedMs: this.#startMs, failure: undefined, warnings });
+    process.stdout.write(`Ready to take over with ${pointText(proof)}, after fetching ${sizeText(storedBytes)}.\n`);
+    for (const warning of warnings) process.stderr.write(`offshore: warning: ${warning}\n`);
+  }
+
+  /** Returns warnings. */
+  async #report(
+    receipt: { readonly name: string; readonly provedMs: number; readonly pointMs: number },
+    signal: AbortSignal,
+  ): Promise<string[]> {
+    const { state, repository } = this.#deps;
+    const { id, pingUrl } = state.contents;
+    const refusal = await writeReceipt(repository, id, { ...receipt, state: 'following' }, signal).catch(
+      (error: unknown) => (isOffshoreError(error) && !signal.aborted ? error : Promise.reject(error)),
+    );
+    const settings = { name: receipt.name, ...(pingUrl !== undefined && { ping: pingUrl }) };
+    const failure = await deliver('ping', settings, { severity: 'test', title: '', text: '' }, signal);
+    return [
+      ...(refusal
+        ? [
+            `The first site does not see this standby, which must be able to write below standbys/ in the backup: ${refusal.message}`,
+          ]
+        : []),
+      ...(failure ? [`The ping failed: ${failure.reason}`] : []),
+      ...(state.startsUnattended
+        ? []
+        : ['The cluster is encrypted, so each start asks for the secret. To avoid that, add --unlock-file.']),
+    ];
+  }
+
+  async #attempt<Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result | undefined> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!isOffshoreError(error) || signal.aborted) throw error;
+      const failure = [error.message, hintOf(error) ?? []].flat().join('. ');
+      this.#failures += 1;
+      process.stderr.write(`offshore: warning: the cycle failed, and will be repeated: ${failure}\n`);
+      this.#deps.files.updateStatus({ checkedMs: this.#startMs, failure });
+      return undefined;
+    }
+  }
+}
