@@ -14,7 +14,7 @@ import { ownProgram } from '../local-cluster/node-process.ts';
 import { provisionS3, readS3Provision, type S3Provision } from './first-buckets.ts';
 import { withMachineAdvice } from './machine-advice.ts';
 import { runMachineBackups } from './machine-backups.ts';
-import { surveyDirectories } from './machine-directory.ts';
+import { readMachineFile, surveyDirectories } from './machine-directory.ts';
 import { watchNetwork } from './machine-network.ts';
 import { removePendingRestore, unlockRestoredService } from './machine-restore.ts';
 import { type Machine, prepareMachine } from './prepare-machine.ts';
@@ -56,7 +56,8 @@ async function runMachine(machine: Machine, options: ServeOptions, provision: S3
     removePendingRestore(machine.home);
     if (provision !== undefined) await provisionS3(machine, provision).catch(warnOf).finally(onProvisioned);
     await updatePublicUrl(machine, options);
-    await rm(new StandbyFiles(machine.home).directory, { recursive: true, force: true });
+    if (readMachineFile(machine.home)?.standby === 'promoted')
+      await rm(new StandbyFiles(machine.home).directory, { recursive: true, force: true });
     process.stdout.write(await welcomeText(machine, options));
   };
   let restart:

@@ -116,7 +116,7 @@ export class StandbyCycle {
     const refusal = await writeReceipt(repository, id, { ...receipt, state: 'following' }, signal).catch(
       (error: unknown) => (isOffshoreError(error) && !signal.aborted ? error : Promise.reject(error)),
     );
-    const settings = { name: receipt.name, ...(pingUrl !== undefined && { ping: pingUrl }) };
+    const settings = { name: receipt.name, delayMs: 0, ...(pingUrl !== undefined && { ping: pingUrl }) };
     const failure = await deliver('ping', settings, { severity: 'test', title: '', text: '' }, signal);
     return [
       ...(refusal

@@ -3,7 +3,7 @@
 
 import type { Point } from '../../../backup/store/points.ts';
 import { mustExist } from '../../../base/assert.ts';
-import { ignoreOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import { OffshoreError } from '../../../base/errors.ts';
 import type { Trust } from '../../../model/access.ts';
 import type { TargetAddress } from '../../../model/backup.ts';
 import { nodeFileIo } from '../../../platform/node-file-io.ts';
@@ -60,7 +60,7 @@ export class StandbyState {
     const wrappings = readWrappings(directory);
     if (wrappings === undefined) return undefined;
     const path = unlockFile ?? wrappings.find((each) => each.unlockFile !== undefined)?.unlockFile?.path;
-    const file = path === undefined ? undefined : await readUnlockFile(path, nodeFileIo()).catch(ignoreOffshoreError);
+    const file = path === undefined ? undefined : await readUnlockFile(path, nodeFileIo()).catch(() => undefined);
     const stored = ClusterSecret.parse(1, readPrivate(`${directory}/secret`) ?? '');
     const contents =
       openWrappings<StandbyContents>(

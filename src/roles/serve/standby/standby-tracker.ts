@@ -70,7 +70,8 @@ export async function buildStandbyTracker(options: StandbyTrackerOptions): Promi
 
     await adaptToLostSeeders(machine, header, state.contents.id.repeat(2) as OperationId);
     // No backup has these chunks. The standby's tracker collects nothing itself, because the kept point may need it.
-    for (let chunks; (chunks = await machine.queries.condemnable(limits.collectItemsMax, 'skipped')).length > 0; )
+    const unreferenced = () => machine.queries.condemnable(limits.collectItemsMax, 'skipped');
+    for (let chunks = await unreferenced(); chunks.length > 0; chunks = await unreferenced())
       await apply({ kind: 'condemn', chunks, grace: 'skipped' });
     // The recovery then expects any chunk on any of these disks, and their order gives each cycle the same layout.
     for (const node of nodes) {
