@@ -5,7 +5,7 @@ import { availableParallelism, cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const startsClusters =
-  /^test\/(?:access|backup|bad-days|cluster|compat|console|dav|encryption|executable|fairness|folders|install|interfaces|kubernetes|open-files|permissions|planted|recovery|s3|serve)\//;
+  /^test\/(?:access|backup|bad-days|cluster|compat|console|dav|encryption|executable|fairness|folders|install|interfaces|kubernetes|open-files|permissions|planted|recovery|s3|serve|standby)\//;
 /** The nodes of these keep their default tuning and partitions. Every test that measures memory belongs here. */
 export const runsAsShipped =
   /^test\/(?:compat\/|executable\/|install\/|fairness\/gateway|cluster\/(?:large-\w+|mount|round-trip|tour)\.test)/;
@@ -22,7 +22,7 @@ export function deadlineMsOf(path) {
   // npm downloads all packages of the project.
   if (path.startsWith('test/install/')) return 900_000;
   // It waits for leases, discovery and copies of the names, one after the other.
-  if (/^test\/(?:bad-days|recovery)\//.test(path)) return 900_000;
+  if (/^test\/(?:bad-days|recovery|standby)\//.test(path)) return 900_000;
   if (startsClusters.test(path)) return 240_000;
   return 60_000 * Math.max(1, Number(process.env.OFFSHORE_PROPERTY_RUNS ?? 1));
 }
