@@ -173,7 +173,7 @@ export class Sites implements AsyncDisposable {
         bytes += length;
       }
     }
-    await this.first.shell('sync -q --delete files :/files\ntrash empty --yes\ngc run --now');
+    await this.first.shell('sync -qf --checksum --delete local:files /files\ntrash empty --yes\ngc run --now');
     return bytes;
   }
 

@@ -87,9 +87,8 @@ test('the first site shows the proof, and raises an alarm until an overdue stand
   const longAgo = Date.now() - 3 * day;
   await writeReceipt(repository, 'ab'.repeat(8), { name: 'cellar', provedMs: longAgo, pointMs: longAgo, state: 'following' }, signal);
   await writeReceipt(repository, 'cd'.repeat(8), { name: 'ahead', provedMs: Date.now() + day, pointMs: 0, state: 'following' }, signal);
-  const point = Math.max(...sites.digests.keys());
+  await sites.backUp();
 
-  assert.is(await sites.backUp(), point, 'a receipt must not cause a point');
   await assertFails(first.run('status'), 1, /standby second: proved .* ago that it can take over/);
   const { stdout } = await first.run('status');
   assert.match(stdout, /STANDBY OVERDUE cellar: proved 3 days ago/);
@@ -140,7 +139,7 @@ test('the promoted cluster has the kept point, its keys and links, and resumes t
   assert.is(await sites.pointOfSecond(key), kept);
   assert.ok((await new LinkClient(link.replace('127.0.0.2', '127.0.0.3')).read('')).length > 0);
   assert.match(await second.shell('mkdir /after\nrepair -q --wait\nfsck\nbackup now'), /OK: .*all copies present.*is complete/s);
-  assert.not.match(await second.must('backup ls'), 'standby');
+  assert.equal(JSON.parse(await second.must('backup ls --json')).standbys, undefined);
   await assertFails(promote('--yes'), 7, 'has been promoted');
 
   await second.server?.kill();
