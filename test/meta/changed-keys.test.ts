@@ -90,7 +90,14 @@ test('the record keeps to its size, and gives an older runner all changes or non
 test("a standby's receipt does not cause a point, which would cause its next cycle", async () => {
   const world = await withTarget();
   const base = world.index;
-  const standby = { id: 'ab'.repeat(8), name: 'cellar', receiptMs: 1, provedMs: 1, pointMs: 1, state: 'following' } as const;
+  const standby = {
+    id: 'ab'.repeat(8),
+    name: 'cellar',
+    receiptMs: 1,
+    provedMs: 1,
+    pointMs: 1,
+    state: 'following',
+  } as const;
   await change(world, { kind: 'standby', name: 'usb', standby });
   assert.is((await describe(world, base)).changes?.extent, 'bookkeeping');
 });

@@ -23,7 +23,10 @@ test('a standby follows a cluster into encryption, survives kills, and is promot
     await sites.startStandby().says(/Ready to take over/);
 
     await sites.encrypt();
-    for (const [name, times] of [['inline', 1], ['chunked', 5000]] as const)
+    for (const [name, times] of [
+      ['inline', 1],
+      ['chunked', 5000],
+    ] as const)
       writeFileSync(sites.path(`files/${name}`), marker.repeat(times));
     await sites.change(100_000);
     assert.equal([await sites.backUp()], [await sites.update()]);
@@ -36,7 +39,8 @@ test('a standby follows a cluster into encryption, survives kills, and is promot
       await sites.change(100_000);
       await sites.backUp();
       await killAt(step, standby);
-      if (step === 'building the tracker') await standby.serve([sites.unlockOption(standby)]).says(/Ready to take over/);
+      if (step === 'building the tracker')
+        await standby.serve([sites.unlockOption(standby)]).says(/Ready to take over/);
     }
     for (const name of filesBelow(sites.path('second'))) {
       const bytes = readFileSync(sites.path(`second/${name}`));

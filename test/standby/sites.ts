@@ -36,7 +36,9 @@ export class Started {
         this.output[name] += part;
       });
     this.child.stdin?.on('error', () => undefined).end(stdin);
-    this.done = new Promise((resolve) => this.child.on('close', (code) => resolve({ code: code ?? 137, ...this.output })));
+    this.done = new Promise((resolve) =>
+      this.child.on('close', (code) => resolve({ code: code ?? 137, ...this.output })),
+    );
   }
 
   /** Has no deadline of its own. */
@@ -70,7 +72,10 @@ export class Site {
     this.#options = options;
     this.address = options[name].address;
     this.#enter = options[name].enter ?? [];
-    this.directories = Array.from({ length: name === 'first' ? 3 : options.disks }, (_, at) => `${options.folder}/${name}/${at + 1}`);
+    this.directories = Array.from(
+      { length: name === 'first' ? 3 : options.disks },
+      (_, at) => `${options.folder}/${name}/${at + 1}`,
+    );
   }
 
   get home(): string {
@@ -133,11 +138,15 @@ export class Sites implements AsyncDisposable {
   }
 
   async startFirst(): Promise<void> {
-    await this.first.serve([this.unlockOption(this.first), ...(this.#options.options ?? [])]).says(/OFFSHORE is running/);
+    await this.first
+      .serve([this.unlockOption(this.first), ...(this.#options.options ?? [])])
+      .says(/OFFSHORE is running/);
     // Replacing the secret revokes root's first key.
     await this.first.must('login', { stdin: await this.first.must('key add owner') });
     await this.#saveSecret();
-    await this.first.shell('mkdir -p /files/coded /files/single\npolicy set ec=2+1 /files/coded\npolicy set copies=1 /files/single');
+    await this.first.shell(
+      'mkdir -p /files/coded /files/single\npolicy set ec=2+1 /files/coded\npolicy set copies=1 /files/single',
+    );
   }
 
   async encrypt(): Promise<void> {
@@ -168,7 +177,11 @@ export class Sites implements AsyncDisposable {
       const root = this.path(`files/${directory}`);
       mkdirSync(root, { recursive: true });
       rmSync(`${root}/new-${this.#generation - 2}`, { force: true });
-      for (const [name, length] of [[`new-${this.#generation}`, fileBytes], ['edited', fileBytes], ['small', 3000]] as const) {
+      for (const [name, length] of [
+        [`new-${this.#generation}`, fileBytes],
+        ['edited', fileBytes],
+        ['small', 3000],
+      ] as const) {
         writeFileSync(`${root}/${name}`, randomBytes(length));
         bytes += length;
       }

@@ -55,7 +55,11 @@ test('wrong input is refused before anything is written', async () => {
   await sites.addTarget();
   await sites.backUp();
   const standby = `--standby=${sites.path('backup')}`;
-  await assertFails(second.serve([standby], { stdin: await first.must('secret make') }).done, 6, 'The secret does not open');
+  await assertFails(
+    second.serve([standby], { stdin: await first.must('secret make') }).done,
+    6,
+    'The secret does not open',
+  );
   await assertFails(second.serve([standby]).done, 2, 'requires the cluster secret');
   await assertFails(second.serve([standby, '--recover']).done, 2, 'cannot be used with a standby');
   await assertFails(second.serve(['--standby-ping=http://127.0.0.1/']).done, 2, 'requires --standby');
@@ -70,11 +74,26 @@ test('a standby fetches the point, reports that, listens only on 127.0.0.1, and 
   await sites.startStandby([ping]).says(/Ready to take over with point \d+/);
 
   assert.is(pings, 1);
-  assert.match(filesBelow(sites.path('backup')).filter((name) => !before.includes(name)).join(), /^standbys\/\w{16}$/);
-  for (const [host, port] of [['127.0.0.3', 1], ['127.0.0.1', 100], ['127.0.0.1', 200]] as const)
+  assert.match(
+    filesBelow(sites.path('backup'))
+      .filter((name) => !before.includes(name))
+      .join(),
+    /^standbys\/\w{16}$/,
+  );
+  for (const [host, port] of [
+    ['127.0.0.3', 1],
+    ['127.0.0.1', 100],
+    ['127.0.0.1', 200],
+  ] as const)
     assert.ok(await isPortFree(basePort + port, host), `${host}:${port}`);
   assert.match((await onStandby('ls /files')).stdout, 'edited');
-  for (const line of ['mkdir /new', 'rm /files/edited', 'user add ben', 'backup resume cloud', 'config set balance off'])
+  for (const line of [
+    'mkdir /new',
+    'rm /files/edited',
+    'user add ben',
+    'backup resume cloud',
+    'config set balance off',
+  ])
     await assertFails(onStandby(line), 6, 'A standby is read-only');
   assert.match(await sites.second.must(`standby ${sites.second.home}`), /It proved .* ago that it can take over/);
   await assertFails(sites.second.run(`serve ${sites.second.directories.join(' ')}`), 2, 'already running');
@@ -83,10 +102,25 @@ test('a standby fetches the point, reports that, listens only on 127.0.0.1, and 
 test('the first site shows the proof, and raises an alarm until an overdue standby is forgotten', async () => {
   const { first } = sites;
   const { signal } = new AbortController();
-  const { repository } = await openWithSecret({ url: sites.path('backup') }, async () => sites.secret, backupDeps, signal);
+  const { repository } = await openWithSecret(
+    { url: sites.path('backup') },
+    async () => sites.secret,
+    backupDeps,
+    signal,
+  );
   const longAgo = Date.now() - 3 * day;
-  await writeReceipt(repository, 'ab'.repeat(8), { name: 'cellar', provedMs: longAgo, pointMs: longAgo, state: 'following' }, signal);
-  await writeReceipt(repository, 'cd'.repeat(8), { name: 'ahead', provedMs: Date.now() + day, pointMs: 0, state: 'following' }, signal);
+  await writeReceipt(
+    repository,
+    'ab'.repeat(8),
+    { name: 'cellar', provedMs: longAgo, pointMs: longAgo, state: 'following' },
+    signal,
+  );
+  await writeReceipt(
+    repository,
+    'cd'.repeat(8),
+    { name: 'ahead', provedMs: Date.now() + day, pointMs: 0, state: 'following' },
+    signal,
+  );
   await sites.backUp();
 
   await assertFails(first.run('status'), 1, /standby second: proved .* ago that it can take over/);
@@ -96,7 +130,9 @@ test('the first site shows the proof, and raises an alarm until an overdue stand
   const status = JSON.parse((await first.run('status --json')).stdout);
   assert.match(observe(status)?.message.text ?? '', 'The standby “cellar” has not proved for 3 days');
 
-  await first.shell(`${/offshore (backup forget-standby \w+)/.exec(stdout)?.[1]}\nbackup forget-standby ahead\nbackup now`);
+  await first.shell(
+    `${/offshore (backup forget-standby \w+)/.exec(stdout)?.[1]}\nbackup forget-standby ahead\nbackup now`,
+  );
   assert.not.match(await first.must('backup ls'), 'cellar');
   await assertFails(first.run('backup forget-standby cellar'), 4, 'There is no standby named cellar');
 });
@@ -106,9 +142,13 @@ test('a cycle fetches only the new chunks, and frees those of the old point', as
   const point = await sites.backUp();
 
   assert.is(await sites.update(), point);
-  const fetched = Number([...(sites.second.server?.output.stdout ?? '').matchAll(/fetching ([\d.]+) MB/g)].at(-1)?.[1]) * 1e6;
+  const fetched =
+    Number([...(sites.second.server?.output.stdout ?? '').matchAll(/fetching ([\d.]+) MB/g)].at(-1)?.[1]) * 1e6;
   assert.ok(Math.abs(fetched - bytes) < 0.1 * bytes, `${fetched} of ${bytes} bytes`);
-  const storedChunks = async () => JSON.parse((await onStandby('gc --json')).stdout).seeders.some((each: { freshChunks: number }) => each.freshChunks > 0);
+  const storedChunks = async () =>
+    JSON.parse((await onStandby('gc --json')).stdout).seeders.some(
+      (each: { freshChunks: number }) => each.freshChunks > 0,
+    );
   while (await storedChunks()) await pause(500);
 });
 
@@ -116,15 +156,25 @@ test('a point whose chunks the backup lacks does not replace the kept one, whose
   const before = packs();
   await sites.change(200_000);
   await sites.backUp();
-  for (const name of packs()) if (!before.includes(name) && !/\.[12]$/.test(name)) renameSync(sites.path(`backup/packs/${name}`), sites.path('lost'));
+  for (const name of packs())
+    if (!before.includes(name) && !/\.[12]$/.test(name))
+      renameSync(sites.path(`backup/packs/${name}`), sites.path('lost'));
 
-  await assertFails(sites.second.run(`standby update ${sites.second.home}`), 1, /The last cycle failed: The backup lacks .* of point/);
+  await assertFails(
+    sites.second.run(`standby update ${sites.second.home}`),
+    1,
+    /The last cycle failed: The backup lacks .* of point/,
+  );
   assert.is(pings, 2);
   await onStandby('gc run --now');
 });
 
 test('promotion is refused while the first site is alive', async () => {
-  await assertFails(promote('--yes'), 7, /has a newer point.*seems to be alive: first responds, and it has written point/s);
+  await assertFails(
+    promote('--yes'),
+    7,
+    /has a newer point.*seems to be alive: first responds, and it has written point/s,
+  );
   await sites.first.server?.kill();
   await assertFails(promote('--yes'), 7, /seems to be alive: it has written point/);
   await assertFails(promote('--force'), 2, 'Nothing was changed');
@@ -138,7 +188,10 @@ test('the promoted cluster has the kept point, its keys and links, and resumes t
   assert.match((await promote('--force --yes')).stdout, 'This machine is now the cluster, at 127.0.0.3');
   assert.is(await sites.pointOfSecond(key), kept);
   assert.ok((await new LinkClient(link.replace('127.0.0.2', '127.0.0.3')).read('')).length > 0);
-  assert.match(await second.shell('mkdir /after\nrepair -q --wait\nfsck\nbackup now'), /OK: .*all copies present.*is complete/s);
+  assert.match(
+    await second.shell('mkdir /after\nrepair -q --wait\nfsck\nbackup now'),
+    /OK: .*all copies present.*is complete/s,
+  );
   assert.equal(JSON.parse(await second.must('backup ls --json')).standbys, undefined);
   await assertFails(promote('--yes'), 7, 'has been promoted');
 
@@ -155,7 +208,11 @@ test('a first site that returns stops writing to the backup', async () => {
   const points = readdirSync(sites.path('backup/points'));
   await first.must('mkdir /late');
 
-  await assertFails(first.run('backup now'), 7, /The standby second was promoted.*offshore backup forget-standby second/s);
+  await assertFails(
+    first.run('backup now'),
+    7,
+    /The standby second was promoted.*offshore backup forget-standby second/s,
+  );
   assert.equal(readdirSync(sites.path('backup/points')), points);
   assert.match(await first.shell('backup forget-standby second\nbackup now'), 'is complete');
 });

@@ -139,6 +139,22 @@ test('a condemnation that the log has forgotten is asked for again', async () =>
   assert.equal(seat.holds('old'), []);
 });
 
+for (const verdict of [{ kind: 'condemned', index: 0 as LogIndex }, { kind: 'unknown' }] as const) {
+  test(`a condemnation that a restore has lost is no pending deletion, if the verdict is now ${verdict.kind}`, async () => {
+    const { world, seat } = await deskOf();
+    await seat.follow();
+    await world.stage(upload, 'old');
+    await seat.hold(['old']);
+    await world.drop(upload, 'old');
+    await seat.follow();
+    world.verdicts = async () => [verdict];
+    seat.upkeep.obey({ ...seat.upkeep.orders, keptBefore: world.state.index });
+    await seat.collect();
+
+    assert.is(seat.store.lookup(keyNamed('old'))?.liveness, 'fresh');
+  });
+}
+
 test('a full store deletes too', async () => {
   const { world, seat } = await deskOf({ totalBytes: 250 });
   await world.stage(upload, 'a', 'b');

@@ -80,7 +80,7 @@ export class Collector {
 
   /** Answers how many went. */
   async #delete(page: readonly ChunkInfo[], cursor: LogIndex, signal: AbortSignal): Promise<number> {
-    const { trackers, log } = this.#deps;
+    const { trackers, store, upkeep, log } = this.#deps;
     const [first] = page;
     if (first === undefined) return 0;
     const verdicts = await trackers.verdicts({ classCode: first.key.classCode, chunks: page.map(({ key }) => key.chunk) }, signal);
@@ -91,6 +91,10 @@ export class Collector {
     }
     const gone = (await Promise.all([...byIndex].map(([index, keys]) => this.#deleteCondemned(keys, index)))).flat().filter((went) => went).length;
     if (gone > 0) log.info('chunks.collected', { chunks: gone, kept: page.length - gone, from: Math.min(...byIndex.keys()), index: Math.max(...byIndex.keys()) });
+    // A restore or recovery has lost the condemnation. The mark would never be acted on, and would keep its partition from settling.
+    const isVoid = ({ stamp }: ChunkInfo, i: number, verdict = verdicts[i]): boolean =>
+      (verdict?.kind === 'condemned' ? verdict.index <= stamp : verdict?.kind === 'unknown' && stamp < (upkeep.orders.keptBefore ?? 0));
+    await Promise.all(page.filter((info, i) => isVoid(info, i)).map(({ key, condemnedAt = cursor }) => store.touch([key], condemnedAt)));
     // Condemned so long ago that the log forgot it: it has to say so again.
     await this.#report(page.filter((_, i) => verdicts[i]?.kind === 'unknown'), cursor, signal);
     return gone;
