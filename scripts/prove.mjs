@@ -57,6 +57,7 @@ const proofs = {
   's3-proofs': { folder: 's3/proofs', with: ['contender'], on: 'executable', about: 'S3 locks under failover, large buckets and uploads' },
   console: { folder: 'console', on: 'executable', about: 'screenshots and speed of the web console' },
   'sync-sim': { folder: 'sync/sim', about: 'three simulated laptops that sync a folder under faults, and the planted bug of each rule' },
+  standby: { folder: 'standby', on: 'executable', about: 'a standby behind 20 Mbit/s: its downloads, kills at each step, and its promotion' },
   folders: { folder: 'folders/proof', on: 'executable', about: 'synced folders on two laptops: editors, kills, restores, and speed beside Syncthing' },
   gallery: { folder: 'gallery', on: 'executable', about: "the size of a guest's gallery, and the cost of damaged and enormous pictures" },
   'dav-clients': { folder: 'dav/clients', on: 'executable', about: 'curl, rclone and other WebDAV clients' },

@@ -19,7 +19,10 @@ import { makeTempFolder, removeTempFolder } from '../support/temp-folder.ts';
 import { filesBelow, Sites } from './sites.ts';
 
 let [sites, folder, basePort, key, link, pings] = [undefined as unknown as Sites, '', 0, '', '', 0];
-const pingServer = createServer((_, response) => response.end(String((pings += 1))));
+const pingServer = createServer((_, response) => {
+  pings += 1;
+  response.end();
+});
 
 async function assertFails(running: Promise<Ran>, code: number, text: string | RegExp): Promise<void> {
   const ran = await running;
