@@ -33,6 +33,7 @@ const proofs = {
   startup: { folder: 'startup', on: 'executable', about: 'start-up time of small commands' },
   resume: { folder: 'resume', with: ['count-traffic'], on: 'executable', about: 'transfers that are killed and resumed' },
   'slow-links': { folder: 'slow-links', on: 'executable', about: 'transfers over slow and distant links, and past slow seeders' },
+  'many-seeders': { folder: 'sim/many-seeders', about: 'the work of a leader while ten of 200 simulated seeders are lost' },
   planner: { folder: 'planner', about: 'placement on a thousand seeders' },
   undo: { folder: 'undo', about: 'removing and restoring a large tree' },
   programs: { folder: 'programs', on: 'executable', about: 'git, npm, databases and other programs on a mount' },

@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as assert from 'uvu/assert';
+import { mustExist } from '../../src/base/assert.ts';
 import { executable, peakMemoryMiB } from '../cluster/live-cluster.ts';
 import { createLaptopNetwork, Laptop, secondsUntil } from '../folders/proof/home.ts';
 import { fill } from '../large-state/fill.ts';
@@ -141,7 +142,7 @@ async function promoteCopy(
   const watch = stepsOf(second.home);
   for (const name of ['loading the state', 'building the tracker']) {
     if (name === 'loading the state') second.serve(unlock);
-    await second.server?.until(watch[name]?.() ?? assert.unreachable(), 2);
+    await second.server?.until(mustExist(watch[name], 'it is a step')(), 2);
   }
   await second.server?.kill();
   await second.serve(unlock).says(/OFFSHORE is running/);
