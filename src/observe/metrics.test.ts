@@ -37,4 +37,14 @@ test('event loop lag is exported under the standard nodejs_eventloop_lag names',
     assert.match(text, new RegExp(`^nodejs_eventloop_lag_${name}seconds [0-9.e-]+$`, 'm'));
 });
 
+test('a role that starts again adds no collectors, which could never be stopped', async () => {
+  await openMetrics();
+  const observe = PerformanceObserver.prototype.observe;
+  let observers = 0;
+  PerformanceObserver.prototype.observe = () => void (observers += 1);
+  const metrics = await openMetrics().finally(() => Object.assign(PerformanceObserver.prototype, { observe }));
+  assert.is(observers, 0);
+  assert.match(await metrics.text(), 'nodejs_gc_duration_seconds');
+});
+
 test.run();

@@ -35,13 +35,14 @@ interface Sample {
 
 export const noMetrics: Metrics = { count: () => {}, set: () => {}, observe: () => {} };
 
+/** Their collectors cannot be stopped, so roles that start again share them. */
+let processMetrics: Registry | undefined;
+
 /** Exports what all roles measure, and what one role does once that role has measured anything: no tracker says that it has 0 bytes free for chunks. */
 export async function openMetrics(delays?: TimerDelays): Promise<OpenMetrics> {
   const prom = await import('prom-client');
   const registry = new prom.Registry();
-  // prom-client would wake the process 100 times a second to measure its event loop: the delays of our own timers take the place of those metrics.
-  prom.collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 24 * 3_600_000 });
-  for (const name of delayNames) registry.removeSingleMetric(nameOfDelay(name));
+  const ofProcess = processMetrics ??= collectProcessMetrics(prom);
   if (delays !== undefined) exportDelays(prom, registry, delays);
   const made = new Map<MetricName, Counter | Gauge | Histogram>();
   const begin = (role: Role): void => {
@@ -77,10 +78,18 @@ export async function openMetrics(delays?: TimerDelays): Promise<OpenMetrics> {
     },
     text: () => {
       flush();
-      return registry.metrics();
+      return prom.Registry.merge([ofProcess, registry]).metrics();
     },
     contentType: registry.contentType,
   };
+}
+
+function collectProcessMetrics(prom: typeof import('prom-client')): Registry {
+  const registry = new prom.Registry();
+  // prom-client would wake the process 100 times a second to measure its event loop: the delays of our own timers take the place of those metrics.
+  prom.collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 24 * 3_600_000 });
+  for (const name of delayNames) registry.removeSingleMetric(nameOfDelay(name));
+  return registry;
 }
 
 const delayNames = ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'] as const;

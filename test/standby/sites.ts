@@ -108,7 +108,7 @@ export class Site {
 
   serve(words: readonly string[] = [], options?: Parameters<Site['start']>[1]): Started {
     const place = [`--name=${this.name}`, `--address=${this.address}`, `--base-port=${this.#options.basePort}`];
-    this.server = this.start(['serve', ...this.directories, ...place, '--capacity=1G', ...words], options);
+    this.server = this.start(['serve', ...this.directories, ...place, '--capacity=256M', ...words], options);
     return this.server;
   }
 }

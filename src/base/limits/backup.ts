@@ -74,9 +74,8 @@ export const backupLimits = {
 
   /** The pause between two cycles of a standby. After a failure, it starts at `backupRetryMs` and doubles. */
   standbyCycleMs: 1 * hour,
-  /** How often a standby looks for the requests of `offshore standby`, which waits this long for a sign of life. */
+  /** How often a standby looks for the requests of `offshore standby`. */
   standbyPollMs: 500,
-  standbyAnswerMsMax: 10 * second,
   /** Each tracker of a standby begins at least this many log entries after the previous one. */
   standbyIndexStep: 2 ** 22,
   /** The standbys of a target that runners and trackers keep track of. Further receipts are ignored. */

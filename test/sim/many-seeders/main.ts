@@ -85,7 +85,6 @@ for (const _ of initial)
     .addTracker({
       ...{ initial, join: 'refuse', timing: { tickMs: 100, heartbeatTicks: 1, electionTicks: 10 } },
       logTail: { entries: 10_000, bytes: 10_000_000, heldBytes: 100_000_000 },
-      beginning: { settings: [{ name: 'down-ms', value: '30000' }] },
     })
     .boot();
 for (let number = 0; number < options.seeders; number += 1) {

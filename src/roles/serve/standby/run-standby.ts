@@ -23,12 +23,10 @@ export async function runStandby(state: StandbyState, options: ServeOptions): Pr
   const [home, kv] = [dirname(state.directory), await openBlockStore(state.directory)];
   const deps = { state, repository: new CachedRepository(kv, state.contents), files: new StandbyFiles(home) };
   const [promotion, ended] = [new AbortController(), new AbortController()];
-  const answer = (): boolean => {
-    deps.files.remove('ping');
-    if (deps.files.has('promote')) promotion.abort(new OffshoreError('stopping'));
-    return false;
-  };
-  const answering = deps.files.until(answer, Infinity, ended.signal).catch(ignoreOffshoreError);
+  deps.files.markRunning();
+  const watching = deps.files
+    .until(() => deps.files.has('promote'), Infinity, ended.signal)
+    .then(() => promotion.abort(new OffshoreError('stopping')), ignoreOffshoreError);
   try {
     const code = await follow(deps, options, promotion.signal).catch((error: unknown) =>
       promotion.signal.aborted ? ignoreOffshoreError(error) : Promise.reject(error),
@@ -41,7 +39,7 @@ export async function runStandby(state: StandbyState, options: ServeOptions): Pr
     return machine;
   } finally {
     ended.abort();
-    await answering;
+    await watching;
     await kv.close();
   }
 }
@@ -52,7 +50,7 @@ async function follow(
   options: ServeOptions,
   promotion: AbortSignal,
 ): Promise<number | undefined> {
-  if (promotion.aborted) return undefined;
+  if (deps.files.has('promote')) return undefined;
   process.stdout.write(`This machine is a standby, and follows ${deps.state.contents.address.url}.\n`);
   const cycle = new StandbyCycle(deps);
   for (let fetched = await cycle.fetchPoint(promotion); !promotion.aborted; ) {
@@ -90,10 +88,9 @@ async function follow(
       advise: (_role, error) => error,
     };
     const roles = machine.roles.flatMap(asStandby);
-    const code = await runDaemon(
-      { logLevel: options['log-level'], roles },
-      { machine: hooks, unlockSecret: machine.unlockSecret },
-    );
+    // In every cycle, the seeders warn of the chunks that have not arrived yet.
+    const logLevel = options['log-level'] === 'warn' ? 'error' : options['log-level'];
+    const code = await runDaemon({ logLevel, roles }, { machine: hooks, unlockSecret: machine.unlockSecret });
     await working;
     if (code !== restartCode) return code;
   }

@@ -48,12 +48,11 @@ export async function standbyCommand(argv: readonly string[]): Promise<number> {
   const files = new StandbyFiles(home);
   if (verb === 'promote') return promote(home, flags);
   const startMs = backupDeps.nowMs();
-  if (verb === 'update') files.add('update');
-  const isRunning = await whileRunning(
-    files,
-    () => verb === 'status' || (files.readStatus().checkedMs ?? 0) >= startMs,
-  );
-  const status = files.readStatus();
+  if (verb === 'update' && files.isRunning) {
+    files.add('update');
+    await files.until(() => !files.isRunning || (files.readStatus().checkedMs ?? 0) >= startMs, Infinity, signal);
+  }
+  const [{ process: _, ...status }, { isRunning }] = [files.readStatus(), files];
   const { target, proof, failure, warnings = [] } = status;
   const lines = [
     `The standby in ${home} follows ${target}${isRunning ? '' : ', but it is not running'}.`,
@@ -65,15 +64,6 @@ export async function standbyCommand(argv: readonly string[]): Promise<number> {
   ];
   print(flags.includes('--json') ? JSON.stringify({ ...status, isRunning }) : lines.join('\n'));
   return isRunning && proof !== undefined && failure === undefined ? 0 : 1;
-}
-
-/** Returns false as soon as the standby does not respond. */
-async function whileRunning(files: StandbyFiles, isDone: () => boolean): Promise<boolean> {
-  do {
-    files.add('ping');
-    if (!(await files.until(() => !files.has('ping'), limits.standbyAnswerMsMax, signal))) return false;
-  } while (!(await files.until(isDone, limits.standbyAnswerMsMax, signal)));
-  return true;
 }
 
 async function promote(home: string, flags: readonly string[]): Promise<number> {
@@ -102,21 +92,15 @@ async function promote(home: string, flags: readonly string[]): Promise<number> 
     dialog.close();
   }
   files.add('promote');
-  const file = () => readMachineFile(home);
-  if (!(await whileRunning(files, () => file()?.standby === 'promoted')) && file()?.standby !== 'promoted') {
-    const command = `offshore serve ${(file()?.disks ?? [home]).filter(Boolean).map(shellWord).join(' ')}`;
-    print(
-      `The standby is not running. It becomes the cluster when you start its service, or run this with its options:\n  ${command}`,
-    );
-    return 0;
-  }
-  if (!(await files.until(() => !existsSync(files.directory), limits.serviceStartMs, signal)))
-    throw new OffshoreError(
-      'timeout',
-      { hint: 'Read the log of the server.' },
-      { message: 'The standby was promoted, but is not ready yet' },
-    );
-  print(`This machine is now the cluster, at ${file()?.address}. Point the cluster's name at it.`);
+  // The new cluster removes the directory, and with it the status, once it is ready.
+  await files.until(() => !files.isRunning, Infinity, signal);
+  const { address, disks = [] } = readMachineFile(home) ?? {};
+  const command = `offshore serve ${disks.filter(Boolean).map(shellWord).join(' ')}`;
+  print(
+    existsSync(`${files.directory}/status.json`)
+      ? `The standby is not running. It becomes the cluster when you start its service, or run this with its options:\n  ${command}`
+      : `This machine is now the cluster, at ${address}. Point the cluster's name at it.`,
+  );
   return 0;
 }
 
@@ -127,7 +111,7 @@ async function signsOfLife(state: StandbyState, kept: KeptPoint, { say }: Recove
     (await readPoints(repository, await listPointNames(repository, inner), inner).next()).value;
   const [trackers, newest] = await Promise.all([
     findTrackers({ trust: kept.trust, cluster, urls: listedTrackersOf(kept.trust).map(({ url }) => url) }),
-    within(signal, limits.standbyAnswerMsMax, nodeClock, readNewest).catch((error: unknown) =>
+    within(signal, limits.requestTimeoutMs, nodeClock, readNewest).catch((error: unknown) =>
       isOffshoreError(error) ? say(`The backup cannot be read: ${error.message}`) : Promise.reject(error),
     ),
   ]);

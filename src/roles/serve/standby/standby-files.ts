@@ -1,7 +1,7 @@
 // The files through which `offshore standby` and a running standby talk. They work for whoever may write to its directory,
 // need no port, and contain no secret.
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { sleep } from '../../../async/sleep.ts';
 import { durationText } from '../../../base/human-format.ts';
@@ -9,12 +9,15 @@ import { limits } from '../../../base/limits.ts';
 import { nodeClock } from '../../../platform/node-clock.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../../platform/private-files.ts';
 import type { TypeOf } from '../../../protocol/schema/typed.ts';
+import { orUndefined } from '../../access/node-files.ts';
 
-/** Empty files. The standby removes `ping` at once, and `update` when it begins a cycle. `promote` stays. */
-export type StandbyRequest = 'ping' | 'update' | 'promote';
+/** Empty files. The standby removes `update` when it begins a cycle. `promote` stays. */
+export type StandbyRequest = 'update' | 'promote';
 
 const standbyStatus = v.object({
   target: v.optional(v.string()),
+  /** The process that ran it last. Its start time tells it from a later one with the same id. */
+  process: v.optional(v.object({ pid: v.number(), started: v.optional(v.string()) })),
   /** The last complete cycle. */
   proof: v.optional(v.object({ point: v.number(), pointMs: v.number(), provedMs: v.number() })),
   /** When the last cycle that has ended began, and what went wrong in it. */
@@ -39,6 +42,15 @@ export class StandbyFiles {
 
   updateStatus(changes: StandbyStatus): void {
     writePrivate(`${this.directory}/status.json`, `${JSON.stringify({ ...this.readStatus(), ...changes })}\n`);
+  }
+
+  markRunning(): void {
+    this.updateStatus({ process: { pid: process.pid, started: startTimeOf(process.pid) } });
+  }
+
+  get isRunning(): boolean {
+    const { pid = 0, started = '' } = this.readStatus().process ?? {};
+    return startTimeOf(pid) === started;
   }
 
   has(request: StandbyRequest): boolean {
@@ -69,4 +81,12 @@ export function pointText({ point, pointMs }: { readonly point: number; readonly
   const ageMs = nodeClock.wallMs() - pointMs;
   const time = `${new Date(pointMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
   return `point ${point} of ${time}${ageMs < 0 ? '' : ` (${durationText(ageMs)} ago)`}`;
+}
+
+/** Field 22 of proc_pid_stat(5), counted from the state, which follows the name. */
+function startTimeOf(pid: number): string | undefined {
+  const fields = orUndefined(() => readFileSync(`/proc/${pid}/stat`, 'utf8'))
+    ?.replace(/^.*\) /s, '')
+    .split(' ');
+  return fields?.[0] === 'Z' ? undefined : fields?.[19];
 }
