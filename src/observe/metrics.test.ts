@@ -41,7 +41,9 @@ test('a role that starts again adds no collectors, which could never be stopped'
   await openMetrics();
   const observe = PerformanceObserver.prototype.observe;
   let observers = 0;
-  PerformanceObserver.prototype.observe = () => void (observers += 1);
+  PerformanceObserver.prototype.observe = () => {
+    observers += 1;
+  };
   const metrics = await openMetrics().finally(() => Object.assign(PerformanceObserver.prototype, { observe }));
   assert.is(observers, 0);
   assert.match(await metrics.text(), 'nodejs_gc_duration_seconds');

@@ -142,6 +142,8 @@ export const clusterStatus = v.object({
   encryption: v.exactOptional(encryptionStatus),
   /** Absent if the cluster has no domain. Only the leader reports it. */
   domain: v.exactOptional(domainStatus),
+  /** The operations of the last day, or since the responding tracker started. */
+  changesPerDay: v.exactOptional(whole),
   /** The whole tree, the root excluded. */
   bytes: whole,
   inodes: whole,

@@ -3,6 +3,7 @@
 
 import { hasNamesOnOneDisk } from '../../client/admin/usable-space.ts';
 import { overdueStandbysOf } from '../../model/backup.ts';
+import { sizeWarnings } from '../../model/cluster-size.ts';
 import { domainText } from '../../model/domain.ts';
 import { machineNameOf } from '../../model/machine-name.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
@@ -31,6 +32,7 @@ export function statusBannerOf(status: ClusterStatus, verdict: HealthVerdict): S
     overdueBackupText(status) ?? [],
     overdueStandbyTexts(status),
     domainProblemText(status) ?? [],
+    sizeWarnings(status),
   ]
     .flat()
     .join(' ');

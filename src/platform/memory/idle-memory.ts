@@ -13,7 +13,8 @@ import { IdlePeriods, readCpuTimes } from './idle-periods.ts';
 
 /** Runs until `signal` aborts. */
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
-  releaseGarbageUnderLoad(clock);
+  const observer = releaseGarbageUnderLoad(clock);
+  signal.addEventListener('abort', () => observer.disconnect(), { once: true });
   let baselineBytes = 0;
   const periods = new IdlePeriods(readCpuTimes());
   while (!signal.aborted) {
@@ -28,11 +29,11 @@ export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): 
 }
 
 /** Runs after V8's own collections, so it never wakes an idle process. */
-function releaseGarbageUnderLoad(clock: Clock): void {
+function releaseGarbageUnderLoad(clock: Clock): PerformanceObserver {
   let baselineBytes = process.memoryUsage.rss();
   let keptBufferBytes = 0;
   let checkedMs = clock.monotonicMs();
-  new PerformanceObserver(() => {
+  const observer = new PerformanceObserver(() => {
     if (clock.monotonicMs() - checkedMs < limits.busyCheckMs) return;
     checkedMs = clock.monotonicMs();
     baselineBytes = Math.min(baselineBytes, process.memoryUsage.rss());
@@ -49,7 +50,9 @@ function releaseGarbageUnderLoad(clock: Clock): void {
       keptBufferBytes = process.memoryUsage().arrayBuffers;
     }
     baselineBytes = returnFreePages();
-  }).observe({ type: 'gc' });
+  });
+  observer.observe({ type: 'gc' });
+  return observer;
 }
 
 let trim: ReturnType<typeof loadTrim>;

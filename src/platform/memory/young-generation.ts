@@ -5,6 +5,8 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { limits } from '../../base/limits.ts';
 
+let observer: PerformanceObserver | undefined;
+
 export function boundYoungGeneration(): void {
   // Later versions size it in another way.
   if (Number.parseInt(process.versions.v8, 10) > 12) return;
@@ -15,5 +17,6 @@ export function boundYoungGeneration(): void {
     setFlagsFromString(`--semi-space-growth-factor=${bytes >= limits.youngGenerationBytesMax ? 1 : 2}`);
   };
   adjust();
-  new PerformanceObserver(adjust).observe({ type: 'gc' });
+  observer ??= new PerformanceObserver(adjust);
+  observer.observe({ type: 'gc' });
 }

@@ -55,6 +55,7 @@ import { Thinner } from './duties/thin.ts';
 import { WakeUps, type WakeUpsDeps } from './duties/wake-ups.ts';
 import { Backups } from './backups.ts';
 import { BundledFileReader } from './bundled-file-reader.ts';
+import { ChangeRate } from './change-rate.ts';
 import { withCure } from './cure.ts';
 import { createTrackerDomain } from './domain/tracker-domain.ts';
 import { mountEncryptionApi } from './encryption/encryption-api.ts';
@@ -159,6 +160,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const states = new MetaFolders({ parent: `${options.data}/states`, group: 1, cacheBytes: limits.stateCacheBytes }, { open: deps.openKv, io: deps.files, sha256: deps.sha256, clock });
   const backup = options.restore === undefined ? {} : { backup: await openBackup({ path: options.restore, data: options.data, keys: options.restoredKeys ?? 'all', seeders: options.restoredSeeders }, { ...deps, states }) };
   const observe = raftObserver(log, metrics);
+  const changeRate = new ChangeRate(clock);
   const wakeUps = new WakeUps({ clock, state: () => stateOf(raft), ...(options.losesWakeUp === undefined ? {} : { isMissed: options.losesWakeUp }) });
   const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data, isListed: identity?.node.hasListedName === true }, {
     ...deps, sha256: (bytes) => deps.sha256([bytes]), states,
@@ -174,6 +176,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       }
       if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') {
         if (stores.level < 6 && raft.isRunning) stores.level = metaMachine(raft).level();
+        if (raft.isRunning) changeRate.record(metaMachine(raft).stats().operations);
         access.credentialManager.refresh();
         witness.dropEnded();
       }
@@ -248,7 +251,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const machineDeps = { ...deps, raft, proposer, roster, layouts, secretManager, seederChanges };
   for (const mountApi of [mountMachineInvitations, mountSeatApi, mountMachineChanges, mountClockApi]) mountApi(app, machineDeps);
   mountInventoryApi(app, { raft, roster, layouts });
-  mountStatusApi(app, { raft, proposer, nameCopies, startingSeeders: deps.startingSeeders, roster, layouts, encryption, domain, health: new HealthMemo({ clock }), send: deps.send, clock });
+  mountStatusApi(app, { raft, proposer, changeRate, nameCopies, startingSeeders: deps.startingSeeders, roster, layouts, encryption, domain, health: new HealthMemo({ clock }), send: deps.send, clock });
   mountTrackerApi(app, { raft, proposer, nameCopies, startingSeeders: deps.startingSeeders, eraser, encryption, custodian: secretManager, secrets: deps.identity?.secrets, send: deps.send, clock });
   const backups = new Backups({ raft, recovery, secretManager, clock });
   mountBackupApi(app, backups, (by, signal) => credentialManager.auditBackup(by, signal));

@@ -22,6 +22,7 @@ import type { Roster } from '../roster.ts';
 import { readLocal } from '../tracker-raft.ts';
 import { seeTrackers, toTrackerStatuses, type TrackerViewDeps, clockNote } from '../tracker-view.ts';
 import { accessFact } from '../../../storage/meta/core/access/records.ts';
+import type { ChangeRate } from '../change-rate.ts';
 import type { Proposer } from '../proposer.ts';
 
 export interface StatusDeps extends TrackerViewDeps {
@@ -30,6 +31,7 @@ export interface StatusDeps extends TrackerViewDeps {
   readonly health: HealthMemo;
   readonly proposer?: Pick<Proposer, 'time'>;
   readonly domain?: Pick<TrackerDomain, 'status'>;
+  readonly changeRate?: Pick<ChangeRate, 'lastDay'>;
 }
 
 export function mountStatusApi(app: Hono, deps: StatusDeps): void {
@@ -90,6 +92,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       ...await queries.pinned(async (view) => backupStatusOf(view, clock?.wallMs ?? Math.floor(deps.clock.wallMs()))),
       ...await encryptionStatusOf(seen, deps),
       ...(domain && { domain }),
+      ...(deps.changeRate && { changesPerDay: deps.changeRate.lastDay() }),
       ...totals.tree,
     };
   });

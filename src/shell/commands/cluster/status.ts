@@ -11,6 +11,7 @@ import { fitTable } from '../../core/fit-table.ts';
 import { counted, formatSize } from '../../core/format.ts';
 import { historyNote, isWorthReporting } from '../../reports/history-note.ts';
 import { overdueStandbysOf } from '../../../model/backup.ts';
+import { sizeWarnings } from '../../../model/cluster-size.ts';
 import { domainText } from '../../../model/domain.ts';
 import { backupLines, classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
 import { adviceLines } from '../../reports/machine-advice.ts';
@@ -65,6 +66,7 @@ or data has fewer copies than its storage class requires, 5 if there is no leade
     for (const line of adviceLines(status)) await tell(this.safe(line));
     if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
     for (const line of backupLines(status)) await tell(this.safe(line));
+    for (const warning of sizeWarnings(status)) await tell(`NEAR THE LIMIT: ${warning}`);
     if (status.domain !== undefined) await tell(this.safe(`${status.domain.needsAttention ? 'DOMAIN NEEDS ATTENTION' : 'domain'} ${status.domain.name}: ${domainText(status.domain)}`));
     if (status.encryption !== undefined) for (const line of [`encryption: ${encryptionText(status.encryption)}`, ...status.encryption.notes.map((note) => `  ${note}`)]) await tell(this.safe(line));
     const repair = repairLine(status.repair);
