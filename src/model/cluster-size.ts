@@ -19,5 +19,8 @@ export function sizeWarnings({ inodes, bytes, seeders, changesPerDay = 0 }: Clus
   ] as const;
   return measures
     .filter(([value, stated]) => value >= limits.statedWarningShare * stated)
-    .map(([value, stated, text]) => `This cluster has ${text(value)}, and one cluster is for ${text(stated)}. Plan a second one.`);
+    .map(
+      ([value, stated, text]) =>
+        `This cluster has ${text(value)}, and one cluster is for ${text(stated)}. Plan a second one.`,
+    );
 }

@@ -14,7 +14,10 @@ test('status and the console warn before the stated number of files or changes i
     try {
       assert.not.match((await cluster.run(['status'])).stdout, 'NEAR THE LIMIT');
       await fill(cluster.trackerUrls, 1000, () => undefined);
-      assert.match((await cluster.run(['status'])).stdout, /NEAR THE LIMIT: This cluster has 1,0\d\d files.*\nNEAR THE LIMIT: .* 1,0\d\d changes a day/);
+      assert.match(
+        (await cluster.run(['status'])).stdout,
+        /NEAR THE LIMIT: This cluster has 1,0\d\d files.*\nNEAR THE LIMIT: .* 1,0\d\d changes a day/,
+      );
       const status = await statusOf(cluster);
       assert.match(statusBannerOf(status, headlineOf(status)).text, 'one cluster is for 1,200 files');
     } finally {

@@ -18,6 +18,7 @@ import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
 import { journaled, leaveJournal, leaveWitnessedJournal } from './journal.ts';
 import { FixtureLeaseHolder } from './fixture-lease-holder.ts';
 import { writeLoggedFixture } from './logged-fixture.ts';
+import { writeStandbyFixture } from './standby-fixture.ts';
 import { fillBucket, fillDenyingBucket } from './bucket.ts';
 
 const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { version: string };
@@ -200,6 +201,7 @@ await withCluster({ ...shape, s3: 1, gateways: 1 }, async (cluster) => {
 });
 await writeLoggedFixture(fixture);
 await writeDomainFixture(fixture);
+await writeStandbyFixture(fixture);
 // Pins close a level.
 if (!version.endsWith('-dev')) await writePins(fixture);
 process.stdout.write(`${fixture}: review printed.txt, then commit the fixture\n`);

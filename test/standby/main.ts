@@ -12,10 +12,15 @@ import { fill } from '../large-state/fill.ts';
 import { toldOptions, whole } from '../support/told-options.ts';
 import { UnprivilegedUser } from '../support/unprivileged-user.ts';
 import { inIsolatedNetwork } from '../three-pcs/isolated-network.ts';
+import { followManual } from './manual.ts';
 import { killAt, Sites, Started, stepsOf } from './sites.ts';
 
 const options = toldOptions(
-  { name: 'standby', names: ['plain', 'encrypted'], about: 'Follows a backup over a slow link, and takes over.' },
+  {
+    name: 'standby',
+    names: ['manual', 'plain', 'encrypted'],
+    about: 'Follows a backup over a slow link, and takes over.',
+  },
   {
     files: whole(100_000, 'small files in the cluster', 1000),
     cycles: whole(10, 'cycles with edits and deletions', 4),
@@ -230,7 +235,8 @@ await inIsolatedNetwork(async (directory) => {
   sh(
     `tc qdisc add dev to2 ${slow}; tc -n sync2 qdisc add dev eth0 ${slow}; mount --bind ${directory}/hosts /etc/hosts`,
   );
-  for (const kind of options.names) {
+  if (options.names.includes('manual')) print(`manual: ${await followManual(directory)}`);
+  for (const kind of options.names.filter((name) => name !== 'manual')) {
     const folder = mkdtempSync(`${tmpdir()}/offshore-standby-`);
     chmodSync(folder, 0o755);
     await prove(kind, folder).finally(() => rmSync(folder, { recursive: true, force: true }));

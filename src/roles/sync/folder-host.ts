@@ -73,6 +73,8 @@ export class FolderHost {
         this.#upToDateMs.set(id, this.#statusOf(id).upToDateMs);
         this.#running.delete(id);
       }
+      for (const [id, news] of this.#news)
+        if (!settings.some((each) => each.id === id) && this.#news.delete(id)) news.close();
       for (const each of settings)
         if (!each.isPaused && !this.#running.has(each.id) && (this.#deps.only?.includes(each.id) ?? true))
           this.#start(each);

@@ -26,6 +26,7 @@ export class ChangeRate {
   }
 
   #expire(): void {
-    for (const each of this.#byHour.keys()) if (each * hour < this.#clock.monotonicMs() - day) this.#byHour.delete(each);
+    for (const each of this.#byHour.keys())
+      if (each * hour < this.#clock.monotonicMs() - day) this.#byHour.delete(each);
   }
 }
