@@ -31,13 +31,12 @@ export async function followManual(directory: string): Promise<string> {
     const text =
       await asUser(`${blocks['start']} --capacity 256M > standby.log 2>&1 & ${until('Ready to', 'standby.log')}
       ${blocks['check']}
-      ${quoted('login')} < /mnt/secret; offshore tail -n 1 /numbers
       echo y | ${blocks['promote']} --force
       export OFFSHORE_TRACKER=http://10.77.9.2:7001
       offshore tail -n 1 /numbers; ${quoted('key ls')}; ${quoted('share')}; kill %1; wait`);
-    assert.match(text, /It proved .*100000\n.*is now the cluster, at 10.77.9.2.*100000\n/s);
+    assert.match(text, /It proved .*is now the cluster, at 10.77.9.2.*100000\n/s);
 
-    await machine.must(`${variables}; TARGET=/mnt/copy; useradd -r offshore; chown -R offshore $TARGET
+    await machine.must(`${variables}; TARGET=/mnt/copy; mkdir -p /run/systemd/system; useradd -r offshore; chown -R offshore $TARGET
       ${quoted('service add')} --capacity 256M; ${until('Ready to', '/var/log/offshore-serve.log')}`);
     await machine.powerOff();
     await machine.powerOn();

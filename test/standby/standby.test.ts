@@ -1,7 +1,7 @@
 // A standby from its first start to its promotion. The tests continue each other.
 
 import { once } from 'node:events';
-import { existsSync, readdirSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'uvu';
@@ -155,6 +155,18 @@ test('a cycle fetches only the new chunks, and frees those of the old point', as
   while (await storedChunks()) await pause(500);
 });
 
+test('a standby keeps its chunks when its backup moves, and fetches those of a lost disk again', async () => {
+  const { second } = sites;
+  await second.server?.kill('SIGTERM');
+  cpSync(sites.path('backup'), sites.path('moved'), { recursive: true });
+  await second.serve([`--standby=${sites.path('moved')}`], { stdin: sites.secret }).says(/after fetching 0 B/);
+
+  await second.server?.kill();
+  for (const path of [second.directories[3] ?? '', `${second.home}/standby/blocks/CURRENT`])
+    rmSync(path, { recursive: true });
+  await sites.startStandby().says(/Ready to take over/);
+});
+
 test('a point whose chunks the backup lacks does not replace the kept one, whose chunks stay', async () => {
   const before = packs();
   await sites.change(200_000);
@@ -168,8 +180,8 @@ test('a point whose chunks the backup lacks does not replace the kept one, whose
     1,
     /The last cycle failed: The backup lacks .* of point/,
   );
-  assert.is(pings, 2);
-  await onStandby('gc run --now');
+  assert.is(pings, 4);
+  assert.is((await onStandby('gc run --now')).code, 0);
 });
 
 test('promotion is refused while the first site is alive', async () => {
@@ -180,6 +192,7 @@ test('promotion is refused while the first site is alive', async () => {
   );
   await sites.first.server?.kill();
   await assertFails(promote('--yes'), 7, /seems to be alive: it has written point/);
+  await assertFails(promote('--json'), 2, '--json is not an option of standby promote');
   await assertFails(promote('--force'), 2, 'Nothing was changed');
   assert.not.ok(readdirSync(`${sites.second.home}/standby`).includes('promote'));
 });
@@ -199,7 +212,7 @@ test('the promoted cluster has the kept point, its keys and links, and resumes t
   await assertFails(promote('--yes'), 7, 'has been promoted');
 
   await second.server?.kill();
-  await sites.startStandby().says(/--standby is ignored.*|OFFSHORE is running/);
+  await sites.startStandby().says(/--standby is ignored/);
   await second.server?.says(/OFFSHORE is running/);
   await second.must('ls /after');
 });

@@ -132,7 +132,9 @@ export async function addServeService(argv: readonly string[]): Promise<number> 
 /** The unit does not name the target, so the same unit runs the cluster after a promotion. */
 async function addStandbyService(service: Service, options: ServeOptions): Promise<number> {
   await whileStopped(service.name, async () => {
-    if ((await openStandby(options))?.startsUnattended === false)
+    const standby = await openStandby(options);
+    await standby?.kv.close();
+    if (standby?.state.startsUnattended === false)
       throw serveError('The standby of an encrypted cluster requires --unlock-file to run as a service');
   });
   for (const directory of options.directories) giveToServiceUser(directory);

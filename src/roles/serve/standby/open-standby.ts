@@ -14,6 +14,7 @@ import { drawSecret } from '../../../platform/node-crypto.ts';
 import { nodeFileIo } from '../../../platform/node-file-io.ts';
 import { decodeBackupHeader } from '../../../protocol/backup-file.ts';
 import { addressOf, askSecret, locationOf } from '../../../shell/backup/backup-source.ts';
+import type { Kv } from '../../../storage/kv/kv.ts';
 import { encryptionFact } from '../../../storage/meta/core/encryption/records.ts';
 import { keyHead, toBytes } from '../../../storage/meta/core/records/key.ts';
 import { backupDeps } from '../../backup/targets.ts';
@@ -24,13 +25,20 @@ import { chooseAddress } from '../machine-address.ts';
 import { seederDirectoryOf, surveyDirectories, writeMachineFile } from '../machine-directory.ts';
 import { machineNameFor } from '../prepare-machine.ts';
 import { serveError, type ServeOptions } from '../serve-options.ts';
+import { openBlockStore } from './block-cache.ts';
 import { StandbyFiles } from './standby-files.ts';
 import { StandbyState, withSecret } from './standby-state.ts';
 
 const { signal } = new AbortController();
 
+export interface OpenStandby {
+  readonly state: StandbyState;
+  /** The cache of blocks. The caller closes it. */
+  readonly kv: Kv;
+}
+
 /** Undefined for an ordinary machine, which a promoted standby is too. */
-export async function openStandby(options: ServeOptions): Promise<StandbyState | undefined> {
+export async function openStandby(options: ServeOptions): Promise<OpenStandby | undefined> {
   const { home, file } = surveyDirectories(options);
   if (file?.standby === 'promoted' || (file?.standby ?? options.standby) === undefined) return undefined;
   if (file !== undefined && file.standby === undefined)
@@ -43,9 +51,15 @@ export async function openStandby(options: ServeOptions): Promise<StandbyState |
       '--join, --recover and --restore cannot be used with a standby',
       'To make it the cluster: offshore standby promote DIRECTORY',
     );
+  const { directory } = new StandbyFiles(home);
+  // The lock comes first, or this process could overwrite the state of one that is running.
+  const kv = existsSync(directory) ? await openBlockStore(directory) : undefined;
   const dialog = new RecoveryDialog([], undefined);
   try {
-    return await openOrSetUp(options, dialog);
+    return { state: await openOrSetUp(options, dialog), kv: kv ?? (await openBlockStore(directory)) };
+  } catch (error) {
+    await kv?.close();
+    throw error;
   } finally {
     dialog.close();
   }
@@ -60,17 +74,10 @@ export function promptsOf({ input }: RecoveryDialog) {
 /** Reads only the first blocks, which have the facts. */
 export async function isEncryptedPoint(repository: Repository, point: Point, signal: AbortSignal): Promise<boolean> {
   const wanted = toBytes(keyHead(1, encryptionFact.number) + encryptionFact.key('only'));
-  for await (const { lastKey, rows } of readPointState(
-    repository,
-    { ...point, blockLists: point.blockLists.slice(0, 1) },
-    signal,
-  ))
+  for await (const { lastKey, rows } of readPointState(repository, point, signal))
     if (compareBytes(lastKey, wanted) >= 0)
       return decodeShape(blockRowsShape, rows).some(({ key }) => equalBytes(key, wanted));
-  return (
-    point.blockLists.length > 1 &&
-    isEncryptedPoint(repository, { ...point, blockLists: point.blockLists.slice(1) }, signal)
-  );
+  return false;
 }
 
 async function openOrSetUp(options: ServeOptions, dialog: RecoveryDialog): Promise<StandbyState> {
@@ -86,10 +93,9 @@ async function openOrSetUp(options: ServeOptions, dialog: RecoveryDialog): Promi
     await chooseAddress(options, { file: undefined, peer: undefined });
 
   let contents = old?.contents;
-  if (
-    contents?.address.url !== url ||
-    (options.standby !== undefined && process.env['AWS_ACCESS_KEY_ID'] && !files.has('promote'))
-  ) {
+  // A promotion must not depend on the target.
+  const hasNewKey = options.standby !== undefined && Boolean(process.env['AWS_ACCESS_KEY_ID']) && !files.has('promote');
+  if (contents?.address.url !== url || hasNewKey) {
     const address = await addressOf(url, prompts);
     const known = contents?.address.url === url ? contents.secrets.at(-1)?.secret : undefined;
     const secret = async (): Promise<string> => known ?? (await prompts.askSecret()).reveal();

@@ -8,19 +8,19 @@ import { mustExist } from '../../../base/assert.ts';
 import { ignoreOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { RoleOptions } from '../../../config/core/role-options.ts';
 import { type MachineHooks, restartCode, runDaemon } from '../../daemon/daemon.ts';
-import { withRootClient } from '../cluster-connection.ts';
 import { readMachineFile, writeMachineFile } from '../machine-directory.ts';
 import { type Machine, prepareMachine } from '../prepare-machine.ts';
 import type { ServeOptions } from '../serve-options.ts';
-import { CachedRepository, openBlockStore } from './block-cache.ts';
+import { CachedRepository } from './block-cache.ts';
+import type { OpenStandby } from './open-standby.ts';
 import { StandbyCycle, type StandbyCycleDeps } from './standby-cycle.ts';
 import { StandbyFiles } from './standby-files.ts';
-import { type FirstSite, type StandbyState, toSecret } from './standby-state.ts';
+import { type FirstSite, toSecret } from './standby-state.ts';
 import { buildStandbyTracker } from './standby-tracker.ts';
 
 /** Resolves with the exit code, or with the machine to run after a promotion. */
-export async function runStandby(state: StandbyState, options: ServeOptions): Promise<number | Machine> {
-  const [home, kv] = [dirname(state.directory), await openBlockStore(state.directory)];
+export async function runStandby({ state, kv }: OpenStandby, options: ServeOptions): Promise<number | Machine> {
+  const home = dirname(state.directory);
   const deps = { state, repository: new CachedRepository(kv, state.contents), files: new StandbyFiles(home) };
   const [promotion, ended] = [new AbortController(), new AbortController()];
   deps.files.markRunning();
@@ -55,20 +55,19 @@ async function follow(
   const cycle = new StandbyCycle(deps);
   for (let fetched = await cycle.fetchPoint(promotion); !promotion.aborted; ) {
     const point = fetched ?? deps.state.keptPoint;
-    if (point === undefined) {
+    const local = { ...options, address: '127.0.0.1' };
+    const prepared =
+      point && (await cycle.attempt(promotion, () => prepare({ ...deps, point, purpose: 'cycle' }, local)));
+    if (point === undefined || prepared === undefined) {
       await cycle.pause(promotion);
       fetched = await cycle.fetchPoint(promotion);
       continue;
     }
-    const { machine, site } = await prepare({ ...deps, point, purpose: 'cycle' }, { ...options, address: '127.0.0.1' });
+    const { machine, site } = prepared;
     const outdated = new AbortController();
     const work = async (signal: AbortSignal): Promise<void> => {
       do {
-        if (fetched !== undefined)
-          await cycle.complete(
-            { point, site, name: machine.name, cluster: (use) => withRootClient(machine, use) },
-            signal,
-          );
+        if (fetched !== undefined) await cycle.complete({ point, site, machine }, signal);
         await cycle.pause(signal);
         fetched = await cycle.fetchPoint(signal);
       } while (fetched === undefined || fetched.name === point.name);

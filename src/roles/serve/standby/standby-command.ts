@@ -91,17 +91,20 @@ async function promote(home: string, flags: readonly string[]): Promise<number> 
   } finally {
     dialog.close();
   }
+  const wasRunning = files.isRunning;
   files.add('promote');
   // The new cluster removes the directory, and with it the status, once it is ready.
   await files.until(() => !files.isRunning, Infinity, signal);
   const { address, disks = [] } = readMachineFile(home) ?? {};
   const command = `offshore serve ${disks.filter(Boolean).map(shellWord).join(' ')}`;
-  print(
-    existsSync(`${files.directory}/status.json`)
-      ? `The standby is not running. It becomes the cluster when you start its service, or run this with its options:\n  ${command}`
-      : `This machine is now the cluster, at ${address}. Point the cluster's name at it.`,
-  );
-  return 0;
+  if (!existsSync(`${files.directory}/status.json`)) {
+    print(`This machine is now the cluster, at ${address}. Point the cluster's name at it.`);
+    return 0;
+  }
+  const state = wasRunning ? 'has exited, and its log says why' : 'is not running';
+  print(`The standby ${state}. It becomes the cluster when you start its service, or run this with its options:`);
+  print(`  ${command}`);
+  return wasRunning ? 1 : 0;
 }
 
 async function signsOfLife(state: StandbyState, kept: KeptPoint, { say }: RecoveryDialog): Promise<readonly string[]> {

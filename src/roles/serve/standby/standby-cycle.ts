@@ -14,6 +14,8 @@ import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { nodeClock } from '../../../platform/node-clock.ts';
 import { backupDeps } from '../../backup/targets.ts';
 import { deliver } from '../../gateway/alarms/deliver.ts';
+import { withRootClient } from '../cluster-connection.ts';
+import type { Machine } from '../prepare-machine.ts';
 import type { CachedRepository } from './block-cache.ts';
 import { isEncryptedPoint } from './open-standby.ts';
 import { pointText, type StandbyFiles } from './standby-files.ts';
@@ -23,6 +25,12 @@ export interface StandbyCycleDeps {
   readonly state: StandbyState;
   readonly repository: CachedRepository;
   readonly files: StandbyFiles;
+}
+
+interface RunningPoint {
+  readonly point: Point;
+  readonly site: FirstSite;
+  readonly machine: Machine;
 }
 
 export class StandbyCycle {
@@ -46,7 +54,7 @@ export class StandbyCycle {
     const { state, repository, files } = this.#deps;
     files.remove('update');
     this.#startMs = backupDeps.nowMs();
-    return this.#attempt(signal, async () => {
+    return this.attempt(signal, async () => {
       const [{ point }, kept] = [
         await selectPoint(repository, { kind: 'time', wallMs: Infinity }, signal),
         state.keptPoint,
@@ -63,47 +71,55 @@ export class StandbyCycle {
     });
   }
 
-  async complete(
-    {
-      point,
-      site,
-      name,
-      cluster,
-    }: {
-      readonly point: Point;
-      readonly site: FirstSite;
-      readonly name: string;
-      readonly cluster: <Result>(use: (files: RemoteFiles) => Promise<Result>) => Promise<Result | undefined>;
-    },
-    signal: AbortSignal,
-  ): Promise<void> {
+  async complete({ point, site, machine }: RunningPoint, signal: AbortSignal): Promise<void> {
     const { state, repository, files } = this.#deps;
-    const storedBytes = await this.#attempt(signal, () =>
-      cluster(async (client) => {
-        while ((await client.status(signal)).seeders.some(({ starting }) => starting))
-          await sleep(limits.standbyPollMs, nodeClock, signal);
-        const refill = { files: client, repository, onProgress: () => undefined, readable: 'skip' } as const;
-        const { storedBytes, missingBytes } = await storeLackingChunks(refill, signal);
-        if (missingBytes > 0)
-          throw new OffshoreError(
-            'backup-damaged',
-            { hint: 'At the first site, run: offshore backup verify --read' },
-            { message: `The backup lacks ${sizeText(missingBytes)} of point ${serialOf(point.name)}` },
-          );
-        await state.keep(point, site);
-        await client.backups.change({ kind: 'finish-restore' }, signal);
-        await client.collection.hurry('chunks', signal);
-        await repository.removeAllBut(point, signal);
-        return storedBytes;
-      }),
-    );
-    if (storedBytes === undefined) return;
+    const refill = async (client: RemoteFiles) => {
+      while ((await client.status(signal)).seeders.some(({ starting }) => starting))
+        await sleep(limits.standbyPollMs, nodeClock, signal);
+      const options = { files: client, repository, onProgress: () => undefined, readable: 'skip' } as const;
+      const { storedBytes, missingBytes } = await storeLackingChunks(options, signal);
+      if (missingBytes > 0)
+        throw new OffshoreError(
+          'backup-damaged',
+          { hint: 'At the first site, run: offshore backup verify --read' },
+          { message: `The backup lacks ${sizeText(missingBytes)} of point ${serialOf(point.name)}` },
+        );
+      await state.keep(point, site);
+      await client.backups.change({ kind: 'finish-restore' }, signal);
+      await client.collection.hurry('chunks', signal);
+      await repository.removeAllBut(point, signal);
+      return { storedBytes, seeders: (await client.status(signal)).seeders };
+    };
+    const done = await this.attempt(signal, () => withRootClient(machine, refill));
+    if (done === undefined) return;
     const proof = { point: serialOf(point.name), pointMs: point.wallMs, provedMs: backupDeps.nowMs() };
-    const warnings = await this.#report({ ...proof, name }, signal);
+    const failed = done.seeders.filter(({ state: seeder, condition }) => seeder !== 'up' || condition === 'closed');
+    const warnings = [
+      ...machine.warnings,
+      ...failed.map(({ name }) => `${name} is not working. Check its disk.`),
+      ...(await this.#report({ ...proof, name: machine.name }, signal)),
+    ];
+    const old = files.readStatus().warnings ?? [];
     this.#failures = 0;
     files.updateStatus({ proof, checkedMs: this.#startMs, failure: undefined, warnings });
-    process.stdout.write(`Ready to take over with ${pointText(proof)}, after fetching ${sizeText(storedBytes)}.\n`);
-    for (const warning of warnings) process.stderr.write(`offshore: warning: ${warning}\n`);
+    for (const warning of warnings) if (!old.includes(warning)) process.stderr.write(`offshore: warning: ${warning}\n`);
+    process.stdout.write(
+      `Ready to take over with ${pointText(proof)}, after fetching ${sizeText(done.storedBytes)}.\n`,
+    );
+  }
+
+  /** Records a failure, after which it returns undefined. Only a wrong option ends the standby. */
+  async attempt<Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result | undefined> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!isOffshoreError(error) || signal.aborted || error.code === 'bad-option') throw error;
+      const failure = [error.message, hintOf(error) ?? []].flat().join('. ');
+      this.#failures += 1;
+      process.stderr.write(`offshore: warning: the cycle failed, and will be repeated: ${failure}\n`);
+      this.#deps.files.updateStatus({ checkedMs: this.#startMs, failure });
+      return undefined;
+    }
   }
 
   /** Returns warnings. */
@@ -129,18 +145,5 @@ export class StandbyCycle {
         ? []
         : ['The cluster is encrypted, so each start asks for the secret. To avoid that, add --unlock-file.']),
     ];
-  }
-
-  async #attempt<Result>(signal: AbortSignal, work: () => Promise<Result>): Promise<Result | undefined> {
-    try {
-      return await work();
-    } catch (error) {
-      if (!isOffshoreError(error) || signal.aborted) throw error;
-      const failure = [error.message, hintOf(error) ?? []].flat().join('. ');
-      this.#failures += 1;
-      process.stderr.write(`offshore: warning: the cycle failed, and will be repeated: ${failure}\n`);
-      this.#deps.files.updateStatus({ checkedMs: this.#startMs, failure });
-      return undefined;
-    }
   }
 }

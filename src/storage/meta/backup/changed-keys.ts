@@ -97,8 +97,8 @@ export async function readChangedKeys(reader: KvReader, after: LogIndex): Promis
 
 function bytesMaxOf(rows: Rows): number {
   const inodes = rows.get(standingTable, rootIno)?.tally?.treeInodes ?? 0;
-  const { backupChangedBytesMin, backupChangedBytesPerInode, backupChangedBytesMax } = limits;
-  return Math.min(Math.max(backupChangedBytesMin, inodes * backupChangedBytesPerInode), backupChangedBytesMax);
+  const share = inodes * limits.backupChangedBytesPerInode;
+  return Math.min(Math.max(limits.backupChangedBytesMin, share), limits.backupChangedBytesMax);
 }
 
 function pageLimit(): { readonly entries: number; readonly bytes: number } {
