@@ -159,7 +159,8 @@ test('a standby keeps its chunks when its backup moves, and fetches those of a l
   const { second } = sites;
   await second.server?.kill('SIGTERM');
   cpSync(sites.path('backup'), sites.path('moved'), { recursive: true });
-  await second.serve([`--standby=${sites.path('moved')}`], { stdin: sites.secret }).says(/after fetching 0 B/);
+  await second.serve([`--standby=${sites.path('moved')}`], { stdin: sites.secret }).says(/Ready to take over/);
+  assert.match(second.server?.output.stdout ?? '', 'after fetching 0 bytes');
 
   await second.server?.kill();
   for (const path of [second.directories[3] ?? '', `${second.home}/standby/blocks/CURRENT`])
