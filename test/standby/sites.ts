@@ -22,6 +22,8 @@ export interface SitesOptions {
   readonly disks: number;
   /** Further options of the first site. */
   readonly options?: readonly string[];
+  /** For every process. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
 export class Started {
@@ -88,7 +90,12 @@ export class Site {
 
   start(args: readonly string[], { stdin = '', env = {} } = {}): Started {
     const { folder } = this.#options;
-    const variables = { XDG_CONFIG_HOME: `${folder}/config`, OFFSHORE_TRACKER: this.trackerUrl, ...env };
+    const variables = {
+      XDG_CONFIG_HOME: `${folder}/config`,
+      OFFSHORE_TRACKER: this.trackerUrl,
+      ...this.#options.env,
+      ...env,
+    };
     return new Started([...this.#enter, process.execPath, executable, ...args], folder, variables, stdin);
   }
 

@@ -55,14 +55,12 @@ export class StandbyCycle {
     files.remove('update');
     this.#startMs = backupDeps.nowMs();
     return this.attempt(signal, async () => {
-      const [{ point }, kept] = [
-        await selectPoint(repository, { kind: 'time', wallMs: Infinity }, signal),
-        state.keptPoint,
-      ];
-      if (kept !== undefined && (point.name === kept.name || (point.index < kept.index && point.wallMs < kept.wallMs)))
-        return kept;
+      const { point: newest } = await selectPoint(repository, { kind: 'time', wallMs: Infinity }, signal);
+      const kept = state.keptPoint;
+      const point = kept !== undefined && newest.index < kept.index && newest.wallMs < kept.wallMs ? kept : newest;
       if (point.missingBytes > 0)
         throw new OffshoreError('not-found', {}, { message: 'The backup has no complete point yet' });
+      // This also verifies the blocks that are cached already.
       for await (const _ of readPointState(repository, point, signal));
       await repository.flush();
       const isEncrypted = await isEncryptedPoint(repository, point, signal);

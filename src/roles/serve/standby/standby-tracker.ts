@@ -4,6 +4,7 @@
 import type { Point } from '../../../backup/store/points.ts';
 import type { Repository } from '../../../backup/store/repository.ts';
 import { mustExist } from '../../../base/assert.ts';
+import { ignoreOffshoreError } from '../../../base/errors.ts';
 import type { LogIndex, NodeName } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { type BackupSettings, isBucketUrl } from '../../../model/backup.ts';
@@ -75,7 +76,10 @@ export async function buildStandbyTracker(options: StandbyTrackerOptions): Promi
       await apply({ kind: 'condemn', chunks, grace: 'skipped' });
     // The recovery then expects any chunk on any of these disks, and their order gives each cycle the same layout.
     for (const node of nodes) {
-      if (node.role === 'seeder') await apply(await prepareSeeder(node, secret, options));
+      // A seeder whose disk fails reports that when it starts.
+      const register =
+        node.role === 'seeder' && (await prepareSeeder(node, secret, options).catch(ignoreOffshoreError));
+      if (register) await apply(register);
       discardKey(node.data);
     }
     for (const command of last) await apply(command);
