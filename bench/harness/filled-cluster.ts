@@ -1,5 +1,5 @@
 // A cluster with every role and many files, and the work whose cost may depend on their number. Files are in directories
-// of a thousand. One in a hundred has a chunk of its own, and the others are stored in the metadata.
+// of a thousand. One in 200 has two chunks, which the leader never bundles, and the others are stored in the metadata.
 
 import { hash, randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
@@ -15,7 +15,7 @@ import { processClient } from '../../test/support/process-client.ts';
 import { type BackupShell, openBackupShell } from './backup-shell.ts';
 import type { Bench } from './bench.ts';
 import { withOwnCluster } from './own-cluster.ts';
-import { cpuSecondsOf, peakMiB, peaksOf } from './process-usage.ts';
+import { cpuSecondsOf, ownMiB } from './process-usage.ts';
 
 const long = { timeoutMs: 3 * 3_600_000 };
 
@@ -27,8 +27,9 @@ export function withFilledCluster(
   return withOwnCluster(bench, { basePort, gateways: 1, s3: 1, capacity: '1G' }, async ({ live }) => {
     const { files, close } = processClient(live.trackerUrls, { timeoutMs: 120_000 });
     await using runner = openBackupShell(live.program, { OFFSHORE_TRACKER: live.trackerUrls.join() });
+    const cluster = new FilledCluster(inodes, { live, files, runner, signal: bench.signal });
+    const sampling = setInterval(() => cluster.sampleMemory(), 500);
     try {
-      const cluster = new FilledCluster(inodes, { live, files, runner, signal: bench.signal });
       // The layout must be older than the stamps of the chunks.
       await live.must(['put', '-', '/first'], { stdin: 'x'.repeat(1e6) });
       await fill(live.trackerUrls, inodes, bench.say, bench.signal);
@@ -37,6 +38,7 @@ export function withFilledCluster(
       await live.must(['backup', 'add', 'usb', live.path('target'), '--keep=all']);
       await use(cluster);
     } finally {
+      clearInterval(sampling);
       await close();
     }
   });
@@ -51,8 +53,9 @@ interface Parts {
 
 export class FilledCluster {
   readonly inodes: number;
+  /** In MiB, by process, including the time of filling. */
+  readonly peaks = new Map<string, number>();
   readonly #parts: Parts;
-  readonly #peaks = new Map<string, number>();
   #count = 0;
 
   constructor(inodes: number, parts: Parts) {
@@ -60,22 +63,24 @@ export class FilledCluster {
     this.#parts = parts;
   }
 
-  /** In MiB, by process, including the time of filling. */
-  get peaks(): ReadonlyMap<string, number> {
+  /** Without mapped files, which the system takes back when it needs the memory. */
+  sampleMemory(): void {
     const { live, runner } = this.#parts;
-    for (const [name, mib] of [...peaksOf(live.pids), ['backup runner', peakMiB(runner.pid)] as const])
-      this.#peaks.set(name, Math.max(mib, this.#peaks.get(name) ?? 0));
-    return this.#peaks;
+    for (const [name, pid] of [...live.pids, ['backup runner', runner.pid] as const])
+      this.peaks.set(name, Math.max(ownMiB(pid), this.peaks.get(name) ?? 0));
   }
 
   addChunks(): Promise<void> {
     const { files, signal } = this.#parts;
-    return this.#publish(this.inodes / 100, async () => {
-      const bytes = randomBytes(100);
+    const store = async (bytes: Uint8Array) => {
       const entry = { kind: 'chunk', chunk: hash('sha256', bytes) as ChunkId, bytes: bytes.length } as const;
       await files.backups.storeChunk({ ...entry, classCode: copies3 }, bytes, signal);
-      return { path: this.#newPath(), content: chunked([entry], 0) };
-    });
+      return entry;
+    };
+    return this.#publish(this.inodes / 200, async () => ({
+      path: this.#newPath(),
+      content: chunked([await store(randomBytes(100)), await store(randomBytes(100))], 0),
+    }));
   }
 
   async stat(): Promise<void> {
@@ -114,7 +119,6 @@ export class FilledCluster {
     const { live, files, signal } = this.#parts;
     const { leader, trackers } = await files.status(signal);
     const name = trackers.find((each) => each.name !== leader)?.name ?? '';
-    void this.peaks;
     await live.cluster('kill', name);
     return name;
   }

@@ -67,11 +67,11 @@ async function compare(bench: Bench, large: FilledCluster, small: FilledCluster)
   await measure({ name: 'list 999 files', aim: oneOperation, rounds, calls: 40, work: (each) => each.list() });
   await measure({ name: 'fsck', aim: wholeState, rounds: few, work: (each) => each.check() });
   for (const cluster of [large, small]) await cluster.backUp();
+  // Some rows of a change are keyed by a hash, and in a larger state fewer of them share a block.
   await measure({
-    ...{ name: `backup round after ${changes} new files`, aim: oneOperation, rounds, work: backUp },
+    ...{ name: `backup round after ${changes} new files`, aim: wholeState, rounds: few, work: backUp },
     prepare: (each) => each.addFiles(changes),
   });
-  // Each edit makes a few blocks stale, and in a larger state fewer edits share them.
   await measure({
     ...{ name: `backup round after ${changes} edits at random`, aim: wholeState, rounds: 1, work: backUp },
     prepare: (each) => each.editFiles(changes),
