@@ -66,6 +66,7 @@ test('wrong input is refused before anything is written', async () => {
   await assertFails(second.serve([standby]).done, 2, 'requires the cluster secret');
   await assertFails(second.serve([standby, '--recover']).done, 2, 'cannot be used with a standby');
   await assertFails(second.serve(['--standby-ping=http://127.0.0.1/']).done, 2, 'requires --standby');
+  await assertFails(second.serve([standby, '--standby-ping=http://[']).done, 2, 'must be a valid URL');
   await assertFails(first.run(`serve ${first.home} ${standby}`), 2, 'already has a cluster');
   await assertFails(first.run(`standby promote ${first.home}`), 2, 'There is no standby in');
   assert.not.ok(existsSync(second.home));

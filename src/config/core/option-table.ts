@@ -170,7 +170,7 @@ export const serveTable = {
   yes: { value: '', about: 'with --recover: do not ask for confirmation', parse: parseSwitch, need: withDefault('false') },
   peer: { value: 'LIST', about: 'where other machines are now, if they have moved and the network has no multicast: NAME=IP, separated by commas', parse: parser((text) => (/^(?:(?:[\w.-]+=)?(?:http:\/\/)?(?:[\w.-]+|\[[\da-f:]+\])(?::\d{1,5})?(?:,|$))+$/i.test(text) ? text : undefined), 'must be a list such as pc2=192.168.1.12,pc3=192.168.1.13'), need: optional },
   standby: { value: 'TARGET', about: 'follow the backup in this directory or bucket, to be able to take over; needs the secret, on standard input or in OFFSHORE_SECRET_FILE', parse: parsePath, need: optional },
-  'standby-ping': { value: 'URL', about: 'with --standby: request this URL after each complete cycle; none to stop that', parse: parser((text) => (text === 'none' || (/^https?:\/\/\S+$/i.test(text) && URL.canParse(text)) ? text : undefined), 'must be a URL that begins with https:// or http://, or none'), need: optional },
+  'standby-ping': { value: 'URL', about: 'with --standby: request this URL after each complete cycle; none to stop that', parse: parser((text) => (/^(?:none|https?:\/\/\S+)$/.test(text) ? text : undefined), 'must be a URL that begins with https:// or http://, or none'), need: optional },
   'unlock-file': trackerTable['unlock-file'],
   unattended: { value: '', about: 'for services: use no empty directory, because its disk may not be mounted, and print no login link', parse: parseSwitch, need: withDefault('false') },
   'log-level': { ...processTable['log-level'], need: withDefault('warn') },

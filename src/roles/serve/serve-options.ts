@@ -33,6 +33,8 @@ export function parseServeOptions(argv: readonly string[]): ServeOptions {
   if (values.recover && values.join) throw serveError('--recover cannot be used with --join');
   if (values['standby-ping'] !== undefined && values.standby === undefined)
     throw serveError('--standby-ping requires --standby');
+  if (values['standby-ping']?.includes(':') && !URL.canParse(values['standby-ping']))
+    throw serveError('--standby-ping must be a valid URL');
   if (values.yes && !values.recover) throw serveError('--yes requires --recover');
   if (given.words.length === 0 || given.words.includes(''))
     throw serveError('A directory for the data is required, such as: offshore serve ~/offshore');
