@@ -64,7 +64,7 @@ async function compare(bench: Bench, large: FilledCluster, small: FilledCluster)
   await measure({ name: 'first backup', aim: wholeState, rounds: 1, work: backUp });
   await measure({ name: 'stat', aim: oneOperation, rounds, calls, work: (each) => each.stat() });
   await measure({ name: 'create', aim: oneOperation, rounds, calls, work: (each) => each.create() });
-  await measure({ name: 'list 999 files', aim: oneOperation, rounds, calls: 40, work: (each) => each.list() });
+  await measure({ name: 'list 999 files', aim: oneOperation, rounds, calls: 200, work: (each) => each.list() });
   await measure({ name: 'fsck', aim: wholeState, rounds: few, work: (each) => each.check() });
   for (const cluster of [large, small]) await cluster.backUp();
   // Some rows of a change are keyed by a hash, and in a larger state fewer of them share a block.

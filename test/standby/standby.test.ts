@@ -13,8 +13,11 @@ import { backupDeps } from '../../src/roles/backup/targets.ts';
 import { observe } from '../../src/roles/gateway/alarms/condition.ts';
 import { isPortFree } from '../../src/roles/local-cluster/node-process.ts';
 import { pause, type Ran } from '../cluster/live-cluster.ts';
+import { BrowserTab, launch, missingBrowser } from '../console/browser.ts';
 import { LinkClient } from '../interfaces/clients/link.ts';
+import { openLoginLink } from '../serve/console-steps.ts';
 import { freeBasePort } from '../support/free-ports.ts';
+import { skipIf } from '../support/skip.ts';
 import { makeTempFolder, removeTempFolder } from '../support/temp-folder.ts';
 import { filesBelow, Sites } from './sites.ts';
 
@@ -139,6 +142,21 @@ test('the first site shows the proof, and raises an alarm until an overdue stand
   );
   assert.not.match(await first.must('backup ls'), 'cellar');
   await assertFails(first.run('backup forget-standby cellar'), 4, 'There is no standby named cellar');
+});
+
+test('the console shows the proof on the overview and with the backup', async () => {
+  skipIf(missingBrowser);
+  const browser = await launch();
+  try {
+    const tab = await BrowserTab.open(browser, `http://127.0.0.2:${basePort + 200}`);
+    await openLoginLink(tab, (await sites.first.must('console')).trim());
+    for (const path of ['/cluster', '/cluster/backups']) {
+      await tab.navigate(path);
+      await tab.page.getByText(/The standby second proved .* ago that it can take over/).waitFor();
+    }
+  } finally {
+    await browser.close();
+  }
 });
 
 test('a cycle fetches only the new chunks, and frees those of the old point', async () => {
