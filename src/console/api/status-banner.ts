@@ -68,7 +68,7 @@ export function overdueBackupText({ backups = [], restoring, leader }: ClusterSt
 function overdueStandbyTexts({ backups }: ClusterStatus): readonly string[] {
   return overdueStandbysOf(backups).map(
     ({ name, provedAgeMs }) =>
-      `The standby “${name}” has not proved for ${durationText(provedAgeMs)} that it can take over. Check that machine.`,
+      `The standby “${name}” has not proved for ${durationText(provedAgeMs)} that it can take over. Check that machine. If it is gone, run “offshore backup forget-standby ${name}”.`,
   );
 }
 

@@ -103,13 +103,15 @@ export function BackupSummary({ health }: { readonly health: BackupHealth }) {
         </span>
       </p>
       {health.standbys?.map((standby) => (
-        <p class="named" key={standby.name}>
-          <Icon name={standby.isOverdue ? 'warning' : 'shield'} class={standby.isOverdue ? 'warning' : 'success'} />
-          <span>
-            The standby {standby.name} {standby.isOverdue && 'is overdue: it '}
-            {standbyText(standby)}.
-          </span>
-        </p>
+        <div key={standby.name}>
+          <p class="named">
+            <Icon name={standby.isOverdue ? 'warning' : 'shield'} class={standby.isOverdue ? 'warning' : 'success'} />
+            <span>
+              The standby {standby.name} {standby.isOverdue && 'is overdue: it '}
+              {standbyText(standby)}.
+            </span>
+          </p>
+        </div>
       ))}
     </>
   );
