@@ -1,8 +1,10 @@
 // The backup routes: a consistent view of the state is opened, read in pages, and released.
 
 import * as v from 'valibot';
-import { isHex } from '../base/bytes.ts';
+import { fromHex, isHex, toHex } from '../base/bytes.ts';
+import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
+import { count, maybe, oneOf, type Shape, struct } from '../base/shape.ts';
 import { changeExtents, type ListedChunk } from '../model/backup.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { chunkId, classNumber, flag, hex, logIndex, whole } from './schema/values.ts';
@@ -30,9 +32,34 @@ const changes = v.object({ keys: v.array(hexKey), extent: v.picklist(changeExten
 export type BackupChanges = TypeOf<typeof changes>;
 
 export const backupChangesRequest = v.object({ id: v.string(), after: logIndex });
-/** `next`: the `after` of the next page. Without `changes`, the tracker's record has a gap. */
-export const backupChangesAnswer = v.object({ changes: v.exactOptional(changes), next: v.exactOptional(logIndex) });
-export type BackupChangesAnswer = TypeOf<typeof backupChangesAnswer>;
+
+export interface BackupChangesAnswer {
+  /** Absent if the tracker's record has a gap. */
+  readonly changes?: BackupChanges;
+  /** The `after` of the next page. */
+  readonly next?: LogIndex;
+}
+
+/** Each key is the number of bytes that it shares with the previous one, and the rest. */
+const sortedKeys: Shape<readonly string[]> = {
+  write(writer, keys) {
+    writer.varint(keys.length);
+    for (const [at, key] of keys.entries()) {
+      let digits = 0;
+      while (digits < key.length && key[digits] === keys[at - 1]?.[digits]) digits += 1;
+      writer.varint(digits >> 1).bytes(fromHex(key.slice(digits & ~1)));
+    }
+  },
+  read(reader) {
+    let key = '';
+    return reader.list(2, () => (key = key.slice(0, 2 * reader.varint()) + toHex(reader.bytes())));
+  },
+};
+
+export const backupChangesShape = struct<BackupChangesAnswer>({
+  changes: maybe(struct<BackupChanges>({ keys: sortedKeys, extent: oneOf(changeExtents) })),
+  next: maybe(count<LogIndex>()),
+});
 
 export const backupRoundStart = v.object({
   ...backupStart.entries,

@@ -4,8 +4,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { LogIndex } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
+import { decodeShape, encodeShape } from '../../src/base/shape.ts';
 import { newTargetSettings } from '../../src/model/backup.ts';
 import type { Operation } from '../../src/model/operation.ts';
+import { backupChangesShape } from '../../src/protocol/backup-api.ts';
 import { RoundSource } from '../../src/roles/tracker/backup/round-source.ts';
 import { localPrefix } from '../../src/storage/kv/core/batch-chain.ts';
 import type { BackupChange } from '../../src/storage/meta/core/backup/records.ts';
@@ -47,6 +49,15 @@ test('the record survives a restart, has its documented layout, and is no part o
   assert.match(Buffer.from(last?.value ?? []).toString('hex'), /^0000000000000006[0-9a-f]{16}00..6d0001/);
   const pin = await world.machine.pin();
   assert.ok((await pin.page(undefined, 2 ** 20).finally(() => pin.release())).every(({ key }) => key[0] === 0x6d));
+});
+
+test('a page of changes sends the bytes that neighbouring keys share only once', () => {
+  const keys = ['6d00', '6d0012', '6d0013', '6d0013', '6e'];
+  const page = { changes: { keys, extent: 'data' }, next: 9 as LogIndex } as const;
+  const bytes = encodeShape(backupChangesShape, page);
+
+  assert.is(Buffer.from(bytes).toString('hex'), '0105 00026d00 020112 020113 0300 00016e 01 0109'.replaceAll(' ', ''));
+  assert.equal(decodeShape(backupChangesShape, bytes), page);
 });
 
 test('a row that is created before the base and removed within the same batch is listed', async () => {

@@ -10,8 +10,8 @@ import { decodeShape } from '../../base/shape.ts';
 import { type ListedChunk, stateBlockPageShape } from '../../model/backup.ts';
 import { type ClassCode, formatStorageClass, fromClassCode } from '../../model/storage-class.ts';
 import {
-  backupChangesAnswer,
   type BackupChangesAnswer,
+  backupChangesShape,
   backupChunksAnswer,
   backupRoundStart,
 } from '../../protocol/backup-api.ts';
@@ -84,7 +84,7 @@ async function withPinnedState<Result>(
       let page: BackupChangesAnswer = start;
       if (page.next === undefined) yield page.changes;
       while (page.next !== undefined) {
-        page = mustParse(await post('backupChanges', { after: page.next }), backupChangesAnswer, tracker.name);
+        page = decodeShape(backupChangesShape, concatBytes((await post('backupChanges', { after: page.next })).body));
         yield page.changes;
       }
     },

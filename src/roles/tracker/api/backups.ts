@@ -6,7 +6,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { encodeShape } from '../../../base/shape.ts';
 import { stateBlockPageShape } from '../../../model/backup.ts';
-import { backupBlocksRequest, backupChangesRequest, backupChunksRequest, backupEndRequest, backupPageQuery, backupRoundRequest } from '../../../protocol/backup-api.ts';
+import { backupBlocksRequest, backupChangesRequest, backupChangesShape, backupChunksRequest, backupEndRequest, backupPageQuery, backupRoundRequest } from '../../../protocol/backup-api.ts';
 import { bytesType, headerNames } from '../../../protocol/headers.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 import { answer, answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
@@ -30,19 +30,22 @@ export function mountBackupApi(app: Hono, backups: Backups, noteDeed: (by: Reque
   });
   mount(app, 'backupChanges', async (c, signal) => {
     const { id, after } = await readJson(c, backupChangesRequest, limits.jsonBodyBytesMax, signal);
-    return answerJson(c, await backups.round(id).changesAfter(after));
+    return answerBytes(c, encodeShape(backupChangesShape, await backups.round(id).changesAfter(after)));
   });
   mount(app, 'backupBlocks', async (c, signal) => {
     const request = await readJson(c, backupBlocksRequest, limits.jsonBodyBytesMax, signal);
     const [after, through] = [request.after, request.through].map((key) => (key === undefined ? undefined : fromHex(key)));
-    const body = encodeShape(stateBlockPageShape, await backups.round(request.id).blocks({ after, through }));
-    return answer(c, { status: 200, headers: { [headerNames.contentType]: bytesType }, body: [body] });
+    return answerBytes(c, encodeShape(stateBlockPageShape, await backups.round(request.id).blocks({ after, through })));
   });
   mount(app, 'backupChunks', async (c, signal) => {
     const request = await readJson(c, backupChunksRequest, limits.jsonBodyBytesMax, signal);
     return answerJson(c, await backups.round(request.id).nextChunks(request));
   });
   mount(app, 'backupPage', (c) => page(c, backups));
+}
+
+function answerBytes(c: Context, body: Uint8Array): Promise<Response> {
+  return answer(c, { status: 200, headers: { [headerNames.contentType]: bytesType }, body: [body] });
 }
 
 async function page(c: Context, backups: Backups): Promise<Response> {
